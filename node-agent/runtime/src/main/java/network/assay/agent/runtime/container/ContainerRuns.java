@@ -47,6 +47,7 @@ import network.assay.agent.runtime.proxy.EgressPolicy;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.cluster.internal.RelayRoute;
 import network.assay.contracts.protocol.internal.ContainerSetup;
+import network.assay.contracts.support.AtomicWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -346,7 +347,7 @@ public final class ContainerRuns implements Sandbox {
   private ContainerOutcome end(
       ContainerSpec spec, RunFolder folder, Watch watch, NetworkAccess doors)
       throws SandboxException, IOException, InterruptedException {
-    StateFiles.write(folder.launched(), "");
+    AtomicWriter.STATE.write(folder.launched(), "");
     networks.put(spec.run(), doors);
     Engine.State.Ended ended = untilEnd(spec, folder, watch);
     doors.overlay().ifPresent(Overlay::close);
@@ -396,7 +397,7 @@ public final class ContainerRuns implements Sandbox {
     Optional.ofNullable(staging.get(run)).ifPresent(StagingProgress::cancel);
     try {
       if (Begun.read(folder).isPresent() && StateFiles.read(folder.stopped()).isEmpty()) {
-        StateFiles.write(folder.stopped(), reason.name());
+        AtomicWriter.STATE.write(folder.stopped(), reason.name());
         kill(folder, reason);
       }
       if (engine.disks().isPresent() && !Files.exists(folder.unsaved())) {
@@ -604,7 +605,7 @@ public final class ContainerRuns implements Sandbox {
     }
 
     static void write(RunFolder folder, String mark) throws IOException {
-      StateFiles.write(folder.begun(), mark + " " + System.currentTimeMillis());
+      AtomicWriter.STATE.write(folder.begun(), mark + " " + System.currentTimeMillis());
     }
   }
 }

@@ -21,6 +21,7 @@ import network.assay.agent.runtime.image.Registry;
 import network.assay.agent.runtime.image.StagingProgress;
 import network.assay.contracts.protocol.image.ImageException;
 import network.assay.contracts.protocol.image.ImageManifest;
+import network.assay.contracts.support.AtomicWriter;
 
 /**
  * Stages images on disk, from the provider's image folders or a registry, and has an engine load
@@ -136,7 +137,7 @@ final class ImageSource {
     OciImage image = OciImage.check(layout, manifest, home.imageBytesMax(), progress);
     if (spec.options().registryLogin().isPresent()) {
       Files.createDirectories(privateMark(spec).getParent());
-      StateFiles.write(privateMark(spec), "");
+      AtomicWriter.STATE.write(privateMark(spec), "");
     }
     return image;
   }
@@ -171,7 +172,7 @@ final class ImageSource {
         throw new IOException("This machine has too little free disk for the image.");
       }
       Files.createDirectories(layout.resolve("blobs/sha256"));
-      StateFiles.write(sourceFile, source);
+      AtomicWriter.STATE.write(sourceFile, source);
     }
   }
 

@@ -12,6 +12,7 @@ import network.assay.agent.execute.container.EndReason;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.support.AtomicWriter;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -65,7 +66,7 @@ final class Outcomes {
             outcome.wallMs(),
             outcome.assignedGpus(),
             outcome.limitsHit());
-    StateFiles.write(file, MAPPER.writeValueAsString(saved));
+    AtomicWriter.STATE.write(file, MAPPER.writeValueAsString(saved));
   }
 
   static Optional<ContainerOutcome> read(Path file) throws IOException {

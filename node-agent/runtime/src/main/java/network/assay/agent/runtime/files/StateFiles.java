@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
-import network.assay.contracts.support.AtomicWriter;
 import org.jspecify.annotations.Nullable;
 
 /** File operations in the state folder. */
@@ -22,11 +21,6 @@ public final class StateFiles {
     } catch (NoSuchFileException e) {
       return Optional.empty();
     }
-  }
-
-  /** Writes durably and by rename, so the file is either complete or unchanged. */
-  public static void write(Path file, String text) throws IOException {
-    AtomicWriter.STATE.write(file, text);
   }
 
   /** Removes a folder and what is below it, following no link and leaving no file system. */

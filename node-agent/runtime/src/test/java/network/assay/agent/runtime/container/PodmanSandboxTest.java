@@ -22,6 +22,7 @@ import network.assay.agent.runtime.container.host.RunFolder;
 import network.assay.agent.runtime.container.podman.store.Podman;
 import network.assay.agent.runtime.container.podman.store.PodmanSetup;
 import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.support.AtomicWriter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -83,7 +84,7 @@ class PodmanSandboxTest extends SandboxContract {
     PodmanSetup setup = PodmanSetup.open(home);
     Path configuration = Path.of(setup.environment().get("CONTAINERS_CONF"));
     String working = Files.readString(configuration);
-    StateFiles.write(configuration, "This is not TOML.");
+    AtomicWriter.STATE.write(configuration, "This is not TOML.");
     try {
       assertThat(new Podman(home, setup).run("ps").ok()).as("podman works").isFalse();
       Files.writeString(folder.out().resolve("go"), "");
@@ -93,7 +94,7 @@ class PodmanSandboxTest extends SandboxContract {
           .atMost(Duration.ofSeconds(30))
           .until(() -> !run.isDone());
     } finally {
-      StateFiles.write(configuration, working);
+      AtomicWriter.STATE.write(configuration, working);
     }
 
     ContainerOutcome outcome = run.get();

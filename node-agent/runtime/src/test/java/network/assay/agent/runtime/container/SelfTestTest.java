@@ -18,8 +18,8 @@ import network.assay.agent.execute.container.RunOptions;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.runtime.container.host.ContainerHome;
 import network.assay.agent.runtime.container.host.OptIns;
-import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.support.AtomicWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -113,7 +113,7 @@ class SelfTestTest {
     SelfTest test = renting(List.of());
     String name = "self-test-" + home().journalId();
     Path cdi = Files.createDirectories(Path.of("/var/run/cdi")).resolve(name + ".yaml");
-    StateFiles.write(
+    AtomicWriter.STATE.write(
         cdi,
         """
         cdiVersion: "0.5.0"
@@ -138,7 +138,7 @@ class SelfTestTest {
     SelfTest test = renting(List.of());
     String vendor = "self-test-" + home().journalId() + ".nvidia.com";
     Path cdi = Files.createDirectories(Path.of("/var/run/cdi")).resolve(vendor + ".yaml");
-    StateFiles.write(
+    AtomicWriter.STATE.write(
         cdi,
         """
         cdiVersion: "0.5.0"

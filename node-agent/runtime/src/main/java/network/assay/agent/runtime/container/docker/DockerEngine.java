@@ -39,6 +39,7 @@ import network.assay.agent.runtime.image.ImageCache;
 import network.assay.agent.runtime.image.ImageRefusedException;
 import network.assay.agent.runtime.image.OciImage;
 import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.support.AtomicWriter;
 
 /**
  * Containers by a Docker engine's own interface. It cannot make a container and hold it before its
@@ -163,7 +164,7 @@ public final class DockerEngine implements Engine {
       throws SandboxException, IOException, InterruptedException {
     try {
       String id = created(spec, image, folder);
-      StateFiles.write(folder.engineId(), id);
+      AtomicWriter.STATE.write(folder.engineId(), id);
       docker.startContainerCmd(id).exec();
       InspectContainerResponse.ContainerState state = state(id);
       long pid = Optional.ofNullable(state.getPidLong()).orElse(0L);

@@ -13,6 +13,7 @@ import network.assay.agent.runtime.container.host.Disk;
 import network.assay.agent.runtime.container.host.RunFolder;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.support.AtomicWriter;
 
 /** Watches a container until it has ended, and ends it where it runs too long or talks too much. */
 public final class Watch {
@@ -95,7 +96,7 @@ public final class Watch {
   /** Records that the host ended the run, unless it had been stopped for another reason. */
   public static void noteKilled(RunFolder folder) throws IOException {
     if (StateFiles.read(folder.stopped()).isEmpty()) {
-      StateFiles.write(folder.stopped(), EndReason.KILLED.name());
+      AtomicWriter.STATE.write(folder.stopped(), EndReason.KILLED.name());
     }
   }
 
@@ -117,7 +118,7 @@ public final class Watch {
       reason = Optional.of(EndReason.LOG_FLOOD);
     }
     if (reason.isPresent()) {
-      StateFiles.write(folder.stopped(), reason.get().name());
+      AtomicWriter.STATE.write(folder.stopped(), reason.get().name());
     }
     return reason.isPresent();
   }

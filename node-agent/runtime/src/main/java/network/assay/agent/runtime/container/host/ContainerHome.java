@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.image.PullRules;
+import network.assay.contracts.support.AtomicWriter;
 
 /**
  * Where an agent keeps its containers, and how much.
@@ -77,7 +78,7 @@ public record ContainerHome(
     if (known.isEmpty()) {
       byte[] random = new byte[8];
       new SecureRandom().nextBytes(random);
-      StateFiles.write(file, HexFormat.of().formatHex(random));
+      AtomicWriter.STATE.write(file, HexFormat.of().formatHex(random));
     }
     return new ContainerHome(
         real, Files.readString(file), imageFolders, imageBytesMax, cacheBytesMax);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.SandboxException;
-import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.support.AtomicWriter;
 
 /**
  * A run's disk: a file of exactly its size, taken from the host when the run begins, with a file
@@ -131,7 +131,7 @@ public final class Disk {
     // ext4 refuses a large write while up to 2 MiB are still free.
     if (disk.getUsableSpace() < Math.min(disk.getTotalSpace() / 32, 2 << 20)
         && !Files.exists(folder.diskWasFull())) {
-      StateFiles.write(folder.diskWasFull(), "");
+      AtomicWriter.STATE.write(folder.diskWasFull(), "");
     }
   }
 

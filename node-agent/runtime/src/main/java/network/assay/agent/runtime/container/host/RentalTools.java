@@ -3,7 +3,6 @@ package network.assay.agent.runtime.container.host;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.agent.execute.container.SandboxException;
-import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.support.AtomicWriter;
 
 /**
  * Copies the host's sshd, ssh, scp, rsync and restic into one folder, with their libraries and
@@ -133,7 +132,7 @@ public final class RentalTools {
   private static void writeWrapper(Path file, String shell, List<String> command)
       throws IOException {
     Files.createDirectories(file.getParent());
-    StateFiles.write(file, "#!" + shell + "\nexec " + String.join(" ", command) + " \"$@\"\n");
+    AtomicWriter.STATE.write(file, "#!" + shell + "\nexec " + String.join(" ", command) + " \"$@\"\n");
   }
 
   public static Path find(String program) throws SandboxException {
@@ -173,7 +172,6 @@ public final class RentalTools {
     }
     Files.createDirectories(target.getParent());
     Path part = target.resolveSibling(target.getFileName() + ".part");
-    Files.copy(source, part, StandardCopyOption.REPLACE_EXISTING);
-    Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
+    AtomicWriter.UNFLUSHED.writeThrough(part, target, draft -> Files.copy(source, draft));
   }
 }

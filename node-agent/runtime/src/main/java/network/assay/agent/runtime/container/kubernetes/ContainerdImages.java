@@ -3,7 +3,6 @@ package network.assay.agent.runtime.container.kubernetes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +15,7 @@ import network.assay.agent.runtime.image.Digests;
 import network.assay.agent.runtime.image.DockerArchive;
 import network.assay.agent.runtime.image.ImageCache;
 import network.assay.agent.runtime.image.OciImage;
+import network.assay.contracts.support.AtomicWriter;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -71,8 +71,7 @@ final class ContainerdImages {
     DockerArchive.write(image.withConfig(id), name(handle), archive);
     String _ = ctr(IMPORT_TIMEOUT, "import", archive.toString());
     Files.createDirectories(configurations);
-    Path copy = Files.write(image.folder().resolve("configuration.json"), configuration);
-    Files.move(copy, file(handle), StandardCopyOption.ATOMIC_MOVE);
+    AtomicWriter.UNFLUSHED.write(file(handle), configuration);
     cache.add(digest, handle, image.unpackedBytes(), this::evict);
     return handle;
   }

@@ -28,8 +28,8 @@ import network.assay.agent.runtime.container.host.Commands;
 import network.assay.agent.runtime.container.host.ContainerHome;
 import network.assay.agent.runtime.container.host.ContainerUser;
 import network.assay.agent.runtime.container.host.RunFolder;
-import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.image.OciImage;
+import network.assay.contracts.support.AtomicWriter;
 
 /**
  * Runs jobs as pods on the agent's own node. Kubernetes schedules them and assigns their GPUs. The
@@ -167,7 +167,7 @@ public final class KubernetesEngine implements Engine {
       return new Launch.DeviceMissing(
           "the pod got %s, but requested %s".formatted(got, spec.devices().size()));
     }
-    StateFiles.write(folder.assignedGpus(), String.join("\n", assigned.get()));
+    AtomicWriter.STATE.write(folder.assignedGpus(), String.join("\n", assigned.get()));
     return switch (process.report()) {
       case PodSupervisor.NO_PROGRAM -> new Launch.NotStarted(EndMessages.notFound(spec));
       case PodSupervisor.NO_FOLDER ->

@@ -13,6 +13,7 @@ import network.assay.agent.execute.container.Counters;
 import network.assay.agent.runtime.container.engine.Engine;
 import network.assay.agent.runtime.container.host.RunFolder;
 import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.support.AtomicWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A job that runs in a pod. It is followed through the kernel, without the API server. */
@@ -70,7 +71,7 @@ final class PodRun {
             copier,
             pidsMax,
             logBytesMax);
-    StateFiles.write(folder.engineId(), JsonMapper.shared().writeValueAsString(saved));
+    AtomicWriter.STATE.write(folder.engineId(), JsonMapper.shared().writeValueAsString(saved));
     return new PodRun(folder, saved);
   }
 
@@ -115,7 +116,7 @@ final class PodRun {
     Optional<String> reported = reportedExit();
     if (!Files.exists(exitFile()) && (reported.isPresent() || process().isAlive())) {
       refresh();
-      StateFiles.write(exitFile(), reported.orElse(Integer.toString(KILLED)));
+      AtomicWriter.STATE.write(exitFile(), reported.orElse(Integer.toString(KILLED)));
     }
     process().kill();
     awaitEnd();

@@ -12,9 +12,9 @@ import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.container.host.Commands;
 import network.assay.agent.runtime.container.host.OptIns;
 import network.assay.agent.runtime.container.host.RunFolder;
-import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.proxy.PublicAddresses;
 import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
+import network.assay.contracts.support.AtomicWriter;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -149,7 +149,7 @@ final class Firewall {
 
   private void load(String script) throws SandboxException, IOException, InterruptedException {
     Path file = folder.path().resolve("rules.nft");
-    StateFiles.write(file, script);
+    AtomicWriter.STATE.write(file, script);
     String _ = run(Optional.of(folder.netns()), "nft", "-f", file.toString());
   }
 

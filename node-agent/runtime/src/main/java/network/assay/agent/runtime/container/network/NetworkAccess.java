@@ -11,7 +11,6 @@ import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.container.host.ContainerHome;
 import network.assay.agent.runtime.container.host.OptIns;
 import network.assay.agent.runtime.container.host.RunFolder;
-import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.proxy.EgressPlan;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 import network.assay.agent.runtime.proxy.EgressProxy;
@@ -19,6 +18,7 @@ import network.assay.agent.runtime.proxy.ServedPorts;
 import network.assay.agent.runtime.proxy.ServicePort;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
+import network.assay.contracts.support.AtomicWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +70,7 @@ public final class NetworkAccess implements AutoCloseable {
   /** Writes down what names mean inside. */
   public void lay(RunFolder folder) throws IOException {
     if (rule instanceof NetworkRule.Egress egress) {
-      StateFiles.write(folder.hosts(), EgressPlan.of(egress).hosts());
+      AtomicWriter.STATE.write(folder.hosts(), EgressPlan.of(egress).hosts());
     }
   }
 

@@ -16,8 +16,8 @@ import network.assay.agent.runtime.container.podman.store.ServiceContainer;
 import network.assay.agent.runtime.container.podman.store.VolumeSeeds;
 import network.assay.agent.runtime.container.podman.store.WritableRoot;
 import network.assay.agent.runtime.container.rental.RentedMachines;
-import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.support.AtomicWriter;
 
 /**
  * Creates the services of a job around its first container, whose network namespace, control group
@@ -78,7 +78,7 @@ record PodmanServices(Podman podman, ContainerSpec spec, RunFolder folder, long 
     }
     if (ServiceContainer.areSupervised(spec)) {
       services.getLast().join(jobPid); // A renter can log in before it starts.
-      StateFiles.write(folder.supervised(), "");
+      AtomicWriter.STATE.write(folder.supervised(), "");
     } else {
       for (ServiceContainer service : services) {
         service.start(jobPid);

@@ -19,8 +19,8 @@ import network.assay.agent.runtime.container.host.Logs;
 import network.assay.agent.runtime.container.host.RunFolder;
 import network.assay.agent.runtime.container.podman.store.Podman;
 import network.assay.agent.runtime.container.podman.store.ServiceContainer;
-import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.internal.ServiceOptions;
+import network.assay.contracts.support.AtomicWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
@@ -105,7 +105,7 @@ final class ServiceSupervisor implements Engine.Supervision {
       if (!isStopping()) {
         LOG.warn("A service of run {} failed: {}", folder.run(), e.getMessage());
         if (services.values().stream().noneMatch(SupervisedService::hasStarted)) {
-          StateFiles.write(folder.stopped(), EndReason.KILLED.name());
+          AtomicWriter.STATE.write(folder.stopped(), EndReason.KILLED.name());
         }
         fail(service.container().name(), "could not be started or checked");
       }
@@ -167,7 +167,7 @@ final class ServiceSupervisor implements Engine.Supervision {
                       .formatted(
                           dependency.condition(), dependency.required(), dependency.service()));
       if (!Files.exists(met) && settle(dependency)) {
-        StateFiles.write(met, "");
+        AtomicWriter.STATE.write(met, "");
       }
       ready &= Files.exists(met);
     }

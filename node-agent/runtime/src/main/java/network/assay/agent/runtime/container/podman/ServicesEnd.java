@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import network.assay.agent.runtime.container.host.RunFolder;
 import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.support.AtomicWriter;
 
 /**
  * How a job with supervised services ended. It is written before their holder is killed.
@@ -22,6 +23,6 @@ public record ServicesEnd(int exitCode, String failure) {
   }
 
   void write(RunFolder folder) throws IOException {
-    StateFiles.write(folder.servicesEnd(), exitCode + ":" + failure);
+    AtomicWriter.STATE.write(folder.servicesEnd(), exitCode + ":" + failure);
   }
 }

@@ -10,6 +10,7 @@ import network.assay.agent.runtime.container.podman.store.Podman;
 import network.assay.agent.runtime.container.podman.store.ServiceContainer;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.internal.ServiceOptions;
+import network.assay.contracts.support.AtomicWriter;
 
 /**
  * The state of one service. Podman keeps it, except for the number of restarts, which is in a file.
@@ -148,7 +149,7 @@ final class SupervisedService {
   void restart(long jobPid) throws SandboxException, IOException, InterruptedException {
     String _ = Podman.output("init", container.init());
     restarts++;
-    StateFiles.write(container.restartsFile(), Integer.toString(restarts));
+    AtomicWriter.STATE.write(container.restartsFile(), Integer.toString(restarts));
     inspect();
     start(jobPid);
   }

@@ -23,6 +23,7 @@ import network.assay.agent.runtime.container.host.RunFolder;
 import network.assay.agent.runtime.container.podman.store.PodmanSetup;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.support.AtomicWriter;
 
 /** The volumes of rentals, from their restore to their last snapshot, and their stored inputs. */
 public record RentalDisks(ContainerHome home, PodmanSetup setup, URI store) implements RentalStorage {
@@ -41,7 +42,7 @@ public record RentalDisks(ContainerHome home, PodmanSetup setup, URI store) impl
 
   /** Takes snapshots until the returned thread is interrupted. */
   public Thread follow(ContainerSpec spec) throws IOException {
-    StateFiles.write(folder(spec.run()).unsaved(), "");
+    AtomicWriter.STATE.write(folder(spec.run()).unsaved(), "");
     return new Volume(restic(spec)).follow(Duration.ofSeconds(spec.options().setup().snapshotS()));
   }
 
@@ -93,7 +94,7 @@ public record RentalDisks(ContainerHome home, PodmanSetup setup, URI store) impl
     Files.createDirectories(
         inputs(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    StateFiles.write(inputs().resolve(run.text()), Base64.getEncoder().encodeToString(input));
+    AtomicWriter.STATE.write(inputs().resolve(run.text()), Base64.getEncoder().encodeToString(input));
   }
 
   @Override

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.container.host.Commands;
 import network.assay.agent.runtime.container.host.RunFolder;
-import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.contracts.support.AtomicWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +62,7 @@ final class Volume {
     try {
       Commands.Answer answer = locking("backup", "--quiet", "--host=assay", tag(), ".");
       Optional<String> failure = failure(answer);
-      StateFiles.write(folder.snapshots(), failure.orElse(RentalTerms.SAVED));
+      AtomicWriter.STATE.write(folder.snapshots(), failure.orElse(RentalTerms.SAVED));
       if (restic.access().prunable() && failure.isEmpty()) {
         // The next rental waits for the last snapshot, so that one repacks nothing.
         prune(
@@ -119,7 +119,7 @@ final class Volume {
     if (Files.exists(folder.resticLock())) {
       Commands.Answer _ = restic.run("unlock", "--remove-all");
     }
-    StateFiles.write(folder.resticLock(), "");
+    AtomicWriter.STATE.write(folder.resticLock(), "");
     Commands.Answer answer = restic.run(arguments);
     if (answer.ok()) {
       Files.delete(folder.resticLock());

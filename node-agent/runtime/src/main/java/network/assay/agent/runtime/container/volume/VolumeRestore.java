@@ -16,6 +16,7 @@ import network.assay.agent.runtime.container.host.ContainerUser;
 import network.assay.agent.runtime.container.host.Disk;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.admission.Resource;
+import network.assay.contracts.support.AtomicWriter;
 
 /** Puts the newest readable snapshot of a volume on a rental's disk. */
 record VolumeRestore(Restic restic, long diskBytes) {
@@ -103,7 +104,7 @@ record VolumeRestore(Restic restic, long diskBytes) {
             .POST(HttpRequest.BodyPublishers.noBody())
             .build();
     String next = send(request);
-    StateFiles.write(
+    AtomicWriter.STATE.write(
         restic.folder().restored(),
         "An earlier provider left damaged files in the volume, so %s."
             .formatted(

@@ -21,7 +21,7 @@ import network.assay.agent.runtime.container.host.ContainerUser;
 import network.assay.agent.runtime.container.host.ProcessLimits;
 import network.assay.agent.runtime.container.host.RentalTools;
 import network.assay.agent.runtime.container.network.Overlay;
-import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.support.AtomicWriter;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -135,8 +135,8 @@ public final class PodmanSetup {
       Files.createDirectories(folder);
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
     }
-    StateFiles.write(configuration(), containersConf());
-    StateFiles.write(wrapper(), wrapperScript());
+    AtomicWriter.STATE.write(configuration(), containersConf());
+    AtomicWriter.STATE.write(wrapper(), wrapperScript());
     Files.setPosixFilePermissions(wrapper(), PosixFilePermissions.fromString("rwx------"));
   }
 

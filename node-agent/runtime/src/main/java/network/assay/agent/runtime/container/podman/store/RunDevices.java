@@ -13,7 +13,7 @@ import network.assay.agent.runtime.container.host.Cdi;
 import network.assay.agent.runtime.container.host.Commands;
 import network.assay.agent.runtime.container.host.ContainerHome;
 import network.assay.agent.runtime.container.host.ContainerUser;
-import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.support.AtomicWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -55,7 +55,7 @@ public record RunDevices(ContainerHome home, RunId run) {
     Map<String, Object> spec =
         Map.of("cdiVersion", "0.5.0", "kind", Cdi.RUN_KIND, "devices", List.of(device));
     Files.createDirectories(Cdi.DYNAMIC);
-    StateFiles.write(file(), JsonMapper.shared().writeValueAsString(spec));
+    AtomicWriter.STATE.write(file(), JsonMapper.shared().writeValueAsString(spec));
   }
 
   public void remove() throws IOException {

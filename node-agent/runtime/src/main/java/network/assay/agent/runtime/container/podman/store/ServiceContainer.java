@@ -12,9 +12,9 @@ import network.assay.agent.runtime.cgroup.CgroupCounters;
 import network.assay.agent.runtime.container.host.Commands;
 import network.assay.agent.runtime.container.host.Logs;
 import network.assay.agent.runtime.container.host.RunFolder;
-import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ServiceOptions;
+import network.assay.contracts.support.AtomicWriter;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -137,7 +137,7 @@ public record ServiceContainer(Podman podman, ContainerSpec job, RunFolder folde
     changed
         .withArray("/config/namespaces")
         .removeIf(each -> each.path("type").asString("").equals("NEWNET"));
-    StateFiles.write(copy.resolve("state.json"), changed.toString());
+    AtomicWriter.STATE.write(copy.resolve("state.json"), changed.toString());
   }
 
   public static boolean areSupervised(ContainerSpec spec) {

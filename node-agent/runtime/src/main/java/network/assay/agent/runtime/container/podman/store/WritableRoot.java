@@ -11,6 +11,7 @@ import network.assay.agent.runtime.container.host.ContainerHome;
 import network.assay.agent.runtime.container.host.Disk;
 import network.assay.agent.runtime.container.host.RunFolder;
 import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.support.AtomicWriter;
 
 /** Puts the writable layer of a podman container on its run's disk, which limits it. */
 public final class WritableRoot {
@@ -34,7 +35,7 @@ public final class WritableRoot {
     if (layer == null || !upper.isAbsolute()) {
       throw new SandboxException("A writable root needs podman's storage driver overlay.");
     }
-    StateFiles.write(folder.layers(), StateFiles.read(folder.layers()).orElse("") + layer + "\n");
+    AtomicWriter.STATE.write(folder.layers(), StateFiles.read(folder.layers()).orElse("") + layer + "\n");
     Path copy = folder.disk().resolve("layer-" + layer.getFileName());
     String _ = Commands.must(TIMEOUT, "cp", "-a", layer.toString(), copy.toString());
     Disk.bind(copy, layer);
