@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import network.assay.contracts.support.AtomicWriter;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -89,6 +90,15 @@ class ArchitectureTest {
       }
     }
     assertThat(violations).isEmpty();
+  }
+
+  /** Pure modules may call these helpers, so I/O must not hide in them. */
+  @Test
+  void sharedHelpersArePureExceptTheFileWriter() {
+    assertThat(CLASSES.get(Direction.SUPPORT))
+        .filteredOn(type -> !type.getName().startsWith(AtomicWriter.class.getName()))
+        .isNotEmpty()
+        .allSatisfy(type -> assertThat(Purity.violations(type)).isEmpty());
   }
 
   @Test
