@@ -3,14 +3,23 @@ package network.assay.contracts.support;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Parses amounts such as {@code $5}, {@code 0.50}, {@code 0,50} and {@code 1e3} to base units. */
+/** Parses amounts such as {@code 5}, {@code $5} and {@code 0.50} to base units. */
 public final class DollarText {
   /** The unit of a number that consists only of digits. */
   public enum Bare {
     DOLLARS,
     BASE_UNITS
+  }
+
+  /** A notation that is refused unless the caller allows it. */
+  public enum Notation {
+    /** Such as {@code 0,50}. The ambiguous {@code 1,000} is still refused. */
+    DECIMAL_COMMA,
+    /** Such as {@code 1e3}, and whatever else {@link BigDecimal} reads. */
+    SCIENTIFIC
   }
 
   private static final int DECIMALS = 6;
@@ -21,14 +30,15 @@ public final class DollarText {
   private static final int DIGITS_MAX = 71;
 
   private static final Pattern DIGITS = Pattern.compile("[0-9]+");
-  private static final Pattern DECIMAL_COMMA = Pattern.compile("[0-9]*,[0-9]*");
+  private static final Pattern WITH_POINT = Pattern.compile("[0-9]*(\\.[0-9]*)?");
+  private static final Pattern WITH_COMMA = Pattern.compile("[0-9]*,[0-9]*");
   private static final Pattern AMBIGUOUS_COMMA = Pattern.compile("[1-9][0-9]{0,2},[0-9]{3}");
 
   private DollarText() {}
 
-  /** Like {@link #parse(String, Bare, int)}, for any amount that a token can represent. */
-  public static BigInteger parse(String text, Bare bare) {
-    return parse(text, bare, DIGITS_MAX);
+  /** Parses any amount that a token can represent. */
+  public static BigInteger parse(String text, Bare bare, Notation... allowed) {
+    return parse(text, bare, DIGITS_MAX, allowed);
   }
 
   /**
@@ -37,9 +47,9 @@ public final class DollarText {
    * @param digitsMax the most digits that the whole dollars may have
    * @throws IllegalArgumentException with a message for the person who wrote the text
    */
-  public static BigInteger parse(String text, Bare bare, int digitsMax) {
+  public static BigInteger parse(String text, Bare bare, int digitsMax, Notation... allowed) {
     String typed = text.strip();
-    BigDecimal number = number(typed).orElseThrow(() -> malformed(typed));
+    BigDecimal number = number(typed, Set.of(allowed)).orElseThrow(() -> malformed(typed));
     boolean inBaseUnits = bare == Bare.BASE_UNITS && DIGITS.matcher(typed).matches();
     BigDecimal dollars = inBaseUnits ? number.movePointLeft(DECIMALS) : number;
     if (dollars.signum() < 0 || dollars.stripTrailingZeros().scale() > DECIMALS) {
@@ -54,26 +64,32 @@ public final class DollarText {
   }
 
   /** Bounds the length and the exponent, because arithmetic on 1e99999999 takes minutes. */
-  private static Optional<BigDecimal> number(String typed) {
+  private static Optional<BigDecimal> number(String typed, Set<Notation> allowed) {
     if (typed.length() > CHARS_MAX) {
       return Optional.empty();
     }
-    String plain = withDecimalPoint(typed.startsWith("$") ? typed.substring(1) : typed);
+    String digits = typed.startsWith("$") ? typed.substring(1) : typed;
+    refuseAmbiguous(digits);
+    if (allowed.contains(Notation.DECIMAL_COMMA) && WITH_COMMA.matcher(digits).matches()) {
+      digits = digits.replace(',', '.');
+    }
+    if (!allowed.contains(Notation.SCIENTIFIC) && !WITH_POINT.matcher(digits).matches()) {
+      return Optional.empty();
+    }
     try {
-      return Optional.of(new BigDecimal(plain))
+      return Optional.of(new BigDecimal(digits))
           .filter(number -> number.scale() >= -CHARS_MAX && number.scale() <= CHARS_MAX);
     } catch (NumberFormatException e) {
       return Optional.empty();
     }
   }
 
-  private static String withDecimalPoint(String number) {
+  private static void refuseAmbiguous(String number) {
     if (AMBIGUOUS_COMMA.matcher(number).matches()) {
       throw new IllegalArgumentException(
           "The amount %s is ambiguous. Write %s, or %s if the comma marks decimals."
               .formatted(number, number.replace(",", ""), number.replace(',', '.')));
     }
-    return DECIMAL_COMMA.matcher(number).matches() ? number.replace(',', '.') : number;
   }
 
   private static IllegalArgumentException malformed(String typed) {

@@ -46,11 +46,18 @@ class DollarTextTest {
         .withMessageContaining("such as 0.50");
   }
 
+  @ParameterizedTest
+  @CsvSource({"1e3, DECIMAL_COMMA", "'1,5', SCIENTIFIC"})
+  void aNotationMustBeAllowed(String text, DollarText.Notation other) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> DollarText.parse(text, DollarText.Bare.DOLLARS, other));
+  }
+
   @Test
   void theCallerBoundsTheDigits() {
     assertThat(DollarText.parse("99.999999", DollarText.Bare.DOLLARS, 2)).isEqualTo(99_999_999);
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> DollarText.parse("1e2", DollarText.Bare.DOLLARS, 2))
+        .isThrownBy(() -> DollarText.parse("100", DollarText.Bare.DOLLARS, 2))
         .withMessageContaining("at most 2 digits");
   }
 
@@ -62,6 +69,6 @@ class DollarTextTest {
   }
 
   private static BigInteger dollars(String text) {
-    return DollarText.parse(text, DollarText.Bare.DOLLARS);
+    return DollarText.parse(text, DollarText.Bare.DOLLARS, DollarText.Notation.values());
   }
 }

@@ -24,7 +24,8 @@ public final class Money {
    */
   static BigInteger read(String typed) {
     try {
-      return DollarText.parse(typed, DollarText.Bare.DOLLARS, DIGITS_MAX);
+      return DollarText.parse(
+          typed, DollarText.Bare.DOLLARS, DIGITS_MAX, DollarText.Notation.DECIMAL_COMMA);
     } catch (IllegalArgumentException e) {
       throw RefusedException.malformed("MALFORMED_NUMBER", String.valueOf(e.getMessage()));
     }

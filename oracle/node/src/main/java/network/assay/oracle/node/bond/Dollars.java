@@ -11,7 +11,7 @@ public final class Dollars {
   /** Whole tokens to base units; refuses what is negative or does not come out even. */
   public static BigInteger parse(String text) {
     try {
-      return DollarText.parse(text, DollarText.Bare.DOLLARS);
+      return DollarText.parse(text, DollarText.Bare.DOLLARS, DollarText.Notation.SCIENTIFIC);
     } catch (IllegalArgumentException e) {
       throw new OracleProblem(String.valueOf(e.getMessage()), e);
     }

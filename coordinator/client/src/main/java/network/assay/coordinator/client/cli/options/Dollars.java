@@ -11,7 +11,7 @@ public final class Dollars {
   /** Refuses an amount that is not a whole number of base units. */
   public static BigInteger toBaseUnits(String text) {
     try {
-      return DollarText.parse(text, DollarText.Bare.DOLLARS);
+      return DollarText.parse(text, DollarText.Bare.DOLLARS, DollarText.Notation.SCIENTIFIC);
     } catch (IllegalArgumentException e) {
       throw new ConsumerException("MALFORMED_AMOUNT", String.valueOf(e.getMessage()), e);
     }
