@@ -164,7 +164,7 @@ class JoiningTest {
 
     assertThat(error("careless", "stake add 101")).contains("$101.00", "$100.00", "wallet faucet");
     for (String amount : List.of("1e3", "1,5", "0.0000001", "ten")) {
-      assertThat(error("careless", "stake add " + amount)).contains("such as 12.5");
+      assertThat(error("careless", "stake add " + amount)).contains("such as 0.50");
     }
     assertThat(error("careless", "stake add 0")).contains("more than 0");
     assertThat(error("careless", "stake unbond all")).contains("only $0.00");
