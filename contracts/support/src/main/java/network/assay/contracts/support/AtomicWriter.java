@@ -19,7 +19,9 @@ import java.util.UUID;
  * new. A write that fails keeps the old file and deletes the draft.
  */
 public final class AtomicWriter {
-  /** Without options, permissions follow the umask, the folder must exist and nothing is flushed. */
+  /**
+   * Without options, permissions follow the umask, the folder must exist and nothing is flushed.
+   */
   public enum Option {
     /** The file has mode 600 from its first byte. */
     OWNER_ONLY,

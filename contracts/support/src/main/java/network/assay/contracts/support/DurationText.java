@@ -53,6 +53,8 @@ public final class DurationText {
       totalMs = totalMs.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unitMs)));
     }
     BigInteger steps = totalMs.divide(BigDecimal.valueOf(stepMs), 0, rounding).toBigInteger();
-    return steps.bitLength() < Long.SIZE ? OptionalLong.of(steps.longValue()) : OptionalLong.empty();
+    return steps.bitLength() < Long.SIZE
+        ? OptionalLong.of(steps.longValue())
+        : OptionalLong.empty();
   }
 }

@@ -28,7 +28,17 @@ class DurationTextTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"", "h", "-1h", "1h30", "1,000s", "1w", "500ms", "1e999999999s", "999999999999999d"})
+      strings = {
+        "",
+        "h",
+        "-1h",
+        "1h30",
+        "1,000s",
+        "1w",
+        "500ms",
+        "1e999999999s",
+        "999999999999999d"
+      })
   void malformedDurationsAreRefused(String text) {
     assertThat(DurationText.seconds(text, DurationText.Bare.SECONDS)).isEmpty();
   }

@@ -389,7 +389,9 @@ final class VerifyCommand implements Callable<Integer> {
       out()
           .printf(
               "  %s %-14s %s%n",
-              check.passed() ? "ok  " : "FAIL", check.name(), PrintableText.of(check.detail(), "?"));
+              check.passed() ? "ok  " : "FAIL",
+              check.name(),
+              PrintableText.of(check.detail(), "?"));
     }
     @Nullable PackedVerdict verdict = offline.verdict();
     if (verdict != null) {

@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.coordinator.client.inference.InferenceClient;
-import network.assay.testchain.devnet.AssayHome;
 import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.function.Executable;
 import tools.jackson.databind.JsonNode;

@@ -87,7 +87,8 @@ class DemoTest {
   }
 
   private static void checkChats(List<DemoReport.ChatRow> chats) {
-    assumeFalse(chats.isEmpty(), "The jobs passed, but the chats need the model hub and llama.cpp.");
+    assumeFalse(
+        chats.isEmpty(), "The jobs passed, but the chats need the model hub and llama.cpp.");
     assertThat(chats)
         .allMatch(chat -> Long.parseLong(chat.paid()) > 0)
         .extracting(

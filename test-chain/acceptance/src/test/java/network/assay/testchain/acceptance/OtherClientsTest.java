@@ -3,7 +3,6 @@ package network.assay.testchain.acceptance;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -43,8 +42,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(1800)
 class OtherClientsTest {
   private static final Path AGENTS = Path.of("agents").toAbsolutePath();
-  private static final Path ROUTER_REQUESTS =
-      TestInputs.path("router-requests");
+  private static final Path ROUTER_REQUESTS = TestInputs.path("router-requests");
   private static final String FRAMEWORKS = "frameworks.txt";
 
   @TempDir static Path folder;

@@ -32,7 +32,8 @@ final class Modules {
           "node-agent", "agent",
           "test-chain", "testchain");
 
-  private static final Pattern TEST_CODE = Pattern.compile(".*(/(test|fixture)-classes/|-tests\\.jar!).*");
+  private static final Pattern TEST_CODE =
+      Pattern.compile(".*(/(test|fixture)-classes/|-tests\\.jar!).*");
 
   static final Path ROOT = repositoryRoot();
   static final JavaClasses CLASSES =

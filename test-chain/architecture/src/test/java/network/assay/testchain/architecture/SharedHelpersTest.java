@@ -11,10 +11,6 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import network.assay.contracts.support.AtomicWriter;
-import network.assay.contracts.support.DollarText;
-import network.assay.contracts.support.DurationText;
-import network.assay.contracts.support.PrintableText;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 

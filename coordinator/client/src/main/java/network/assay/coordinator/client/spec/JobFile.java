@@ -169,8 +169,7 @@ public record JobFile(
   private static JobFile refused(int line, String format, List<String> settings) {
     String sentence =
         "Assay cannot carry over from this %s: %s.".formatted(format, String.join("; ", settings));
-    return invalid(
-        new SpecProblem(Math.max(1, line), 1, "", PrintableText.of(sentence, "?")));
+    return invalid(new SpecProblem(Math.max(1, line), 1, "", PrintableText.of(sentence, "?")));
   }
 
   private static JobFile invalid(SpecProblem problem) {

@@ -121,8 +121,7 @@ public final class UnitRunner {
   private String logTail(ContainerOutcome outcome) throws IOException {
     try (InputStream log = sandbox.log(RUN)) {
       log.skipNBytes(outcome.log().bytes() - LOG_TAIL_BYTES);
-      return PrintableText.of(new String(log.readNBytes(LOG_TAIL_BYTES), UTF_8), " ")
-          .strip();
+      return PrintableText.of(new String(log.readNBytes(LOG_TAIL_BYTES), UTF_8), " ").strip();
     }
   }
 

@@ -11,8 +11,6 @@ import java.util.function.Function;
 import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.client.store.Store;
 import network.assay.contracts.protocol.Address;
-import network.assay.contracts.protocol.inference.Payload;
-import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.node.chain.Chain;
 import network.assay.oracle.node.inference.engines.Auditors;
 import network.assay.oracle.node.inference.market.AuditContext;

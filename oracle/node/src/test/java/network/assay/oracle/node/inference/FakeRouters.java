@@ -24,7 +24,8 @@ public final class FakeRouters implements Routers {
   public static final long TIMEOUT_S = 600;
 
   /** In the order of their delivery. */
-  public final Map<Bytes32, ModelAnswer> answers = Collections.synchronizedMap(new LinkedHashMap<>());
+  public final Map<Bytes32, ModelAnswer> answers =
+      Collections.synchronizedMap(new LinkedHashMap<>());
 
   public final Set<Bytes32> refunded = ConcurrentHashMap.newKeySet();
   public volatile boolean hasSpareGas = true;

@@ -1,18 +1,15 @@
 package network.assay.oracle.tools.attest;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Optional;
 import network.assay.oracle.verify.attest.Claim;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.policy.FamilyRules;
-import network.assay.oracle.verify.fixture.vectors.Vectors;
 import network.assay.testchain.fixtures.PublicData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -31,7 +31,8 @@ public final class SchedulerBenchCommand extends BenchmarkCommand {
     if (AzureTrace.find(home).isEmpty()) {
       err()
           .println(
-              "SKIPPED: real arrivals. Only the synthetic mix is measured. " + PublicData.missing(AzureTrace.FOLDER));
+              "SKIPPED: real arrivals. Only the synthetic mix is measured. "
+                  + PublicData.missing(AzureTrace.FOLDER));
     }
     return new SchedulerBench(home, Math.clamp(milliseconds, 100, 60_000)).run();
   }

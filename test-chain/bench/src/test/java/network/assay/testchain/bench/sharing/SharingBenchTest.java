@@ -1,14 +1,11 @@
 package network.assay.testchain.bench.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.scheduler.AzureTrace;
-import network.assay.testchain.devnet.AssayHome;
 import network.assay.testchain.fixtures.PublicData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,8 +15,7 @@ class SharingBenchTest {
   @Test
   void aShortRunReportsEveryMixBesideItsPeer() {
     Path traces = PublicData.assume(AzureTrace.FOLDER);
-    List<AzureTrace.Row> trace =
-        AzureTrace.rows(traces.resolve(SharingBench.TRACE_FILE));
+    List<AzureTrace.Row> trace = AzureTrace.rows(traces.resolve(SharingBench.TRACE_FILE));
 
     BenchReport report = new SharingBench(trace, 12, 101).run();
 

@@ -16,7 +16,8 @@ import network.assay.coordinator.client.ConsumerException;
  */
 record OwnOrders(Path orders, Path agentFolder) {
   void add(Bytes32 order) throws IOException {
-    AtomicWriter.PRIVATE.write(marker(order), agentFolder.toString().getBytes(StandardCharsets.UTF_8));
+    AtomicWriter.PRIVATE.write(
+        marker(order), agentFolder.toString().getBytes(StandardCharsets.UTF_8));
   }
 
   /** Returns the hash if an AI agent made this order, and throws otherwise. */

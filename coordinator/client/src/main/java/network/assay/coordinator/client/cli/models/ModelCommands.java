@@ -162,8 +162,8 @@ public final class ModelCommands implements Runnable {
         List<String> cells = new ArrayList<>();
         cells.add(column.replaceAll("([A-Z])", " $1").toUpperCase(Locale.ROOT));
         // Any account can register a model, so its text must not control the terminal.
-        models.forEach(model ->
-            cells.add(PrintableText.of(model.getOrDefault(column, "-").toString(), "?")));
+        models.forEach(
+            model -> cells.add(PrintableText.of(model.getOrDefault(column, "-").toString(), "?")));
         int width = cells.stream().mapToInt(String::length).max().orElseThrow();
         for (int i = 0; i < cells.size(); i++) {
           lines.get(i).append(cells.get(i)).repeat(' ', width + 2 - cells.get(i).length());

@@ -51,7 +51,8 @@ public record Allowance(String key, String per, BigInteger limit, BigInteger use
   }
 
   public void saveAsBudget(Path proxyFolder) throws IOException {
-    AtomicWriter.with(OWNER_ONLY, FLUSH_FILE).write(proxyFolder.resolve(BUDGET_FILE), JsonMapper.shared().writeValueAsBytes(this));
+    AtomicWriter.with(OWNER_ONLY, FLUSH_FILE)
+        .write(proxyFolder.resolve(BUDGET_FILE), JsonMapper.shared().writeValueAsBytes(this));
   }
 
   public BigInteger left() {

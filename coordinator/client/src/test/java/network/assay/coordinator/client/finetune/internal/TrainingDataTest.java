@@ -2,7 +2,6 @@ package network.assay.coordinator.client.finetune.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -187,8 +186,7 @@ class TrainingDataTest {
         .allMatch(
             line -> line.contains(json("'tools':[{'type':'function','function':{'name':'keeper'")));
     assertThat(input("kto.jsonl").lines()).hasSize(6).noneMatch(line -> line.contains("Go away"));
-    assertThat(input("kto.jsonl").notices())
-        .contains("Left out: 6 examples whose label is false.");
+    assertThat(input("kto.jsonl").notices()).contains("Left out: 6 examples whose label is false.");
     assertThatThrownBy(() -> input("dpo-trl.jsonl"))
         .hasMessageContaining("line 1: These are preference pairs");
   }

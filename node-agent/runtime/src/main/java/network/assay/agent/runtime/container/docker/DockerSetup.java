@@ -109,7 +109,8 @@ public record DockerSetup(DockerClient client, Optional<String> unfit, String de
 
   /** Docker runs containers as a user that no image lists. */
   public static void writePasswd(RunFolder folder) throws IOException {
-    String entry = USER + ":x:" + ContainerUser.OWNER + ":" + ContainerUser.OWNER + "::/tmp:/bin/sh\n";
+    String entry =
+        USER + ":x:" + ContainerUser.OWNER + ":" + ContainerUser.OWNER + "::/tmp:/bin/sh\n";
     Files.writeString(folder.passwd(), "root:x:0:0:root:/root:/bin/sh\n" + entry);
     Files.setPosixFilePermissions(folder.passwd(), PosixFilePermissions.fromString("rw-r--r--"));
   }

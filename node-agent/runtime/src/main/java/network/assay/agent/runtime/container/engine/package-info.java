@@ -1,4 +1,6 @@
-/** The interface of a container engine, and the code that watches and ends any engine's container. */
+/**
+ * The interface of a container engine, and the code that watches and ends any engine's container.
+ */
 @NullMarked
 package network.assay.agent.runtime.container.engine;
 

@@ -164,9 +164,7 @@ public final class Cdi {
       if (Files.isDirectory(folder)) {
         try (Stream<Path> files = Files.list(folder).sorted()) {
           for (Path file : files.filter(Cdi::isSpec).toList()) {
-            read(file)
-                .filter(spec -> !RUN_KIND.equals(spec.get("kind")))
-                .ifPresent(specs::add);
+            read(file).filter(spec -> !RUN_KIND.equals(spec.get("kind"))).ifPresent(specs::add);
           }
         }
       }

@@ -149,7 +149,8 @@ public final class Disk {
 
   private static final long FULL_BELOW_BYTES = 16 * 1024;
 
-  public static void unmount(RunFolder folder) throws SandboxException, InterruptedException, IOException {
+  public static void unmount(RunFolder folder)
+      throws SandboxException, InterruptedException, IOException {
     unmount(folder.disk());
     Files.deleteIfExists(folder.disk());
     Files.deleteIfExists(folder.diskImage());

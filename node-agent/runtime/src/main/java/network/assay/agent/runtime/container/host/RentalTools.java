@@ -83,7 +83,8 @@ public final class RentalTools {
   }
 
   /** Files are replaced by renaming, because running rentals have the folder mounted. */
-  public static void install(Path tools) throws SandboxException, IOException, InterruptedException {
+  public static void install(Path tools)
+      throws SandboxException, IOException, InterruptedException {
     for (String name : PROGRAMS) {
       copyWithLibraries(find(name), tools.resolve("libexec/" + name), tools);
     }
@@ -132,7 +133,8 @@ public final class RentalTools {
   private static void writeWrapper(Path file, String shell, List<String> command)
       throws IOException {
     Files.createDirectories(file.getParent());
-    AtomicWriter.STATE.write(file, "#!" + shell + "\nexec " + String.join(" ", command) + " \"$@\"\n");
+    AtomicWriter.STATE.write(
+        file, "#!" + shell + "\nexec " + String.join(" ", command) + " \"$@\"\n");
   }
 
   public static Path find(String program) throws SandboxException {

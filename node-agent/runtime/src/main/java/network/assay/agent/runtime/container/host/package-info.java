@@ -1,4 +1,6 @@
-/** What every engine uses on the host: its settings and programs, and a run's folder, disk and log. */
+/**
+ * What every engine uses on the host: its settings and programs, and a run's folder, disk and log.
+ */
 @NullMarked
 package network.assay.agent.runtime.container.host;
 

@@ -106,7 +106,8 @@ public final class OpenNetwork implements AutoCloseable {
   }
 
   /** Ends the run's Nebula and slirp4netns, if it has them, and releases the namespace. */
-  public static void remove(RunFolder folder) throws SandboxException, IOException, InterruptedException {
+  public static void remove(RunFolder folder)
+      throws SandboxException, IOException, InterruptedException {
     Overlay.stop(folder);
     String pid = StateFiles.read(folder.slirp()).orElse("").strip();
     // Another process may have the id by now.

@@ -42,7 +42,11 @@ record PodmanOptions(
   List<String> ofJob() throws IOException {
     List<String> words =
         new ArrayList<>(
-            List.of("--cidfile=" + folder.engineId(), "--network=none", PodmanSetup.UID_MAP, PodmanSetup.GID_MAP));
+            List.of(
+                "--cidfile=" + folder.engineId(),
+                "--network=none",
+                PodmanSetup.UID_MAP,
+                PodmanSetup.GID_MAP));
     words.addAll(mounts(spec.options().setup().mounts()));
     if (spec.options().has(ContainerFeature.WRITABLE_ROOT)) {
       // As in Docker, every user and every service can listen on a low port.

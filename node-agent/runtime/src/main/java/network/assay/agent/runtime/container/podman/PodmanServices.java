@@ -52,7 +52,8 @@ record PodmanServices(Podman podman, ContainerSpec spec, RunFolder folder, long 
       if (!EndMessages.isAboutTheJob(complaint)) {
         throw new SandboxException("podman failed with " + answer.exitCode() + ": " + complaint);
       }
-      boolean mayQuoteSecret = ServiceContainer.areSupervised(service.job()) && complaint.contains("exec: ");
+      boolean mayQuoteSecret =
+          ServiceContainer.areSupervised(service.job()) && complaint.contains("exec: ");
       String why =
           mayQuoteSecret
               ? "its program was not found in the image, or is not executable"

@@ -26,7 +26,8 @@ import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.support.AtomicWriter;
 
 /** The volumes of rentals, from their restore to their last snapshot, and their stored inputs. */
-public record RentalDisks(ContainerHome home, PodmanSetup setup, URI store) implements RentalStorage {
+public record RentalDisks(ContainerHome home, PodmanSetup setup, URI store)
+    implements RentalStorage {
   private static final Duration TIMEOUT = Duration.ofHours(6);
 
   public static boolean hasVolume(ContainerSpec spec) {
@@ -94,7 +95,8 @@ public record RentalDisks(ContainerHome home, PodmanSetup setup, URI store) impl
     Files.createDirectories(
         inputs(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    AtomicWriter.STATE.write(inputs().resolve(run.text()), Base64.getEncoder().encodeToString(input));
+    AtomicWriter.STATE.write(
+        inputs().resolve(run.text()), Base64.getEncoder().encodeToString(input));
   }
 
   @Override

@@ -34,7 +34,8 @@ public final class Certifier {
   private final Enclaves enclaves;
   private final SecureRandom random = new SecureRandom();
 
-  public Certifier(AuditContext context, FollowedWindows windows, GasRations rations, Enclaves enclaves) {
+  public Certifier(
+      AuditContext context, FollowedWindows windows, GasRations rations, Enclaves enclaves) {
     this.rations = rations;
     this.context = context;
     this.windows = windows;

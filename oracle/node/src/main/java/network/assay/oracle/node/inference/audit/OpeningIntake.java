@@ -41,7 +41,8 @@ public final class OpeningIntake {
 
   private final Semaphore complaints = new Semaphore(COMPLAINTS_MAX);
 
-  public OpeningIntake(AuditContext context, Openings openings, Reruns reruns, FollowedWindows windows) {
+  public OpeningIntake(
+      AuditContext context, Openings openings, Reruns reruns, FollowedWindows windows) {
     this.reruns = reruns;
     this.context = context;
     this.openings = openings;

@@ -59,7 +59,8 @@ public final class Clearances {
 
   private final Set<Address> running = ConcurrentHashMap.newKeySet();
 
-  public Clearances(AuditContext context, FollowedWindows windows, ClearanceVoter voter, Peers peers) {
+  public Clearances(
+      AuditContext context, FollowedWindows windows, ClearanceVoter voter, Peers peers) {
     this.context = context;
     this.windows = windows;
     this.voter = voter;

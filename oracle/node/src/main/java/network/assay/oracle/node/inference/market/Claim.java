@@ -119,7 +119,8 @@ public record Claim(
   }
 
   /** Refuses a signature that is not {@code signer}'s; {@code what} names the message. */
-  public static void requireSignature(Bytes32 digest, ByteString signature, Address signer, String what) {
+  public static void requireSignature(
+      Bytes32 digest, ByteString signature, Address signer, String what) {
     if (!isSigned(digest, signature, signer)) {
       throw Refusal.invalid(
           "WRONG_SIGNATURE", "The " + what + " " + digest + " is not signed by " + signer + ".");

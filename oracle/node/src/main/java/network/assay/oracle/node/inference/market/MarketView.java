@@ -169,7 +169,8 @@ public final class MarketView {
   }
 
   /** The sampling rules of a committed window, with the block that holds it now. */
-  public AuditSampling freshSampling(Bytes32 id, InferenceState.Window window, InferenceWindow terms) {
+  public AuditSampling freshSampling(
+      Bytes32 id, InferenceState.Window window, InferenceWindow terms) {
     commitBlocks.remove(commitKey(id, window));
     return sampling(id, window, terms);
   }

@@ -27,7 +27,8 @@ import network.assay.oracle.node.operate.OperatorStatus;
  */
 public final class QuestionCommittee implements AutoCloseable {
   static final ModelQuestion LONG_TEXT = ModelQuestion.text(FakeAuditor.MODEL, "Write.", 256);
-  public static final ModelQuestion DIGIT = ModelQuestion.integer(FakeAuditor.MODEL, "A digit?", 0, 9);
+  public static final ModelQuestion DIGIT =
+      ModelQuestion.integer(FakeAuditor.MODEL, "A digit?", 0, 9);
   static final int SEVEN = 7;
 
   /** The longest that oracles wait for a provider. */

@@ -1,13 +1,11 @@
 package network.assay.oracle.verify.attest.eventlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import network.assay.oracle.verify.attest.Appraisal;
 import network.assay.oracle.verify.attest.Claim;

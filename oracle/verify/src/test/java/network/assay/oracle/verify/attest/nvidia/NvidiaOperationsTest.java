@@ -1,9 +1,7 @@
 package network.assay.oracle.verify.attest.nvidia;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import network.assay.oracle.verify.attest.bench.NvidiaOperations;
 import network.assay.oracle.verify.fixture.vectors.Vectors;

@@ -1,13 +1,11 @@
 package network.assay.oracle.verify.attest.nvidia;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.attest.Anchor;
 import network.assay.oracle.verify.attest.Appraisal;

@@ -28,8 +28,7 @@ public record ServiceContainer(Podman podman, ContainerSpec job, RunFolder folde
 
   /** All but the job's first container. */
   public static List<ServiceContainer> all(Podman podman, ContainerSpec job, RunFolder folder) {
-    int count =
-        job.options().setup().services().size() + (areSupervised(job) ? 1 : 0);
+    int count = job.options().setup().services().size() + (areSupervised(job) ? 1 : 0);
     return IntStream.range(0, count)
         .mapToObj(number -> new ServiceContainer(podman, job, folder, number))
         .toList();

@@ -21,7 +21,8 @@ public record VolumeSeeds(RunFolder folder, List<ContainerSetup.Mount> empty) {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   /** Call it before the container is initialized, which creates mount points in the volumes. */
-  public static VolumeSeeds of(RunFolder folder, List<ContainerSetup.Mount> mounts, List<String> noCopy) {
+  public static VolumeSeeds of(
+      RunFolder folder, List<ContainerSetup.Mount> mounts, List<String> noCopy) {
     return new VolumeSeeds(
         folder,
         mounts.stream()

@@ -35,7 +35,8 @@ public final class WritableRoot {
     if (layer == null || !upper.isAbsolute()) {
       throw new SandboxException("A writable root needs podman's storage driver overlay.");
     }
-    AtomicWriter.STATE.write(folder.layers(), StateFiles.read(folder.layers()).orElse("") + layer + "\n");
+    AtomicWriter.STATE.write(
+        folder.layers(), StateFiles.read(folder.layers()).orElse("") + layer + "\n");
     Path copy = folder.disk().resolve("layer-" + layer.getFileName());
     String _ = Commands.must(TIMEOUT, "cp", "-a", layer.toString(), copy.toString());
     Disk.bind(copy, layer);
@@ -58,7 +59,8 @@ public final class WritableRoot {
   }
 
   /** Gives podman its own folders back, so that it can remove the containers. */
-  public static void release(RunFolder folder) throws SandboxException, IOException, InterruptedException {
+  public static void release(RunFolder folder)
+      throws SandboxException, IOException, InterruptedException {
     for (String layer : StateFiles.read(folder.layers()).orElse("").lines().toList()) {
       Disk.unmount(Path.of(layer, "merged"));
       Disk.unmount(Path.of(layer));

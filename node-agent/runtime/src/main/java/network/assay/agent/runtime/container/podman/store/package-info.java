@@ -1,4 +1,6 @@
-/** The agent's own Podman store and the calls to it, which the engine, rentals and volumes share. */
+/**
+ * The agent's own Podman store and the calls to it, which the engine, rentals and volumes share.
+ */
 @NullMarked
 package network.assay.agent.runtime.container.podman.store;
 
