@@ -11,16 +11,25 @@ echo "Recording in $folder"
 (cd "$release/test-chain/acceptance/clients" && node install.mjs)
 jars=$(sed -n 's/^"\(.*\)"$/\1/p' "$release/test-chain/devnet/target/runtime.args")
 cd "$folder"
-printf -- '-cp "classes:%s"' "$jars" >classpath
-released() {
-  "$JAVA_HOME/bin/java" @classpath -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED \
-    -Dassay.home="$release" -Dassay.recorder="$here" -Dassay.log=assay.log "$@"
-}
 set -- "$here"/*.java "$here/$commit"/*.java
 case $commit in
   de007ee | 3562fd2f) ;;
   *) set -- "$@" "$here"/inference/*.java ;;
 esac
+if [ "$commit" = 96a5422a ]; then
+  # StandInSeller comes from the release's tests, and needs these libraries.
+  for library in org.awaitility:awaitility:4.3.0 org.hamcrest:hamcrest:3.0; do
+    mvn -B -q -N -f "$release" dependency:copy -Dartifact="$library" -DoutputDirectory="$folder/libraries"
+  done
+  jars=$jars$(printf ':%s' "$folder"/libraries/*.jar)
+  set -- "$@" "$here/ba69dd80/RentalRecords.java" "$here/ba69dd80/QuestionRecords.java" \
+    -sourcepath "$release/test-chain/acceptance/src/test/java:$release/node-agent/app/src/fixtures/java"
+fi
+printf -- '-cp "classes:%s"' "$jars" >classpath
+released() {
+  "$JAVA_HOME/bin/java" @classpath -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED \
+    -Dassay.home="$release" -Dassay.recorder="$here" -Dassay.log=assay.log "$@"
+}
 "$JAVA_HOME/bin/javac" @classpath -proc:none -d classes "$@"
 sh "$release/docs/examples/image.sh" images/busybox
 released network.assay.testchain.devnet.Main
@@ -33,18 +42,23 @@ node -e 'const state = JSON.parse(fs.readFileSync("chain/state.json"));
   for (const { info } of state.transactions) info.traces = [];
   fs.writeFileSync("chain/state.json", JSON.stringify(state));'
 find oracle-? agent-honest -name '*.db' -exec sqlite3 {} VACUUM \;
-find . -maxdepth 3 -name '*.json' -exec sed -i -e "s|$folder|@FOLDER@|g" -e 's|/tmp/assay-worker[0-9]*|@FOLDER@|g' \
-  -e "s|${XDG_CACHE_HOME:-$HOME/.cache}|@FOLDER@/cache|g" {} +
+find . orders/* -maxdepth 3 -name '*.json' -exec sed -i -e "s|$folder|@FOLDER@|g" -e 's|/tmp/assay-worker[0-9]*|@FOLDER@|g' \
+  -e "s|${XDG_CACHE_HOME:-$HOME/.cache}|@FOLDER@/cache|g" -e 's|/run/netns/|@FOLDER@/|g' {} +
 set -- answers.json deployment.json chain/state.json ./*.sql results orders coordinator oracle-0 oracle-1 agent-honest \
   init-*/*.json keys/funder.key keys/consumer.key keys/coordinator.key keys/provider-honest.key
 [ ! -d proxy ] || set -- "$@" proxy manifest.json keys/token-buyer.key stations/honest/batches stations/honest/*.json
 # A window is cleared by a quorum, so this release keeps all four oracles.
 [ ! -f windows.json ] || set -- "$@" oracle-2 oracle-3 windows.json deposit.json program.json proxy-answers.json data out
 if [ -f rentals.json ]; then
-  sed -i -e "s|$folder|@FOLDER@|g" -e "s|'[^']*/bin/java'|'@JAVA@'|" orders/rentals/ssh_config
-  sed -i 's|-cp "[^"]*"|-cp "@CLASS_PATH@"|' orders/rentals/java-arguments
-  set -- "$@" rentals.json volume.json checkpoint.json calibration.json conversation.json question.json \
-    measurements.json tallies.json stations/link/*.json stations/disk/*.json
+  find orders -name ssh_config -exec sed -i -e "s|$folder|@FOLDER@|g" -e "s|'[^']*/bin/java'|'@JAVA@'|" {} +
+  find orders -name java-arguments -exec sed -i 's|-cp "[^"]*"|-cp "@CLASS_PATH@"|' {} +
+  set -- "$@" rentals.json volume.json question.json
+fi
+[ ! -f tallies.json ] || set -- "$@" checkpoint.json calibration.json conversation.json measurements.json tallies.json \
+  stations/link/*.json stations/disk/*.json
+if [ -f warning.json ]; then
+  sqlite3 seller.db VACUUM
+  set -- "$@" warning.json seller.db team-proxy named-keys.json services.json cluster-order.json
 fi
 tar --owner=0 --group=0 --numeric-owner --exclude='*lock' --exclude=operator.json --exclude=id_ed25519 \
-  -czf "$here/../$commit.tar.gz" "$@"
+  --exclude=coordinator/services --exclude=coordinator/clusters -czf "$here/../$commit.tar.gz" "$@"

@@ -54,8 +54,12 @@ class InferenceRecorder extends Recorder {
     CourtParams court = CourtParams.development();
     MarketParams market = MARKET.liableFor(DevnetPrograms.LIABILITY_WINDOW_S);
     Devnet made = (Devnet) create.newInstance(FOLDER, providers, progress, market, court, 4);
-    UnaryOperator<DeploymentPlan> calendar = ShortCalendar.SECONDS::applyTo;
-    return (Devnet) call(made, "prepared", ANVIL, (Runnable) () -> call(made, "deploy", calendar));
+    UnaryOperator<DeploymentPlan> plan = this::adjust;
+    return (Devnet) call(made, "prepared", ANVIL, (Runnable) () -> call(made, "deploy", plan));
+  }
+
+  DeploymentPlan adjust(DeploymentPlan plan) {
+    return ShortCalendar.SECONDS.applyTo(plan);
   }
 
   @Override
