@@ -85,7 +85,7 @@ record FourthFormat(ReleasedData data, AssayContracts contracts) {
   }
 
   /**
-   * Two oracles sent a transaction after they last stored their balance. At their start they move
+   * Some oracles sent a transaction after they last stored their balance. At their start they move
    * its cost from that balance to a day's spending.
    */
   void theOraclesGasIsAccountedFor(Map<String, Rows> stored) throws IOException, SQLException {

@@ -79,6 +79,12 @@ final class ReleasedData implements AutoCloseable {
         "UPDATE holdings SET until_at = now() + interval '1 day' WHERE holder LIKE 'volume/%'");
   }
 
+  /** From 0.5.0, a volume has an expiry of its own, and demand is deleted after a day. */
+  void keepVolumeRecordsAndDemand() throws SQLException {
+    execute("coordinator", "UPDATE volumes SET until_at = now() + interval '1 day'");
+    execute("coordinator", "UPDATE inference_demand SET slot_s = slot_s + " + TEN_YEARS_S);
+  }
+
   /** The configurations of the oracles that the archive holds. */
   List<Path> oracleConfigs() {
     return IntStream.range(0, 4).mapToObj(layout::oracleConfig).filter(Files::exists).toList();
@@ -134,8 +140,12 @@ final class ReleasedData implements AutoCloseable {
   }
 
   private List<Path> files(String... endings) throws IOException {
-    try (Stream<Path> all = Files.walk(layout.folder(), 3)) {
-      return all.filter(path -> Stream.of(endings).anyMatch(path.toString()::endsWith)).toList();
+    try (Stream<Path> all = Files.walk(layout.folder(), 3);
+        Stream<Path> orders = Files.walk(layout.orders())) {
+      return Stream.concat(all, orders)
+          .distinct()
+          .filter(path -> Stream.of(endings).anyMatch(path.toString()::endsWith))
+          .toList();
     }
   }
 

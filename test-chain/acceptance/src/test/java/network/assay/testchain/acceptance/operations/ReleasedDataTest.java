@@ -194,6 +194,37 @@ class ReleasedDataTest {
     thirdFormatOpens().theWindowsAndTheDepositFinish();
   }
 
+  @Test
+  void release050OpensWholeWithItsKeysServiceClusterAndWarning() throws Exception {
+    unpack("96a5422a");
+    data.keepVolumes();
+    data.keepVolumeRecordsAndDemand();
+    ReleasedMachines machines = new ReleasedMachines(data);
+    machines.theServiceKeepsItsAddressTokenAndBudget();
+    machines.theClusterKeepsItsNodesAndItsOrder();
+    machines.turnHostingOff();
+
+    Map<String, Rows> stored = opensWhole("content", "gas_balance.wei", "gas_day.spent_wei");
+    assertThat(doctor()).doesNotContain("inference debt", "lost callbacks", "order of choices");
+    modelAndReadingsDecode();
+    reportsRecompute(3, 1);
+    FourthFormat records = new FourthFormat(data, contracts);
+    records.theOraclesGasIsAccountedFor(stored);
+    records.theContractsQuestionHasItsAnswer();
+    ReleasedRental rental = new ReleasedRental(data, coordinator, http);
+    rental.theOldSshConfigReachesTheCoordinator();
+    rental.itIsListedAsBefore();
+    rental.itsVolumeIsServedWhole();
+    ReleasedWarning warning = new ReleasedWarning(data);
+    warning.theStrikesAreKeptAndWereOnlyRefunded(contracts.inference());
+    warning.everyOracleServesItsStoredWarning(stored);
+    warning.theWarnedAgentKeepsItsSaleAtTheReducedTier();
+    ReleasedKeys keys = new ReleasedKeys(data, coordinator, http);
+    keys.theyKeepTheirLimitsAndTheirSpending();
+    keys.onlyItsOwnKeyOpensAStoredResponse(contracts.deployment());
+    thirdFormatOpens();
+  }
+
   /** Leaves the chain making blocks. */
   private ThirdFormat thirdFormatOpens() throws Exception {
     for (Path receipt : list(data.file("proxy/receipts"))) {
