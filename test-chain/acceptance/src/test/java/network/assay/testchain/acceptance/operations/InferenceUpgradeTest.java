@@ -46,7 +46,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The real agent and proxy of releases 0.2.0 and 0.3.0 trade on their market, and then move to
- * today's. Those of 0.4.0 trade through today's oracles and coordinator.
+ * today's. Those of 0.4.0 and 0.5.0 trade through today's oracles and coordinator.
  */
 @Tag("integration")
 @Tag("deep")
@@ -87,12 +87,25 @@ class InferenceUpgradeTest {
       throws Exception {
     try (ReleasedNetwork network = deploy(Release.FOURTH, folder)) {
       removeLaterSettings("spareOracles");
-      assertThat(network.doctorNotes(devnet.layout().deployment()))
-          .noneMatch(note -> note.contains("inference debt") || note.contains("retire-inference"));
-      devnet.startServices(true);
-      try (Service _ = startAgent()) {
-        aSaleIsPaid();
-      }
+      tradeWithoutAnUpgrade(network);
+    }
+  }
+
+  @Test
+  @Timeout(3_600)
+  void release050TradesOnItsOwnMarket(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
+      throws Exception {
+    try (ReleasedNetwork network = deploy(Release.FIFTH, folder)) {
+      tradeWithoutAnUpgrade(network);
+    }
+  }
+
+  private void tradeWithoutAnUpgrade(ReleasedNetwork network) throws Exception {
+    assertThat(network.doctorNotes(devnet.layout().deployment()))
+        .noneMatch(note -> note.contains("inference debt") || note.contains("retire-inference"));
+    devnet.startServices(true);
+    try (Service _ = startAgent()) {
+      aSaleIsPaid();
     }
   }
 

@@ -21,6 +21,7 @@ record Release(Path home, String commit) {
   static final String SECOND = "3562fd2f";
   static final String THIRD = "a368f783";
   static final String FOURTH = "ba69dd80";
+  static final String FIFTH = "96a5422a";
 
   private record Program(String module, String main) {}
 
