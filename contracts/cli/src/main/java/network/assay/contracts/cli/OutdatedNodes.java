@@ -10,7 +10,7 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.network.SaleStatus;
 
-/** Names the nodes whose releases have known faults, from a coordinator's untrusted status. */
+/** Names the nodes with faults that an update closes, from a coordinator's untrusted status. */
 final class OutdatedNodes {
   private static final String CHECK = "known fault (outdated nodes)";
   private static final String UPDATE =

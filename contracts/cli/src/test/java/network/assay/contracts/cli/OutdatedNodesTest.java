@@ -76,7 +76,7 @@ class OutdatedNodesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {AssayVersion.NUMBER, "0.4.1", "0.10.0", "1.0.0"})
+  @ValueSource(strings = {AssayVersion.NUMBER, "0.4.1", "0.5.0-SNAPSHOT", "0.10.0", "1.0.0"})
   void aCurrentNetworkHasNoFinding(String version) {
     assertThat(findings(version, List.of(), List.of(), 0)).isEmpty();
   }
