@@ -6,6 +6,7 @@
   <parent><groupId>network.assay</groupId><artifactId>assay-oracle</artifactId><version>0.6.0-SNAPSHOT</version></parent>
   <artifactId>assay-inference</artifactId>
   <description>Inference formats for every role: manifests, requests, responses and transcripts</description>
+  <properties><test.jitLevel>1</test.jitLevel></properties>
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId></dependency>

@@ -3,16 +3,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { ClassArchive } from "./class-archive.mjs";
 import { helperJar } from "./helper-jar.mjs";
-import {
-  argumentFile,
-  buildFolder,
-  classpathFile,
-  isBuilt,
-  JAVA_HOME,
-  jitLevel,
-  LARGE_PAGES,
-  testEnvironment,
-} from "./modules.mjs";
+import { jvmOptions } from "./jvm-options.mjs";
+import { argumentFile, buildFolder, classpathFile, isBuilt, JAVA_HOME, jitLevel, testEnvironment } from "./modules.mjs";
 import { OUTPUT, ROOT } from "./paths.mjs";
 import { runLogged } from "./processes.mjs";
 import { parseClassResult, skipsInLog } from "./results.mjs";
@@ -24,16 +16,8 @@ import { progress } from "./step.mjs";
  * @import { Tier } from "./tiers.mjs"
  */
 
-const JVM_OPTIONS = [
-  "-enableassertions",
-  "--enable-native-access=ALL-UNNAMED",
-  "--sun-misc-unsafe-memory-access=allow",
-  "-XX:+UseSerialGC",
-  ...LARGE_PAGES,
-  // At its default thresholds, the optimising compiler takes two fifths of a short run's CPU time.
-  ...["-XX:Tier4InvocationThreshold=100000", "-XX:Tier4MinInvocationThreshold=10000"],
-  ...["-XX:Tier4CompileThreshold=300000", "-XX:Tier4BackEdgeThreshold=400000"],
-];
+/** Classes with one of these tags use the same network, so one worker runs them in a row. */
+const NETWORK_TAGS = ["shared", "sharedInference"];
 /** A further JVM for the same module has to start and warm up, which pays only for this much work. */
 const MIN_SECONDS_PER_WORKER = 45;
 const MAX_TRACE_LINES = 60;
@@ -80,8 +64,8 @@ export class Suite {
 
   /** What a worker claims at once, longest first: one class, or all classes that share a network. */
   groups() {
-    const shared = this.classes.filter(({ tags }) => tags.includes("shared"));
-    return [shared, ...this.classes.filter((each) => !shared.includes(each)).map((each) => [each])]
+    const shared = NETWORK_TAGS.map((tag) => this.classes.filter(({ tags }) => tags.includes(tag)));
+    return [...shared, ...this.classes.filter((each) => !shared.flat().includes(each)).map((each) => [each])]
       .filter((group) => group.length > 0)
       .map((group) => ({
         names: group.map(({ name }) => name).sort(),
@@ -136,8 +120,8 @@ export class Suite {
     this.archive ??= new ClassArchive(basename(this.folder), libraries, this.folder);
     const classpath = [...libraries, ...own, ...modules, workerJar(libraries)].join(":");
     const tags = this.tier.tagExpression;
-    const jit = `-XX:TieredStopAtLevel=${this.hashesCheckpoints() ? 4 : jitLevel(this.path)}`;
-    const options = [...JVM_OPTIONS, ...this.jvmOptions, jit, this.archive.jvmOption(), "-cp", classpath];
+    const usual = jvmOptions(this.hashesCheckpoints() ? "4" : jitLevel(this.path));
+    const options = [...usual, ...this.jvmOptions, this.archive.jvmOption(), "-cp", classpath];
     const selectors = new Map(this.classes.map(({ name, methods = [] }) => [name, [name, ...methods].join("#")]));
     const groups = this.groups().map(({ names }) => names.map((name) => selectors.get(name)).join());
     const args = [...options, "TestWorker", this.resultFolder, tags, ...groups];

@@ -61,6 +61,7 @@ import tools.jackson.databind.json.JsonMapper;
  * is refunded, and so is one whose consumer says nothing.
  */
 @Tag("integration")
+@Tag("shared")
 class ContainerJobTest {
   private static final BigInteger PRICE = BigInteger.valueOf(500_000);
   private static final BigInteger PER_SECOND = BigInteger.valueOf(100);
@@ -71,13 +72,14 @@ class ContainerJobTest {
 
   @TempDir private static Path shared;
   private static String image;
+  private static SharedNetwork network;
   private static Devnet devnet;
   private static ConsumerClient consumer;
 
   /** The engine under test, which is also the name of its provider. */
   private String provider;
 
-  /** Starts one network with a provider for each engine that works on this machine. */
+  /** Starts a provider for each engine that works on this machine. */
   @BeforeAll
   static void start() throws Exception {
     Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwx--x--x"));
@@ -98,7 +100,8 @@ class ContainerJobTest {
       }
     }
     Assumptions.assumeFalse(providers.isEmpty(), () -> "SKIPPED: " + unavailable);
-    devnet = Devnet.start(StoryChain.kind(), shared.resolve("net"), providers, PROGRESS);
+    network = SharedNetwork.join(providers);
+    devnet = network.devnet();
     consumer = devnet.consumerClient();
   }
 
@@ -106,7 +109,7 @@ class ContainerJobTest {
   static void stop() throws Exception {
     if (devnet != null) {
       consumer.close();
-      devnet.close();
+      network.close();
     }
     if (homes.containsKey("podman")) {
       Sandboxes.dropImages(homes.get("podman"));

@@ -33,9 +33,10 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * One network with real models for all inference stories of a test process. A class declares {@code
- * ExtendWith(InferenceNetwork.Shared.class)} and takes it as a parameter. Requests go to the honest
- * provider unless they are pinned to another. Every role has the limits of a free RPC plan.
+ * A network with real models, which the classes tagged {@code sharedInference} share. A class
+ * declares {@code ExtendWith(InferenceNetwork.Shared.class)} and takes it as a parameter. Requests
+ * go to the honest provider unless they are pinned to another. Every role has the limits of a free
+ * RPC plan.
  */
 record InferenceNetwork(Devnet devnet, FaultProxy hosted, MoneyStory story)
     implements AutoCloseable {
@@ -118,14 +119,16 @@ record InferenceNetwork(Devnet devnet, FaultProxy hosted, MoneyStory story)
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     devnet.close();
     hosted.close();
-    var _ = FileSystemUtils.deleteRecursively(devnet.layout().folder());
+    var _ = FileSystemUtils.deleteRecursively(devnet.layout().folder().toFile());
   }
 
-  /** Starts the network on first use, and stops it after the last test. */
+  /** Starts the network on first use. {@link SharedFixtures} stops it. */
   static final class Shared implements ParameterResolver {
+    private static InferenceNetwork running;
+
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
       return parameter.getParameter().getType() == InferenceNetwork.class;
@@ -133,10 +136,17 @@ record InferenceNetwork(Devnet devnet, FaultProxy hosted, MoneyStory story)
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-      return context
-          .getRoot()
-          .getStore(ExtensionContext.Namespace.GLOBAL)
-          .computeIfAbsent(InferenceNetwork.class, _ -> start(), InferenceNetwork.class);
+      if (running == null) {
+        running = start();
+      }
+      return running;
+    }
+
+    static void stop() {
+      if (running != null) {
+        running.close();
+        running = null;
+      }
     }
   }
 }

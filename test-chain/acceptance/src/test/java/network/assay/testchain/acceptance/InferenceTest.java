@@ -59,6 +59,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Real models on the real engine, sold per token by honest and dishonest providers. */
 @Tag("integration")
+@Tag("sharedInference")
 @ExtendWith(InferenceNetwork.Shared.class)
 class InferenceTest extends ConsumerStories {
   @AutoClose private static final FreePlans HOSTED = new FreePlans();

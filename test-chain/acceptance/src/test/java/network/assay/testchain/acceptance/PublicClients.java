@@ -63,6 +63,7 @@ final class PublicClients {
   JsonNode java(String program) throws Exception {
     Path folder = FOLDER.resolve("java");
     Path classPath = scratch.resolve("java.classpath");
+    environment.put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     run(
         folder,

@@ -37,6 +37,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Wallets and contracts ask a real model through both routers. */
 @Tag("integration")
+@Tag("sharedInference")
 @ExtendWith(InferenceNetwork.Shared.class)
 class QuestionsTest {
   private static final String CAPITAL = "What is the capital of France?";

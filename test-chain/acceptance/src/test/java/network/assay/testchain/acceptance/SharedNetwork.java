@@ -15,11 +15,6 @@ import network.assay.contracts.service.Json;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
-import org.junit.platform.engine.TestTag;
-import org.junit.platform.launcher.LauncherSession;
-import org.junit.platform.launcher.LauncherSessionListener;
-import org.junit.platform.launcher.TestExecutionListener;
-import org.junit.platform.launcher.TestIdentifier;
 import org.springframework.util.FileSystemUtils;
 
 /**
@@ -82,33 +77,11 @@ public record SharedNetwork(Devnet devnet, List<ProviderSetup> providers) implem
     }
   }
 
-  /**
-   * Stops the network before any other class and at the end, because it uses CPU time when idle.
-   */
-  public static final class Lifetime implements LauncherSessionListener, TestExecutionListener {
-    @Override
-    public void launcherSessionOpened(LauncherSession session) {
-      session.getLauncher().registerTestExecutionListeners(this);
-    }
-
-    @Override
-    public void executionStarted(TestIdentifier test) {
-      if (test.getParentId().isPresent() && !test.getTags().contains(TestTag.create("shared"))) {
-        stop();
-      }
-    }
-
-    @Override
-    public void launcherSessionClosed(LauncherSession session) {
-      stop();
-    }
-
-    private static void stop() {
-      if (running != null) {
-        running.close();
-        FileSystemUtils.deleteRecursively(running.layout().folder().toFile());
-        running = null;
-      }
+  static void stop() {
+    if (running != null) {
+      running.close();
+      FileSystemUtils.deleteRecursively(running.layout().folder().toFile());
+      running = null;
     }
   }
 }

@@ -18,6 +18,8 @@ public final class JavaCommand {
     command.addAll(
         List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx1g"));
+    // Otherwise loading the classes causes several full collections.
+    command.add("-XX:MetaspaceSize=128m");
     List<String> own = ManagementFactory.getRuntimeMXBean().getInputArguments();
     // An archive that this process writes when it exits is not ready for others.
     if (!own.contains("-XX:+AutoCreateSharedArchive")) {

@@ -48,10 +48,12 @@ import network.assay.contracts.protocol.work.EmbeddingLeaves;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.NodeCertificate;
 import network.assay.contracts.service.spring.ServiceStartException;
+import network.assay.oracle.replay.EmbeddingModel;
 import network.assay.oracle.replay.ModelRegistry;
 import network.assay.oracle.replay.OnnxModelRunner;
 import network.assay.oracle.verify.Domains;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +64,10 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("integration")
 class AgentNodeTest {
+  /** While this is open, each new agent finds the weights loaded. */
+  @AutoClose
+  static final EmbeddingModel LOADED_MODEL = EmbeddingModel.load(ModelRegistry.MINI_LM_FP32);
+
   private static final long PRICE = 1_000_000;
   private static final long STAKE = 10_000_000;
 
