@@ -10,6 +10,16 @@ concurrency:
   group: test-${{ github.ref }}
   cancel-in-progress: true
 jobs:
+  # The README's command, as a newcomer runs it: without root, and without the optional tools.
+  core:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/setup
+        with:
+          cache: core
+      - run: ./assay test --core
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 60

@@ -10,7 +10,6 @@
     <pure.phase>validate</pure.phase>
   </properties>
   <dependencies>
-    <dependency><groupId>network.assay</groupId><artifactId>assay-support</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
   </dependencies>

@@ -10,6 +10,9 @@ const LISTED_REASONS = [
   /Helm is missing/,
   /Besu is not installed/,
   /It runs with --chain besu/,
+  // With --chain besu.
+  /It needs Anvil/,
+  /Besu cannot advance its time/,
   // Only some machines have BF16 instructions.
   /vLLM's kernels for this checkpoint need a CPU with/,
 ];

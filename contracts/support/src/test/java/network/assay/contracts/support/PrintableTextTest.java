@@ -14,15 +14,17 @@ class PrintableTextTest {
     String control = Character.toString(codePoint);
 
     assertThat(PrintableText.of("a" + control + "b", "?")).isEqualTo("a?b");
+    assertThat(PrintableText.ofProse("a" + control + "b", "?", "")).isEqualTo("a?b");
     assertThat(PrintableText.of("日" + control + "本", "$")).isEqualTo("日$本");
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0xad, 0x200b, 0x200d, 0x200f, 0xfeff, 0xe0041})
-  void invisibleCharactersCannotDisguiseAnAsciiName(int codePoint) {
+  @ValueSource(ints = {0xad, 0x200b, 0x200d, 0x200f, 0xfe0f, 0xfeff, 0xe0041})
+  void invisibleCharactersCannotDisguiseAName(int codePoint) {
     String hidden = Character.toString(codePoint);
 
     assertThat(PrintableText.of(hidden + "a" + hidden + "b" + hidden, "?")).isEqualTo("?a?b?");
+    assertThat(PrintableText.of("é" + hidden + hidden, "?")).isEqualTo("é??");
   }
 
   @ParameterizedTest
@@ -34,12 +36,12 @@ class PrintableTextTest {
         "👩\u200d💻 ❤\ufe0f",
         "🏴\udb40\udc67\udb40\udc62\udb40\udc73\udb40\udc63\udb40\udc74\udb40\udc7f"
       })
-  void ordinaryTextAndEmojiSurvive(String text) {
-    assertThat(PrintableText.of(text, "?")).isEqualTo(text);
+  void ordinaryTextAndEmojiSurviveInProse(String text) {
+    assertThat(PrintableText.ofProse(text, "?", "")).isEqualTo(text);
   }
 
   @Test
   void theCallerMayKeepSomeControls() {
-    assertThat(PrintableText.of("a\tb\r\n", "", "\t\n")).isEqualTo("a\tb\n");
+    assertThat(PrintableText.ofProse("a\tb\r\n", "", "\t\n")).isEqualTo("a\tb\n");
   }
 }

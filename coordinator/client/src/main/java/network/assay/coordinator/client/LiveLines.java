@@ -100,7 +100,7 @@ final class LiveLines {
           default -> data.path("state").asString("");
         };
     String kind = name.equals("log") ? data.path("kind").asString("") : name;
-    return new ConsumerClient.LiveLine(kind, id, PrintableText.of(text, "?", "\t"));
+    return new ConsumerClient.LiveLine(kind, id, PrintableText.ofProse(text, "?", "\t"));
   }
 
   /** What the kernel counted for a container so far, as far as it is known. */

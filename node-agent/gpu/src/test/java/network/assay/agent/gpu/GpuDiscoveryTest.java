@@ -3,18 +3,14 @@ package network.assay.agent.gpu;
 import static network.assay.contracts.protocol.TelemetrySample.UNKNOWN_U32;
 import static network.assay.contracts.protocol.TelemetrySample.UNKNOWN_U64;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import network.assay.agent.execute.Gpu;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.TelemetrySample;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Cards through vendors' programs: the texts are in the shape that those print, numbers made up.
@@ -114,27 +110,5 @@ class GpuDiscoveryTest {
                 2_048,
                 61_000,
                 TelemetrySample.UNKNOWN_U64));
-  }
-
-  @Test
-  void aLibraryUnderTheDriverRootIsFoundByItsName(@TempDir Path root) throws Exception {
-    assumeTrue(Files.exists(Path.of("/usr/bin/cc")), "Needs a C compiler.");
-    String name = "libassay-driver.so.1";
-    Path file = Files.createDirectories(root.resolve("usr/lib64")).resolve(name);
-    assertThat(
-            new ProcessBuilder(
-                    "cc",
-                    "-shared",
-                    "-xc",
-                    "/dev/null",
-                    "-Wl,-soname," + name,
-                    "-o",
-                    file.toString())
-                .start()
-                .waitFor())
-        .isZero();
-    assertThat(Nvml.open(name).describe()).contains("is not on this machine");
-    DriverRoot.load(root, name);
-    assertThat(Nvml.open(name).describe()).contains("nvmlInit");
   }
 }

@@ -2,16 +2,18 @@ package network.assay.testchain.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.tools.OracleToolsCommand;
 import network.assay.testchain.devnet.Demo;
 import network.assay.testchain.devnet.DemoReport;
+import network.assay.testchain.devnet.HubModels;
 import network.assay.testchain.devnet.Progress;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.Tag;
@@ -83,12 +85,13 @@ class DemoTest {
               report.deployment());
       assertThat(code).as(out.toString()).isZero();
     }
-    checkChats(report.chats());
+    checkChats(report.chats(), progress);
   }
 
-  private static void checkChats(List<DemoReport.ChatRow> chats) {
-    assumeFalse(
-        chats.isEmpty(), "The jobs passed, but the chats need the model hub and llama.cpp.");
+  private static void checkChats(List<DemoReport.ChatRow> chats, Progress progress) {
+    if (chats.isEmpty()) {
+      skipWithoutModel(progress);
+    }
     assertThat(chats)
         .allMatch(chat -> Long.parseLong(chat.paid()) > 0)
         .extracting(
@@ -96,5 +99,13 @@ class DemoTest {
             DemoReport.ChatRow::audit,
             chat -> Long.parseLong(chat.refunded()) > 0)
         .containsExactly(tuple("honest", "passed", false), tuple("cheat", "failed", true));
+  }
+
+  private static void skipWithoutModel(Progress progress) {
+    try {
+      var _ = HubModels.prepare(HubModels.CHAT, progress);
+    } catch (ModelException e) {
+      abort("The jobs passed, but no chat ran. " + e.getMessage());
+    }
   }
 }

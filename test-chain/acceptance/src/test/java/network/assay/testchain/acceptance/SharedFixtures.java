@@ -15,9 +15,6 @@ public final class SharedFixtures implements LauncherSessionListener, TestExecut
   /** While these are open, a new network does not unpack, hash and load the weights again. */
   private List<EmbeddingModel> models = List.of();
 
-  /** Whether the previous class leaves its inference network to the next. */
-  private boolean isInferenceShared;
-
   @Override
   public void launcherSessionOpened(LauncherSession session) {
     session.getLauncher().registerTestExecutionListeners(this);
@@ -33,10 +30,9 @@ public final class SharedFixtures implements LauncherSessionListener, TestExecut
     if (!hasTag(test, "shared")) {
       SharedNetwork.stop();
     }
-    if (!hasTag(test, "sharedInference") || !isInferenceShared) {
+    if (!hasTag(test, "sharedInference")) {
       InferenceNetwork.Shared.stop();
     }
-    isInferenceShared = hasTag(test, "sharedInference");
     if (models.isEmpty() && hasTag(test, "integration")) {
       models =
           Stream.of(ModelRegistry.MINI_LM_FP32, ModelRegistry.MINI_LM_INT8)

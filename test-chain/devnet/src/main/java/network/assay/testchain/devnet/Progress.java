@@ -38,7 +38,8 @@ public final class Progress {
    */
   public synchronized void stream(String piece) {
     out.print(
-        (streaming ? "" : INDENT) + PrintableText.of(piece, "", "\n").replace("\n", "\n" + INDENT));
+        (streaming ? "" : INDENT)
+            + PrintableText.ofProse(piece, "", "\n").replace("\n", "\n" + INDENT));
     out.flush();
     streaming = true;
   }

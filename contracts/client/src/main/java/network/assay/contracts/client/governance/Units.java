@@ -33,6 +33,10 @@ public final class Units {
     long totalS =
         DurationText.seconds(text, DurationText.Bare.SECONDS)
             .orElseThrow(() -> expected("a duration such as 7d, 1d12h, 90m or 3600s", text));
+    // A typing error such as 1d1d, or 1m1d for a month and a day, must not become a timelock.
+    if (!text.replaceAll("[^dhms]", "").matches("d?h?m?s?")) {
+      throw expected("a duration with each unit once, the largest first, such as 1d12h", text);
+    }
     if (totalS > DURATION_MAX_S) {
       throw expected("a duration of at most " + duration(DURATION_MAX_S), text);
     }

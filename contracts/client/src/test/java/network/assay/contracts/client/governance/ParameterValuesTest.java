@@ -31,6 +31,8 @@ class ParameterValuesTest {
     "oracleBps=0.7, from 0% to 100%",
     "timelockDelayS=0, from 1s to 365d",
     "timelockDelayS=604800d, a duration of at most",
+    "timelockDelayS=1d1d, each unit once",
+    "timelockDelayS=1m1d, the largest first",
     "timelockDelayS=400d, from 1s to 365d",
     "unbondingDelayS=-1, a duration such as",
     "unbondingDelayS=, a duration such as",

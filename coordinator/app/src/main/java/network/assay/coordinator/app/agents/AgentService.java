@@ -403,6 +403,6 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
 
   /** PostgreSQL takes no NUL, and no terminal should take what an agent sends as commands. */
   public static String printable(String text) {
-    return PrintableText.of(text, " ");
+    return PrintableText.ofProse(text, " ", "");
   }
 }

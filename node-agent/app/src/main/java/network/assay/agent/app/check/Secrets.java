@@ -90,6 +90,6 @@ public final class Secrets {
       clean = clean.replace(value, REMOVED);
     }
     clean = ANY_URL.matcher(clean).replaceAll("${scheme}${host}");
-    return PrintableText.of(KEY.matcher(clean).replaceAll(REMOVED), " ");
+    return PrintableText.ofProse(KEY.matcher(clean).replaceAll(REMOVED), " ", "");
   }
 }

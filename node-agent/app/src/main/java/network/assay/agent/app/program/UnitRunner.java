@@ -121,7 +121,8 @@ public final class UnitRunner {
   private String logTail(ContainerOutcome outcome) throws IOException {
     try (InputStream log = sandbox.log(RUN)) {
       log.skipNBytes(outcome.log().bytes() - LOG_TAIL_BYTES);
-      return PrintableText.of(new String(log.readNBytes(LOG_TAIL_BYTES), UTF_8), " ").strip();
+      return PrintableText.ofProse(new String(log.readNBytes(LOG_TAIL_BYTES), UTF_8), " ", "")
+          .strip();
     }
   }
 

@@ -57,7 +57,10 @@ public final class ImageCache {
       parse(line).ifPresent(entry -> entries.put(entry.digest(), entry));
     }
     if (entries.size() < lines.size()) {
-      LOG.warn("The image index {} is damaged. Rebuilding it from its readable lines.", ledger);
+      LOG.warn(
+          "The image index {} is damaged. Rebuilding it from its readable lines. Images that it"
+              + " no longer lists use disk space until a job loads them again or you remove them.",
+          ledger);
       write(entries.values());
     }
     return entries;

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import network.assay.contracts.support.PrintableText;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.attest.Appraisal;
 import network.assay.oracle.verify.attest.AttestException;
@@ -134,7 +136,8 @@ record Result(
 
   /** For people: a line a claim, and the verdict last. */
   void print(PrintWriter out) {
-    family.ifPresent(name -> out.println("family " + name));
+    Consumer<String> line = text -> out.println(PrintableText.of(text, " "));
+    family.ifPresent(name -> line.accept("family " + name));
     for (Claim claim : claims()) {
       String mark =
           switch (claim.outcome()) {
@@ -142,13 +145,14 @@ record Result(
             case FAILS -> "FAIL";
             case MISSING -> "open";
           };
-      out.printf("  %s %-28s %s  (expected %s)%n", mark, claim.name(), claim.got(), claim.want());
+      line.accept(
+          "  %s %-28s %s  (expected %s)".formatted(mark, claim.name(), claim.got(), claim.want()));
     }
-    ear.ifPresent(jwt -> out.println("ear " + jwt));
-    notRead.forEach(what -> out.println("NOT READ: " + what));
-    unused.forEach(file -> out.println("NOT USED: " + file));
-    tcbStatus().ifPresent(status -> out.println("TCB status " + status + " " + advisories()));
-    out.println(
+    ear.ifPresent(jwt -> line.accept("ear " + jwt));
+    notRead.forEach(what -> line.accept("NOT READ: " + what));
+    unused.forEach(file -> line.accept("NOT USED: " + file));
+    tcbStatus().ifPresent(status -> line.accept("TCB status " + status + " " + advisories()));
+    line.accept(
         verdict.toUpperCase(Locale.ROOT) + (code == ACCEPTED ? "" : " " + reason + ": " + detail));
   }
 }

@@ -13,7 +13,7 @@ final class Shown {
   private Shown() {}
 
   static String line(Object text) {
-    return PrintableText.of(text.toString(), " ");
+    return PrintableText.ofProse(text.toString(), " ", "");
   }
 
   /** A labelled value. Its further lines are indented, so that none can pass for a label. */

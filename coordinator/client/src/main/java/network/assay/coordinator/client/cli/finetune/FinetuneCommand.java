@@ -125,7 +125,7 @@ public final class FinetuneCommand extends ProgramBuyer {
           notes.add(sentence);
           PrintWriter out =
               options.json() ? spec.commandLine().getErr() : spec.commandLine().getOut();
-          out.println(PrintableText.of(sentence, "?"));
+          out.println(PrintableText.ofProse(sentence, "?", ""));
         };
     TokenPreview preview = TuningPlans.check(hubModel, train, settings(), say);
     if (validation.isPresent()) {

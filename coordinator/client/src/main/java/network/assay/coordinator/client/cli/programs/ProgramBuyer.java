@@ -179,7 +179,7 @@ public abstract class ProgramBuyer implements Callable<Integer>, ProgramRun.Owne
 
   @Override
   public void say(String sentence) {
-    lines().accept(PrintableText.of(sentence, "?"));
+    lines().accept(PrintableText.ofProse(sentence, "?", ""));
   }
 
   @Override

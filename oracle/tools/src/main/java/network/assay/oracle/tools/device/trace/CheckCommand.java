@@ -81,7 +81,7 @@ public final class CheckCommand implements Callable<Integer> {
           JsonMapper.builder().enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN).build();
       out.println(mapper.writeValueAsString(report));
     } else {
-      report.text().forEach(line -> out.println(PrintableText.of(line, " ")));
+      report.text().forEach(line -> out.println(PrintableText.ofProse(line, " ", "")));
     }
     out.flush();
     return 0;
