@@ -9,7 +9,7 @@ const numberOf = (typed: string): string => typed.trim().replace(/^\$/, "");
 export function amountProblem(typed: string): string {
   const number = numberOf(typed);
   if (AMBIGUOUS_COMMA.test(number)) {
-    return `The amount ${number} is ambiguous. Write ${number.replace(",", "")}, or ${number.replace(",", ".")} if the comma marks decimals.`;
+    return `The amount ${number} is ambiguous. Write ${number.replace(",", "")}, or ${number.replace(",", ".").replace(/0$/, "")} if the comma marks decimals.`;
   }
   return AMOUNT.test(number) ? "" : "Enter an amount such as 0.50 or 5000, with at most six decimals.";
 }

@@ -86,16 +86,21 @@ public final class DollarText {
 
   private static void refuseAmbiguous(String number) {
     if (AMBIGUOUS_COMMA.matcher(number).matches()) {
+      // Many readers would take 1.000 for a thousand too.
+      String withPoint = number.replace(',', '.').replaceFirst("0$", "");
       throw new IllegalArgumentException(
           "The amount %s is ambiguous. Write %s, or %s if the comma marks decimals."
-              .formatted(number, number.replace(",", ""), number.replace(',', '.')));
+              .formatted(number, number.replace(",", ""), withPoint));
     }
   }
 
   private static IllegalArgumentException malformed(String typed) {
+    String hint =
+        typed.contains(",") ? " Use a point for decimals, and no thousands separator." : "";
     return new IllegalArgumentException(
         "The amount must be in dollars with at most %s decimals, such as 0.50 or 5000, but is \"%s\"."
-            .formatted(DECIMALS, shown(typed)));
+                .formatted(DECIMALS, shown(typed))
+            + hint);
   }
 
   private static String shown(String typed) {

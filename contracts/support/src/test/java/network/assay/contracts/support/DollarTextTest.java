@@ -39,7 +39,7 @@ class DollarTextTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'1,000', 1000, 1.000", "'$250,500', 250500, 250.500"})
+  @CsvSource({"'1,000', 1000, 1.00", "'$250,500', 250500, 250.50"})
   void anAmbiguousCommaIsRefusedWithBothSpellings(String text, String large, String small) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> dollars(text))

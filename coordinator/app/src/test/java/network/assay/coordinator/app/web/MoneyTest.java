@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class MoneyTest {
   @Test
   void aCommaThatMaySeparateThousandsIsRefused() {
-    assertThatThrownBy(() -> Money.read("1,000")).hasMessageContaining("Write 1000, or 1.000");
+    assertThatThrownBy(() -> Money.read("1,000")).hasMessageContaining("Write 1000, or 1.00 if");
   }
 
   @Test

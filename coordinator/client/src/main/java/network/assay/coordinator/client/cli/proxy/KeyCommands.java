@@ -2,12 +2,16 @@ package network.assay.coordinator.client.cli.proxy;
 
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import network.assay.contracts.service.Amounts;
+import network.assay.contracts.support.DollarText;
+import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.Output;
 import network.assay.coordinator.client.keys.internal.Allowance;
 import network.assay.coordinator.client.keys.internal.KeyLedger;
@@ -28,6 +32,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** {@code assay proxy keys}. A running proxy sees each change with its next request. */
 @Command(name = "keys", description = "Give each person an API key with its own spending limit.")
 final class KeyCommands {
+  private static final int LIMIT_DIGITS_MAX = 12;
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   /** The options of every subcommand. */
@@ -75,6 +81,8 @@ final class KeyCommands {
                   + common.data
                   + " refuses requests without a key.");
       Output.print(spec, common.json, Map.of("name", name, "key", secret), secret);
+    } catch (IOException e) {
+      throw notSaved(e, common);
     } catch (IllegalArgumentException e) {
       throw misuse(String.valueOf(e.getMessage()));
     }
@@ -122,7 +130,11 @@ final class KeyCommands {
   }
 
   private void save(NamedKey key, Common common) throws IOException {
-    keys(common).save(key);
+    try {
+      keys(common).save(key);
+    } catch (IOException e) {
+      throw notSaved(e, common);
+    }
     print(List.of(key), common);
   }
 
@@ -157,10 +169,22 @@ final class KeyCommands {
   }
 
   private BigInteger baseUnits(String dollars) {
-    if (!dollars.matches("[0-9]{1,12}([.][0-9]{1,6})?")) {
-      throw misuse("A limit needs dollars with at most six decimals, such as 2.50.");
+    try {
+      return DollarText.parse(dollars, DollarText.Bare.DOLLARS, LIMIT_DIGITS_MAX);
+    } catch (IllegalArgumentException e) {
+      throw misuse(String.valueOf(e.getMessage()));
     }
-    return Amounts.parseDollars(dollars);
+  }
+
+  /** Rethrows the failures that have an error code of their own. */
+  private static ConsumerException notSaved(IOException cause, Common common) throws IOException {
+    if (cause instanceof AccessDeniedException || cause instanceof NoSuchFileException) {
+      throw cause;
+    }
+    return new ConsumerException(
+        "CANNOT_STORE",
+        "The change was not saved in %s, so all keys work as before: %s"
+            .formatted(common.data, cause.getMessage()));
   }
 
   private CommandLine.ParameterException misuse(String message) {
