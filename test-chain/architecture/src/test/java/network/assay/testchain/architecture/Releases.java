@@ -23,7 +23,8 @@ final class Releases {
     return new ApiSnapshot(
         classPath()
             .filter(entry -> entry.startsWith(folder) && !entry.contains("/test-chain/"))
-            .filter(entry -> entry.matches(".*/target/(\\w+/)?(classes|assay-[^/]+\\.jar)"))
+            .filter(entry -> entry.matches(".*/target/([\\w-]+/)?(classes|assay-[^/]+\\.jar)"))
+            .filter(entry -> !entry.endsWith("-tests.jar"))
             .map(Path::of)
             .toList());
   }
