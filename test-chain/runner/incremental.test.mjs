@@ -134,7 +134,8 @@ test("every folder of Java sources is in a source set, and every added folder ex
 test("the POMs give javac no option that source-sets.mjs does not know", () => {
   const poms = ["", "contracts", "oracle", "coordinator", "node-agent", "test-chain", ...modulePaths()];
   const settings = poms.flatMap((path) => {
-    const pom = readFileSync(join(ROOT, path, "pom.xml"), "utf8");
+    // The runner never activates the profile for Error Prone.
+    const pom = readFileSync(join(ROOT, path, "pom.xml"), "utf8").replace(/<id>error-prone<\/id>.*?<\/profile>/s, "");
     const plugins = pom.match(/<artifactId>maven-compiler-plugin<.*?<\/plugin>/gs)?.join() ?? "";
     const options = plugins.match(/<arg>.*?<|<parameters>|<\w*[iI]ncludes>|<\w*[eE]xcludes>/g) ?? [];
     return [...options, ...(pom.match(/<maven\.compiler\.\w+>/g) ?? [])];

@@ -1,5 +1,5 @@
 // What javac compiles for a module, as the POMs declare it.
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { buildFolder, classpathFile } from "./modules.mjs";
 import { filesUnder, ROOT } from "./paths.mjs";
@@ -31,7 +31,9 @@ const pomOf = (module) => readFileSync(join(ROOT, module, "pom.xml"), "utf8");
 export function sourceFolders(module, name) {
   const { folder, goal } = SETS[name];
   if (goal === undefined) return [resolve(ROOT, module, folder)];
-  const executions = (pomOf("") + pomOf(module)).split("<execution>").filter((it) => it.includes(`<goal>${goal}<`));
+  // The root POM adds only the fixtures, in a profile that is active where their folder exists.
+  const inherited = existsSync(resolve(ROOT, module, SETS["fixture-classes"].folder)) ? pomOf("") : "";
+  const executions = (inherited + pomOf(module)).split("<execution>").filter((it) => it.includes(`<goal>${goal}<`));
   const added = executions.flatMap((it) => [...it.matchAll(/<source>(.+?)<\/source>/g)].map(([, path]) => path));
   return [folder, ...added].map((path) => resolve(ROOT, module, expand(path, module)));
 }
