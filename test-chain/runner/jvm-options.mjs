@@ -30,7 +30,14 @@ const OPTIMISE_CRYPTOGRAPHY = [
   "-XX:TypeProfileLevel=0",
 ];
 
-/** @param {string} jitLevel The property test.jitLevel of the module's POM. */
-export function jvmOptions(jitLevel) {
-  return [...COMMON, ...(jitLevel === "1" ? OPTIMISE_CRYPTOGRAPHY : OPTIMISE_HOT_CODE)];
+/** Only the networks of these modules encrypt and hash enough to repay the extra compilations. */
+const ENCRYPTING_MODULES = ["oracle/node", "test-chain/acceptance"];
+
+/**
+ * @param {string} module
+ * @param {string} jitLevel The property test.jitLevel of its POM.
+ */
+export function jvmOptions(module, jitLevel) {
+  if (jitLevel === "1" && ENCRYPTING_MODULES.includes(module)) return [...COMMON, ...OPTIMISE_CRYPTOGRAPHY];
+  return [...COMMON, ...OPTIMISE_HOT_CODE, `-XX:TieredStopAtLevel=${jitLevel}`];
 }

@@ -120,7 +120,7 @@ export class Suite {
     this.archive ??= new ClassArchive(basename(this.folder), libraries, this.folder);
     const classpath = [...libraries, ...own, ...modules, workerJar(libraries)].join(":");
     const tags = this.tier.tagExpression;
-    const usual = jvmOptions(this.hashesCheckpoints() ? "4" : jitLevel(this.path));
+    const usual = jvmOptions(this.path, this.hashesCheckpoints() ? "4" : jitLevel(this.path));
     const options = [...usual, ...this.jvmOptions, this.archive.jvmOption(), "-cp", classpath];
     const selectors = new Map(this.classes.map(({ name, methods = [] }) => [name, [name, ...methods].join("#")]));
     const groups = this.groups().map(({ names }) => names.map((name) => selectors.get(name)).join());
