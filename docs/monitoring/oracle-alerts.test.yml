@@ -56,8 +56,8 @@ tests:
         exp_alerts: [{exp_labels: {severity: page}, exp_annotations: {summary: "An oracle does not respond on its health port"}}]
   - interval: 1m
     input_series:
-      - {series: 'assay_oracle_inference_backlog{instance="a"}', values: '400x20'}
-      - {series: 'assay_oracle_inference_backlog{instance="b"}', values: '400x10 0x10'}
+      - {series: 'assay_oracle_inference_lag_seconds{instance="a"}', values: '4000x20'}
+      - {series: 'assay_oracle_inference_lag_seconds{instance="b"}', values: '4000x10 0x10'}
     alert_rule_test:
       - eval_time: 18m
         alertname: OracleAuditsBehind

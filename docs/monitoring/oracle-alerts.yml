@@ -82,7 +82,7 @@ groups:
         labels: {severity: page}
         annotations: {summary: "Less than 2 GB are free: a node that cannot write stops"}
       - alert: OracleAuditsBehind
-        expr: assay_oracle_inference_backlog > 100
+        expr: assay_oracle_inference_lag_seconds > 3600
         for: 15m
         labels: {severity: ticket}
         annotations: {summary: "Re-runs are piling up, which delays providers' pay: raise inference.workers"}

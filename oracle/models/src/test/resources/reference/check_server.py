@@ -167,6 +167,14 @@ class CheckServer(unittest.TestCase):
         self.assertEqual(passes.count, 1)
         self.assertLess(model.weights.read_bytes - before, model.weights.total_bytes)
 
+    def test_a_conversation_takes_the_room_of_its_longest_turn(self):
+        passes = Passes(self.streamed(self.publish("llama")))
+        passes._tokens_max = len(TOKENS)
+        turns = [Text(TOKENS[:end], end - 1, FLOAT32) for end in range(20, len(TOKENS) + 1)]
+        with ThreadPoolExecutor(len(turns) + 1) as threads:
+            list(threads.map(passes.states, [*turns, Text(TOKENS[1:], 0, FLOAT32)]))
+        self.assertEqual(passes.count, 2)
+
     def test_a_text_whose_caller_has_left_reads_no_weights(self):
         model = self.streamed(self.publish("llama"))
         before = model.weights.read_bytes

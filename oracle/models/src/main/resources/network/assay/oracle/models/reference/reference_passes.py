@@ -23,9 +23,11 @@ PASS_TOKENS_MAX = 1 << 19
 QUIET_SHARE = 0.05
 QUIET_MIN_S = 1.0
 COLLECT_MAX_S = 60.0
+# The turns of a long conversation arrive seconds apart, because each is rendered first.
+TOKENS_PER_QUIET_S = 20_000
 
 
-@dataclass
+@dataclass(eq=False)
 class Text:
     """Asks for the last hidden states of the tokens from `start` on."""
 
@@ -97,28 +99,37 @@ class Passes:
 
     def _work(self) -> None:
         while True:
-            texts = awaited(self._collect())
+            groups = self._collect()
             started = time.monotonic()
-            self._run(texts)
+            self._run(groups)
             self._quiet_s = max(QUIET_MIN_S, QUIET_SHARE * (time.monotonic() - started))
 
-    def _collect(self) -> list[Text]:
+    def _collect(self) -> list[list[Text]]:
         with self._arrived:
             self._arrived.wait_for(lambda: self._waiting)
             deadline = time.monotonic() + COLLECT_MAX_S
-            # Waiting saves nothing if no layer is read again.
-            while not self.model.keeps_layers and self._arrived.wait(min(self._quiet_s, deadline - time.monotonic())):
+            # Unrelated texts gain nothing by waiting if no layer is read again.
+            quiet_s = 0 if self.model.keeps_layers else self._quiet_s
+            quiet_s += len(self._waiting[0].tokens) / TOKENS_PER_QUIET_S
+            while self._arrived.wait(min(quiet_s, deadline - time.monotonic())):
                 pass
-            texts = [self._waiting.popleft()]
-            tokens = len(texts[0].tokens)
-            while self._waiting and tokens + len(self._waiting[0].tokens) <= self._tokens_max:
-                texts.append(self._waiting.popleft())
-                tokens += len(texts[-1].tokens)
-            return texts
+            return self._take_groups()
 
-    def _run(self, texts: list[Text]) -> None:
+    def _take_groups(self) -> list[list[Text]]:
+        """The oldest groups that fit into one pass. A group takes only the room of its longest text."""
+        texts = awaited(list(self._waiting))
+        groups: list[list[Text]] = []
+        tokens = 0
+        for group in sorted(by_prefix(texts), key=lambda each: min(map(texts.index, each))):
+            tokens += len(group[0].tokens)
+            if groups and tokens > self._tokens_max:
+                break
+            groups.append(group)
+        self._waiting = deque(text for text in texts if not any(text in group for group in groups))
+        return groups
+
+    def _run(self, groups: list[list[Text]]) -> None:
         self.count += 1
-        groups = by_prefix(texts)
         calls: list[LayerCall | None] = []
         for group in groups:
             threading.Thread(target=self._evaluate, args=(group,), daemon=True).start()

@@ -192,6 +192,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
         new InferenceAudits.Node(parts.key(), parts.store(), chain, parts.hardware());
     inference = audits.map(each -> new InferenceAudits(node, each, links::channel, metrics));
     metrics.gauge("inference_backlog", this::auditBacklog);
+    metrics.gauge("inference_lag_seconds", () -> inference.map(InferenceAudits::lagS).orElse(0));
     learnKnownPins();
     servers =
         Servers.start(
@@ -209,6 +210,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
             sight);
     inside = new EngineState(parts, loop, links, sight, committees, cases, metrics);
     health = new OracleHealth(inside);
+    inference.ifPresent(each -> health.watch(each::health));
     metrics.gauge("loop_backlog", loop::backlog);
     metrics.gauge("height", committees::height);
   }

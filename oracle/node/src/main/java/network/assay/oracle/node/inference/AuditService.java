@@ -83,6 +83,7 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
             .setRules(InferenceRules.VERSION)
             .setVersion(AssayVersion.NUMBER)
             .setSamplesByBlock(true)
+            .setAuditLagS(MarketAudits.lagS(markets))
             .setOutOfGas(!context.market().hasGas())
             .setServesSecondRouter(questions.filter(Questions::servesSecondRouter).isPresent());
     for (Bytes32 id : context.auditors().loaded()) {
@@ -94,6 +95,9 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
                 .addModels(Wire.bytes(id))
                 .addContextTokens(auditor.contextTokens().orElse(0))
                 .addModelRules(auditor.rules());
+            if (auditor.rules() >= InferenceRules.RATIOS) {
+              models.addDrawsPenalties(Wire.bytes(id));
+            }
             if (questions.isEmpty() || !auditor.answersQuestions()) {
               models.addCannotAnswer(Wire.bytes(id));
             }
@@ -114,7 +118,7 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
             .limit(RecentFailures.PER_DEVICE_MAX)
             .toList();
     List<SignedWarning> warnings =
-        markets.stream().flatMap(market -> market.warnings.of(device).stream()).toList();
+        markets.stream().flatMap(market -> market.warnings.ofDevice(device)).toList();
     return FailedAudits.newBuilder().addAllFailures(failures).addAllWarnings(warnings).build();
   }
 

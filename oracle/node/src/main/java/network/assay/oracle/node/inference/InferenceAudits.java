@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
+import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.client.store.Store;
 import network.assay.contracts.protocol.Address;
@@ -87,10 +88,27 @@ public final class InferenceAudits implements AutoCloseable {
     return markets.stream().mapToInt(market -> market.reruns.backlog()).sum();
   }
 
+  /** How long ago the oldest window was committed whose re-runs are unfinished. */
+  public int lagS() {
+    return MarketAudits.lagS(markets);
+  }
+
+  /** Degraded once the re-runs outlast the hold, because they then delay providers' pay. */
+  public HealthReading health() {
+    int lagS = lagS();
+    if (lagS == 0 || lagS <= markets.getFirst().context.market().params().holdS()) {
+      return HealthReading.up("audits are on time");
+    }
+    return HealthReading.degraded(
+        "audits are %d min behind, which delays providers' pay: %d responses wait for their re-run"
+            .formatted(Math.ceilDiv(lagS, 60), backlog()));
+  }
+
   public Servers.LargeServices services() {
+    AuditService ingress = new AuditService(markets, questions);
     return new Servers.LargeServices(
-        new AuditService(markets, questions),
-        new PeerService(markets, questions),
+ingress,
+        new PeerService(markets, questions, ingress),
         Messages.BYTES_MAX);
   }
 
@@ -104,7 +122,6 @@ public final class InferenceAudits implements AutoCloseable {
       market.windows.onBlock(head.timestampS());
       market.clearances.onHead(head);
       market.debts.onBlock(head.timestampS());
-      market.warningVotes.onBlock(head.timestampS());
     }
   }
 

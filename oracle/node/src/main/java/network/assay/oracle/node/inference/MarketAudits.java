@@ -15,6 +15,7 @@ import network.assay.oracle.node.inference.audit.Enclaves;
 import network.assay.oracle.node.inference.audit.FollowedWindow;
 import network.assay.oracle.node.inference.audit.FollowedWindows;
 import network.assay.oracle.node.inference.audit.GasRations;
+import network.assay.oracle.node.inference.audit.LessPreciseAnswers;
 import network.assay.oracle.node.inference.audit.OpeningIntake;
 import network.assay.oracle.node.inference.audit.Passes;
 import network.assay.oracle.node.inference.audit.SplitVotes;
@@ -27,8 +28,6 @@ import network.assay.oracle.node.inference.market.Claim;
 import network.assay.oracle.node.inference.market.Openings;
 import network.assay.oracle.node.inference.market.Peers;
 import network.assay.oracle.node.inference.rerun.Reruns;
-import network.assay.oracle.node.inference.warnings.WarningVotes;
-import network.assay.oracle.node.inference.warnings.Warnings;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 
 /** Wires the audits of one market. After an upgrade, an oracle serves two. */
@@ -40,8 +39,7 @@ final class MarketAudits {
   final Certifier certifier;
   final OpeningIntake intake;
   final Passes passes;
-  final Warnings warnings;
-  final WarningVotes warningVotes;
+  final StoredWarnings warnings;
   final Voter voter;
   final Debts debts;
   final ClearanceVoter clearanceVoter;
@@ -55,14 +53,14 @@ final class MarketAudits {
     openings = new Openings(context);
     reruns = new Reruns(context, openings);
     passes = new Passes(context);
-    warnings = new Warnings(context, openings, clock);
-    warningVotes = new WarningVotes(context, warnings, peers);
+    warnings = new StoredWarnings(context);
+    LessPreciseAnswers lessPrecise = new LessPreciseAnswers(context, peers::models);
     Ballot.Voters voters =
         (oracle, accusation) ->
             peers.ask(oracle, () -> vote(accusation), stub -> stub.accuse(accusation));
     windows =
         new FollowedWindows(
-            new WindowAudit.Tools(context, openings, reruns, passes, rations, warnings, voters));
+            new WindowAudit.Tools(context, openings, reruns, passes, rations, lessPrecise, voters));
     debts = new Debts(context);
     voter =
         new Voter(
@@ -72,7 +70,7 @@ final class MarketAudits {
             windows,
             debts,
             new SplitVotes(context, voters),
-            warnings,
+            lessPrecise,
             () -> (clock.millis() - startedMs) / 1_000);
     certifier =
         new Certifier(context, windows, rations, new Enclaves(context.domain(), hardware, clock));
@@ -87,6 +85,10 @@ final class MarketAudits {
 
   private Optional<AuditReport> report(Bytes32 window) {
     return windows.find(window).flatMap(FollowedWindow::report);
+  }
+
+  static int lagS(List<MarketAudits> markets) {
+    return markets.stream().mapToInt(market -> market.reruns.lagS()).max().orElse(0);
   }
 
   /** The market in whose domain an entry was signed; the first one refuses any other entry. */

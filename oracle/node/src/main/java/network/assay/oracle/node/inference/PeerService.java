@@ -4,18 +4,18 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.client.assay.InferenceState;
-import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.PeerPin;
+import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.Accusation;
 import network.assay.contracts.wire.AccusationAnswer;
 import network.assay.contracts.wire.AnswerProposal;
 import network.assay.contracts.wire.AnswerVerdict;
+import network.assay.contracts.wire.AuditedModels;
 import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.SignedWarning;
 import network.assay.contracts.wire.WindowReports;
-import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.inference.clearance.ClearanceVoter;
 import network.assay.oracle.node.inference.market.Messages;
 import network.assay.oracle.node.inference.questions.Questions;
@@ -24,8 +24,10 @@ import network.assay.oracle.node.inference.questions.Questions;
 final class PeerService extends OracleAuditsGrpc.OracleAuditsImplBase {
   private final List<MarketAudits> markets;
   private final Optional<Questions> questions;
+  private final AuditService ingress;
 
-  PeerService(List<MarketAudits> markets, Optional<Questions> questions) {
+  PeerService(List<MarketAudits> markets, Optional<Questions> questions, AuditService ingress) {
+    this.ingress = ingress;
     this.questions = questions;
     this.markets = markets;
   }
@@ -57,17 +59,12 @@ final class PeerService extends OracleAuditsGrpc.OracleAuditsImplBase {
 
   @Override
   public void warn(SignedWarning warning, StreamObserver<SignedWarning> reply) {
-    AuditService.respond(reply, () -> marketOf(warning).warningVotes.answer(warning));
+    AuditService.respond(reply, () -> markets.stream().flatMap(market -> market.warnings.matching(warning)).findFirst().orElseGet(SignedWarning::getDefaultInstance));
   }
 
-  private MarketAudits marketOf(SignedWarning warning) {
-    Address named = Address.of(warning.getMarket().toByteArray());
-    return markets.stream()
-        .filter(market -> market.context.domain().verifyingContract().equals(named))
-        .findFirst()
-        .orElseThrow(() ->
-            Refusal.invalid(
-                "OTHER_MARKET", "This oracle does not serve the market " + named + "."));
+  @Override
+  public void listModels(Accepted request, StreamObserver<AuditedModels> reply) {
+    ingress.listModels(request, reply);
   }
 
   /** After an upgrade, the replaced market may still have windows to clear. */

@@ -145,6 +145,8 @@ final class MetricNames {
           "height that the committee is deciding",
           "inference_backlog",
           "inference responses that wait for their re-run",
+          "inference_lag_seconds",
+          "time since the commit of the oldest window whose re-runs are unfinished",
           "jobs_open",
           "jobs that are not settled yet",
           "questions_open",

@@ -41,6 +41,7 @@ public final class InferenceSchema {
           // Zero if no ratio was measured.
           "ALTER TABLE inference_opening ADD COLUMN ratio_tokens INTEGER NOT NULL DEFAULT 0",
           "ALTER TABLE inference_request ADD COLUMN ratio BLOB",
+          // Only release 0.5.0 writes these two tables.
 """
 CREATE TABLE inference_strike(
   request BLOB PRIMARY KEY, market BLOB NOT NULL, provider BLOB NOT NULL, model BLOB NOT NULL,

@@ -2,11 +2,15 @@ package network.assay.oracle.node.inference;
 
 import static network.assay.oracle.node.inference.AuditCommittee.await;
 
+import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
+import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -160,7 +164,7 @@ public final class AnvilCommittee {
     Store store = SqliteStore.open(folder.resolve("oracle-" + oracle + ".db"));
     TransactionSender sender = sender(keys.get(oracle), store);
     Map<Address, PeerLinks.Endpoint> peers = new HashMap<>();
-    AuditCommittee.CERTIFIERS.forEach(n ->
+    AuditCommittee.ALL.forEach(n ->
         peers.put(keys.get(n).address(), new PeerLinks.Endpoint("127.0.0.1", peerPorts.get(n))));
     OracleParts parts =
         new OracleParts(
@@ -294,6 +298,15 @@ public final class AnvilCommittee {
 
   public OracleAuditsGrpc.OracleAuditsBlockingStub ingress(int oracle) {
     return OracleAuditsGrpc.newBlockingStub(ingresses.get(oracle));
+  }
+
+  /** Serves the fourth member's peer port until the result is shut down. */
+  public Server serveAsTheFourth(BindableService service) throws IOException {
+    return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", peerPorts.get(3)))
+        .sslContext(Tls.serverForPeers(tls.get(3), _ -> true))
+        .addService(service)
+        .build()
+        .start();
   }
 
   /** An oracle's peer port, as the fourth member sees it. */

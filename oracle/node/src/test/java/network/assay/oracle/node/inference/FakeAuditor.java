@@ -74,9 +74,6 @@ public final class FakeAuditor implements Auditor, RequestCodec, Auditors, NextT
   /** Whether it stands for a reference server. */
   public volatile boolean measuresRatios;
 
-  /** Whether each request has another prompt. */
-  public volatile boolean distinctPrompts;
-
   public volatile boolean isStrict;
 
   /** The model that answers questions. */
@@ -94,7 +91,6 @@ public final class FakeAuditor implements Auditor, RequestCodec, Auditors, NextT
     isStrict = false;
     contextTokens = OptionalInt.empty();
     measuresRatios = false;
-    distinctPrompts = false;
     gate.countDown();
     loaded = true;
     crashes = false;
@@ -169,7 +165,7 @@ public final class FakeAuditor implements Auditor, RequestCodec, Auditors, NextT
 
   @Override
   public long promptTag(Call call) {
-    return distinctPrompts ? Integer.toUnsignedLong(call.nonce().hashCode()) | 1 : PROMPT_TAG;
+    return PROMPT_TAG;
   }
 
   @Override

@@ -14,7 +14,7 @@ import network.assay.contracts.protocol.TypedStruct;
 
 /**
  * Says that a provider has sold a model at {@code full}, but less precisely. It is in force once
- * 2f+1 oracles have signed it. No contract reads it.
+ * 2f+1 oracles have signed it. No contract reads it, and only release 0.5.0 signs it.
  *
  * @param epoch of the committee that signs
  * @param untilS the chain time at which it expires

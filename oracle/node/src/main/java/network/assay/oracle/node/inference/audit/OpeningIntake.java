@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.wire.AuditState;
 import network.assay.contracts.wire.ResponseOpening;
@@ -20,12 +21,13 @@ import network.assay.oracle.node.inference.market.Opening;
 import network.assay.oracle.node.inference.market.Openings;
 import network.assay.oracle.node.inference.rerun.RerunQueue;
 import network.assay.oracle.node.inference.rerun.Reruns;
+import network.assay.oracle.node.store.OpeningStore.Held;
 import network.assay.oracle.node.store.WindowStore;
 import network.assay.oracle.verify.Finding;
 
 /** Takes openings from devices and complaints from anybody. Thread-safe. */
 public final class OpeningIntake {
-  /** What is stored per provider for responses that this oracle has not acknowledged. */
+  /** What is stored per provider for responses outside this oracle's samples. */
   private static final long UNACKNOWLEDGED_BYTES_MAX = 256L << 20;
 
   /** Complaints that wait must leave room in the ingress for openings. */
@@ -171,9 +173,19 @@ public final class OpeningIntake {
         .map(WindowStore.Request::window);
   }
 
+  /** Samples grow with a provider's sales, and must leave room for its trials and requested audits. */
+  private boolean isOwnSample(Held held) {
+    return windows.find(held.window()).filter(own -> held.leaf().equals(own.selected().get(held.request()))).isPresent();
+  }
+
   private void requireRoom(Opening opening) {
     Claim claim = opening.claim();
-    long bytes = openings.bytesOf(context.view().provider(claim.session().device()));
+    Address provider = context.view().provider(claim.session().device());
+    long bytes =
+        openings.all().stream()
+            .filter(held -> held.provider().equals(provider) && !isOwnSample(held))
+            .mapToLong(Held::bytes)
+            .sum();
     if (openings.find(claim.response().leaf()).isEmpty()
         && bytes + opening.message().getSerializedSize() > UNACKNOWLEDGED_BYTES_MAX) {
       throw Refusal.busy(

@@ -9,7 +9,6 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.AuditSampling;
-import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.contracts.wire.Accusation;
 import network.assay.contracts.wire.AccusationAnswer;
@@ -25,8 +24,6 @@ import network.assay.oracle.node.inference.market.Openings;
 import network.assay.oracle.node.inference.rerun.Failures;
 import network.assay.oracle.node.inference.rerun.RerunQueue;
 import network.assay.oracle.node.inference.rerun.Reruns;
-import network.assay.oracle.node.inference.warnings.Strikes;
-import network.assay.oracle.node.inference.warnings.Warnings;
 import network.assay.oracle.node.store.OpeningStore.Held;
 import network.assay.oracle.node.store.OpeningStore.Verdict;
 import network.assay.oracle.node.store.WindowStore;
@@ -38,7 +35,6 @@ public final class Voter {
 
   private static final String CANNOT_RERUN =
       "This oracle acknowledged the response, but can no longer re-run it.";
-  private static final String NO_WARNING = "The committee has not signed the warning yet.";
 
   private final AuditContext context;
   private final Openings openings;
@@ -47,7 +43,7 @@ public final class Voter {
   private final LongSupplier uptimeS;
   private final Debts debts;
   private final SplitVotes splits;
-  private final Warnings warnings;
+  private final LessPreciseAnswers lessPrecise;
 
   public Voter(
       AuditContext context,
@@ -56,11 +52,11 @@ public final class Voter {
       FollowedWindows windows,
       Debts debts,
       SplitVotes splits,
-      Warnings warnings,
+      LessPreciseAnswers lessPrecise,
       LongSupplier uptimeS) {
     this.debts = debts;
     this.splits = splits;
-    this.warnings = warnings;
+    this.lessPrecise = lessPrecise;
     this.windows = windows;
     this.context = context;
     this.openings = openings;
@@ -160,35 +156,12 @@ public final class Voter {
     }
     Verdict verdict = held.get().verdict();
     AccusationAnswer answer =
-        needsVotes(window, claim, verdict)
+        verdict.equals(Verdict.PENDING) && !canRun(claim)
             ? endorse(window, claim, accusation)
             : onOpened(window, claim, verdict, sampling, seed);
     return accusation.hasOpening()
         ? answer
         : answer.toBuilder().setOpening(openings.load(leaf).orElseThrow().message()).build();
-  }
-
-  /** Once the vote is overdue, a pass is final, so that an unsupported accusation ends. */
-  private boolean needsVotes(Bytes32 window, Claim claim, Verdict verdict) {
-    if (verdict.equals(Verdict.PENDING)) {
-      return !canRun(claim);
-    }
-    return verdict.outcome() == AuditResult.PASSED
-        && defersToRatios(claim)
-        && !context.view().isVoteOverdue(context.view().window(window));
-  }
-
-  /**
-   * The band passes less precise answers. A warned provider could otherwise avoid every penalty by
-   * selling under rules that an oracle without a reference server re-runs.
-   */
-  private boolean defersToRatios(Claim claim) {
-    return warnings.isWarned(claim)
-        && context
-            .auditors()
-            .find(claim.session().model())
-            .filter(auditor -> auditor.rules() < InferenceRules.RATIOS)
-            .isPresent();
   }
 
   private AccusationAnswer onOpened(
@@ -200,15 +173,7 @@ public final class Voter {
     if (failure.isEmpty()) {
       return declined("The response did not fail this oracle's re-run.");
     }
-    boolean sampled = sampling.samples(seed, claim.request(), claim.response());
-    return switch (warnings.judge(claim, verdict, sampled)) {
-      case PENALTY -> signed(failure.get());
-      case REFUND ->
-          sampled || warnings.takeRefund(claim)
-              ? signed(failures(window, claim).refundOnly())
-              : declined("This oracle has signed the day's small refunds for this provider.");
-      case WAIT -> willRerun(NO_WARNING);
-    };
+    return signed(lessPrecise.isOnlyRefunded(window, claim, verdict) ? failures(window, claim).refundOnly() : failure.get());
   }
 
   private AccusationAnswer awaitRerun(Bytes32 window, Claim claim) {
@@ -217,7 +182,7 @@ public final class Voter {
         List.of(claim),
         each -> RerunQueue.Entry.accused(each.response(), committedAt).inRunOf(each.request()));
     boolean works = context.auditors().findWorking(claim.session().model()).isPresent();
-    return willRerun(works ? "The re-run is not finished." : NO_ENGINE);
+    return pending(works ? "The re-run is not finished." : NO_ENGINE).toBuilder().setWillRerun(true).build();
   }
 
   private AccusationAnswer onWithheld(
@@ -241,8 +206,7 @@ public final class Voter {
   /**
    * One honest oracle's false failure and f faulty votes must not cost an honest provider a
    * penalty. An oracle with the model therefore signs one only if the response has failed its own
-   * re-run, however late that is. After any other result it signs a refund, unless it {@link
-   * #defersToRatios}.
+   * re-run, however late that is. After any other result it signs a refund.
    */
   private AccusationAnswer onOverdue(
       Bytes32 window, Claim claim, Accusation accusation, AuditFailure supported) {
@@ -254,37 +218,14 @@ public final class Voter {
       }
       return awaitRerun(window, claim);
     }
-    Strikes.Consequence consequence =
-        warnings.judge(
-            claim, own, warnings.concerns(claim, own) && isSampled(claim, accusation, supported));
-    if (consequence == Strikes.Consequence.WAIT) {
-      return willRerun(NO_WARNING);
-    }
     boolean objects =
-        consequence == Strikes.Consequence.REFUND
+        lessPrecise.isOnlyRefunded(window, claim, own)
             || owesRerun(claim)
             || (!own.equals(Verdict.PENDING)
-                && own.outcome() != AuditResult.FAILED
-                && !defersToRatios(claim));
+                && own.outcome() != AuditResult.FAILED);
     boolean refunds =
         objects || splits.isFinal(claim, ownAccusation(claim, accusation, supported), supported);
     return signed(refunds ? failures(window, claim).refundOnly() : supported);
-  }
-
-  /** The votes count too, so that a faulty accuser gets no refund by leaving out the seed. */
-  private boolean isSampled(Claim claim, Accusation accusation, AuditFailure supported) {
-    if (supported.kind() == AuditFailure.SAMPLED
-        || (supported.kind() == AuditFailure.ROUNDED_UP && !claim.request().auditRequested())) {
-      return true;
-    }
-    InferenceWindow terms = InferenceWindow.fromWords(accusation.getWindow().toByteArray());
-    InferenceState.Window state = context.view().window(supported.window());
-    boolean _ = context.view().learn(state, Messages.hashes(accusation.getSeedHashesList()));
-    return !accusation.getSeed().isEmpty()
-        && context
-            .view()
-            .sampling(supported.window(), state, terms)
-            .samples(Wire.bytes32(accusation.getSeed()), claim.request(), claim.response());
   }
 
   /** The checked accusation, with nothing that its accuser could choose to make members refuse. */
@@ -359,10 +300,6 @@ public final class Voter {
 
   private static AccusationAnswer pending(String why) {
     return AccusationAnswer.newBuilder().setPending(why).build();
-  }
-
-  private static AccusationAnswer willRerun(String why) {
-    return pending(why).toBuilder().setWillRerun(true).build();
   }
 
   private static AccusationAnswer declined(String why) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -29,8 +30,6 @@ import network.assay.oracle.node.inference.market.Openings;
 import network.assay.oracle.node.inference.rerun.Failures;
 import network.assay.oracle.node.inference.rerun.RerunQueue;
 import network.assay.oracle.node.inference.rerun.Reruns;
-import network.assay.oracle.node.inference.warnings.Strikes;
-import network.assay.oracle.node.inference.warnings.Warnings;
 import network.assay.oracle.node.store.OpeningStore.Held;
 import network.assay.oracle.node.store.OpeningStore.Verdict;
 import network.assay.oracle.node.store.WindowStore.Acknowledged;
@@ -60,7 +59,7 @@ public final class WindowAudit {
       Reruns reruns,
       Passes passes,
       GasRations rations,
-      Warnings warnings,
+      LessPreciseAnswers lessPrecise,
       Ballot.Voters voters) {}
 
   private final Tools tools;
@@ -70,6 +69,7 @@ public final class WindowAudit {
   private final Address provider;
   private final AuditSampling sampling;
   private final List<Bytes32> seedHashes;
+  private final boolean isOwn;
 
   /** Certifiers that take over a sample send its failures after its own certifier. */
   private final int extraTurns;
@@ -97,8 +97,8 @@ public final class WindowAudit {
     this.sampling = sampling;
     this.seedHashes = sampling.seedHashes();
     this.readySinceS = context.view().nowS();
-    this.extraTurns =
-        seed.equals(window.seed())
+    this.isOwn = seed.equals(window.seed());
+    this.extraTurns = isOwn
             ? 0
             : 1 + seedHashes.indexOf(AuditSampling.seedHash(window.seed()));
   }
@@ -128,16 +128,31 @@ public final class WindowAudit {
         }
       }
     } finally {
-      tools
-          .reruns()
-          .request(
-              dueReruns,
-              claim ->
-                  RerunQueue.Entry.selected(claim.response(), state.committedAt())
-                      .inRunOf(claim.request()));
-      dueReruns.clear();
+      requestReruns(state);
       demandIfDue(state); // A problem with one duty must not let the hold end.
     }
+  }
+
+  /** A run waits a while for its other turns, so that the engine reads their prefix only once. */
+  private void requestReruns(InferenceState.Window state) {
+    if (context.view().nowS() - readySinceS < context.view().deadlines().openingS()) {
+      Set<Bytes32> incomplete =
+          open.values().stream()
+              .filter(duty -> withheld.contains(duty.leaf()))
+              .map(duty -> entry(duty.claim(), state).run())
+              .collect(Collectors.toSet());
+      dueReruns.removeIf(claim -> incomplete.contains(entry(claim, state).run()));
+    }
+    tools.reruns().request(dueReruns, claim -> entry(claim, state));
+    dueReruns.clear();
+  }
+
+  private RerunQueue.Entry entry(Claim claim, InferenceState.Window state) {
+    RerunQueue.Entry alone =
+        isOwn
+            ? RerunQueue.Entry.selected(claim.response(), state.committedAt())
+            : RerunQueue.Entry.takenOver(claim.response(), state.committedAt());
+    return alone.inRunOf(claim.request());
   }
 
   /** Returns whether the duty is done. */
@@ -172,11 +187,7 @@ public final class WindowAudit {
   }
 
   private AuditFailure lenient(Duty duty, Verdict verdict, AuditFailure failure) {
-    Claim claim = duty.claim();
-    boolean sampled = sampling.samples(seed, claim.request(), claim.response());
-    return tools.warnings().judge(claim, verdict, sampled) == Strikes.Consequence.PENALTY
-        ? failure
-        : failures(duty).refundOnly();
+    return tools.lessPrecise().isOnlyRefunded(window, duty.claim(), verdict) ? failures(duty).refundOnly() : failure;
   }
 
   /** Others' passes cover only the transcript, so the counts and the text are still checked. */
@@ -234,22 +245,20 @@ public final class WindowAudit {
   }
 
   /**
-   * A demand keeps this certifier from being skipped, and lets others take over. One that only
+   * A demand keeps this certifier from being skipped, and lets others take over. One that
    * waits for its own re-runs saves that gas until half the time before a skip has passed.
    */
   private boolean needsOthers(InferenceState.Window state) {
-    boolean onlyQueued =
+    boolean isBusy =
         open.values().stream()
-            .allMatch(duty ->
+            .anyMatch(duty ->
                 context.auditors().findWorking(duty.claim().session().model()).isPresent()
                     && tools
                         .openings()
                         .find(duty.leaf())
                         .filter(held -> held.verdict().equals(Verdict.PENDING))
                         .isPresent());
-    long lateAtS =
-        context.view().deadlines().demandAtS(state) + context.market().params().voteS() / 2;
-    return !onlyQueued || context.view().nowS() >= lateAtS;
+    return !isBusy || context.view().nowS() >= context.view().busyDemandAtS(state);
   }
 
   /** Returns whether the accusation is over. */
@@ -257,11 +266,11 @@ public final class WindowAudit {
     Verdict verdict = tools.openings().find(leaf).map(Held::verdict).orElse(Verdict.PENDING);
     Optional<AuditFailure> agreed =
         Optional.ofNullable(ballots.get(leaf)).flatMap(Ballot::quorum).map(Ballot.Quorum::failure);
-    // The others must count a strike even if its failure is never sent.
+    // An agent lowers its tier only on the word of f+1 oracles, even if the refund is never sent.
     boolean needsVotes =
         agreed.isEmpty()
             && sampling.samples(seed, duty.claim().request(), duty.claim().response())
-            && tools.warnings().concerns(duty.claim(), verdict);
+            && verdict.lessPrecise();
     if (!needsVotes && !tools.rations().allows(provider, duty.claim().id())) {
       AuditFailure failure = agreed.orElse(own);
       // An insolvent provider's larger failures wait for the next day, and so does all its pay.
@@ -277,29 +286,14 @@ public final class WindowAudit {
     int applied = context.market().failure(duty.claim().id());
     if (applied != 0
         && !(applied == AuditFailure.REQUESTED && own.kind() == AuditFailure.ROUNDED_UP)) {
-      return !needsVotes || !duty.claim().request().auditRequested() || showStrike(leaf, duty);
+      return true;
     }
     return vote(leaf, duty, verdict, state);
   }
 
-  /**
-   * Those who voted on a requested audit have not seen that this seed also draws the response.
-   * Returns whether they have had their time.
-   */
-  private boolean showStrike(Bytes32 leaf, Duty duty) {
-    Ballot ballot = ballot(leaf, duty);
-    ballot.ask(accusation(leaf, duty), false);
-    return !ballot.isRecent();
-  }
-
-  private Ballot ballot(Bytes32 leaf, Duty duty) {
-    return ballots.computeIfAbsent(
-        leaf, _ -> new Ballot(context, tools.openings(), tools.voters(), window, duty));
-  }
-
   /** Returns whether the committee has rejected the failure. */
   private boolean vote(Bytes32 leaf, Duty duty, Verdict verdict, InferenceState.Window state) {
-    Ballot ballot = ballot(leaf, duty);
+    Ballot ballot = ballots.computeIfAbsent(leaf, _ -> new Ballot(context, tools.openings(), tools.voters(), window, duty));
     Optional<Ballot.Quorum> quorum = ballot.quorum();
     boolean overdue = context.view().isVoteOverdue(state);
     if (quorum.isPresent()) {

@@ -112,6 +112,11 @@ public final class MarketView {
     return params.clears() && nowS() > window.committedAt() + params.holdS() + params.voteS();
   }
 
+  /** When a certifier that is busy with its re-runs sends its demand. */
+  public long busyDemandAtS(InferenceState.Window window) {
+    return deadlines().demandAtS(window) + market.params().voteS() / 2;
+  }
+
   /** The epoch of a session. Refuses a session that was never opened. */
   public long epoch(Bytes32 session) {
     return epochs.get(session);
@@ -192,6 +197,11 @@ public final class MarketView {
         || plain
             .withBlockHash(commitBlocks.get(commitKey(id, window)))
             .audits(seed, claim.request(), claim.response());
+  }
+
+  /** The hash of the block that holds a window's commit. */
+  public Bytes32 commitBlock(Bytes32 id) {
+    return commitBlocks.get(commitKey(id, window(id)));
   }
 
   /** A reorganisation can move a commit to another block, so its hash is read again. */

@@ -1,8 +1,7 @@
 package network.assay.oracle.node.inference.market;
 
-import java.nio.ByteBuffer;
 import java.util.Optional;
-import network.assay.contracts.protocol.Keccak;
+import java.util.stream.IntStream;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.oracle.inference.chat.Transcript;
@@ -40,18 +39,10 @@ public record Opening(Claim claim, ResponseOpening message) {
         message.getTranscript().toByteArray());
   }
 
-  /**
-   * Identifies the prompt by its tokens, which many spellings of a request share. Empty if the
-   * transcript is not that of a chat.
-   */
-  public Optional<Long> promptId() {
-    return Transcript.decode(message.getTranscript().toByteArray()).map(each -> id(each.prompt()));
-  }
-
-  private static long id(int[] tokens) {
-    ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES * tokens.length);
-    bytes.asIntBuffer().put(tokens);
-    return ByteBuffer.wrap(Keccak.hash(bytes.array()).toArray()).getLong() >>> 1;
+  /** The tokens of prompt and answer. Empty if the transcript is not that of a chat. */
+  public Optional<int[]> tokens() {
+    return Transcript.decode(message.getTranscript().toByteArray())
+        .map(each -> IntStream.concat(IntStream.of(each.prompt()), IntStream.of(each.answer())).toArray());
   }
 
   /** The exact checks. */

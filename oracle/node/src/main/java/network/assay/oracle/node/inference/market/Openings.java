@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import network.assay.contracts.client.store.Store;
-import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditRatio;
 import network.assay.contracts.protocol.inference.AuditResult;
@@ -64,13 +63,6 @@ public final class Openings {
 
   public Collection<Held> all() {
     return Collections.unmodifiableCollection(held.values());
-  }
-
-  public long bytesOf(Address provider) {
-    return all().stream()
-        .filter(each -> each.provider().equals(provider))
-        .mapToLong(Held::bytes)
-        .sum();
   }
 
   public Optional<Opening> load(Bytes32 leaf) {

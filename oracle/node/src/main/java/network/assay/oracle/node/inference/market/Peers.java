@@ -9,12 +9,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.wire.Accepted;
+import network.assay.contracts.wire.AuditedModels;
 import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.oracle.node.error.Refusal;
 
 /** Calls other oracles over the mutually authenticated peer connections. Thread-safe. */
 public final class Peers {
   private static final long TIMEOUT_S = 30;
+  private static final long MODELS_TIMEOUT_S = 5;
 
   /** Consensus shares the connection and its limit of concurrent calls. */
   private static final int CALLS_PER_PEER_MAX = 4;
@@ -36,14 +39,9 @@ public final class Peers {
     if (oracle.equals(self)) {
       return local.get();
     }
-    Channel channel =
-        channels
-            .apply(oracle)
-            .orElseThrow(
-                () -> Refusal.unavailable("NOT_CONNECTED", "The oracle is not connected."));
     // The deadline includes the wait for a permit, so a silent peer builds up no backlog.
     var stub =
-        OracleAuditsGrpc.newBlockingStub(channel)
+        OracleAuditsGrpc.newBlockingStub(channel(oracle))
             .withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS)
             .withMaxInboundMessageSize(Messages.BYTES_MAX);
     Semaphore permits = calls.computeIfAbsent(oracle, _ -> new Semaphore(CALLS_PER_PEER_MAX, true));
@@ -53,5 +51,18 @@ public final class Peers {
     } finally {
       permits.release();
     }
+  }
+
+  /** Needs no permit, because the votes that hold the permits may be waiting for this answer. */
+  public AuditedModels models(Address oracle) {
+    return OracleAuditsGrpc.newBlockingStub(channel(oracle))
+        .withDeadlineAfter(MODELS_TIMEOUT_S, TimeUnit.SECONDS)
+        .listModels(Accepted.getDefaultInstance());
+  }
+
+  private Channel channel(Address oracle) {
+    return channels
+        .apply(oracle)
+        .orElseThrow(() -> Refusal.unavailable("NOT_CONNECTED", "The oracle is not connected."));
   }
 }

@@ -1,10 +1,15 @@
 package network.assay.oracle.node.inference.rerun;
 
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
@@ -29,12 +34,16 @@ final class RerunLane {
     }
   }
 
-  /** Submits up to so many audits at once, for an engine that puts them through one pass. */
-  void startPasses(int auditsMax) {
+  /**
+   * Submits up to so many audits at once, for an engine that puts them through one pass.
+   *
+   * @param textOf the tokens of a response's prompt and answer, if known; must not throw
+   */
+  void startPasses(int auditsMax, Function<Bytes32, Optional<int[]>> textOf) {
     Semaphore places = new Semaphore(auditsMax);
     repeat(() -> {
       places.acquire(); // The next turn is chosen only when it can start.
-      RerunQueue.Turn turn = queue.take(TokenLimits.REFERENCE_SERVER);
+      RerunQueue.Turn turn = withPrefixes(queue.take(TokenLimits.REFERENCE_SERVER), textOf);
       int together = Math.min(turn.leaves().size(), auditsMax);
       places.acquire(together - 1);
       threads.execute(() -> {
@@ -45,6 +54,31 @@ final class RerunLane {
         }
       });
     });
+  }
+
+  /**
+   * The engine evaluates a conversation's earlier turns as part of its longest. The tokens are
+   * compared, because a provider could give unrelated prompts one run to exceed its share.
+   */
+  private RerunQueue.Turn withPrefixes(RerunQueue.Turn turn, Function<Bytes32, Optional<int[]>> textOf) {
+    List<Bytes32> left = queue.leftOf(turn);
+    if (left.isEmpty()) {
+      return turn;
+    }
+    int[] longest = textOf.apply(turn.leaves().getFirst()).orElse(new int[0]);
+    return queue.join(
+        turn,
+        left.stream()
+            .filter(leaf -> textOf.apply(leaf).filter(text -> isPrefix(text, longest)).isPresent())
+            .toList());
+  }
+
+  private static boolean isPrefix(int[] text, int[] longer) {
+    return text.length <= longer.length && Arrays.equals(text, 0, text.length, longer, 0, text.length);
+  }
+
+  OptionalLong oldestCommitS() {
+    return queue.oldestCommitS();
   }
 
   /** Nothing starts before all are queued. */

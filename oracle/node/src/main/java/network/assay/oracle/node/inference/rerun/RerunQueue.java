@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes;
@@ -24,28 +25,40 @@ import network.assay.contracts.protocol.inference.InferenceResponse;
  * nothing that it sends later can overtake a sample. Within a window, accused responses come first,
  * and then those with the highest price per token. The waiting turns of a run are taken together.
  *
+ * <p>Samples that were taken over come after the provider's other committed audits. They do not wait
+ * for other providers, or a flood could hold an honest provider's pay for ever.
+ *
  * <p>It has at most one entry for each stored opening. Thread-safe.
  */
 public final class RerunQueue {
   private static final Comparator<Entry> URGENCY =
-      Comparator.comparingLong(Entry::committedAt)
-          .thenComparing(Entry::accused, Comparator.reverseOrder());
+      Comparator.comparing(Entry::isOwnDuty, Comparator.reverseOrder())
+          .thenComparingLong(Entry::committedAt)
+          .thenComparing(Entry::cause);
   private static final Comparator<Entry> ORDER =
       URGENCY
           .thenComparing(Entry::pricePerToken, Comparator.reverseOrder())
           .thenComparing(Entry::leaf);
 
+  /** Why a response is re-run, the most urgent first. */
+  public enum Cause {
+    /** Another oracle waits for this one's vote. */
+    ACCUSED,
+    SELECTED,
+    /** It is in the sample of another certifier. */
+    TAKEN_OVER
+  }
+
   /**
    * A re-run.
    *
    * @param committedAt the chain time of its window's commit
-   * @param accused whether another oracle is waiting for it
    * @param run shared by the turns of a conversation that were sampled together
    */
   public record Entry(
       Bytes32 leaf,
       long committedAt,
-      boolean accused,
+      Cause cause,
       double pricePerToken,
       long tokens,
       Bytes32 run) {
@@ -55,11 +68,23 @@ public final class RerunQueue {
     }
 
     public static Entry selected(InferenceResponse response, long committedAt) {
-      return of(response, committedAt, false);
+      return of(response, committedAt, Cause.SELECTED);
     }
 
     public static Entry accused(InferenceResponse response, long committedAt) {
-      return of(response, committedAt, true);
+      return of(response, committedAt, Cause.ACCUSED);
+    }
+
+    public static Entry takenOver(InferenceResponse response, long committedAt) {
+      return of(response, committedAt, Cause.TAKEN_OVER);
+    }
+
+    boolean isOwnDuty() {
+      return isCommitted() && cause != Cause.TAKEN_OVER;
+    }
+
+    private Entry withoutTokens() {
+      return new Entry(leaf, committedAt, cause, pricePerToken, 0, run);
     }
 
     boolean isCommitted() {
@@ -73,16 +98,16 @@ public final class RerunQueue {
               .map(turn ->
                   Keccak.hash(Bytes.start().raw(request.session()).u64(turn.run()).toArray()))
               .orElse(run);
-      return new Entry(leaf, committedAt, accused, pricePerToken, tokens, shared);
+      return new Entry(leaf, committedAt, cause, pricePerToken, tokens, shared);
     }
 
-    private static Entry of(InferenceResponse response, long committedAt, boolean accused) {
+    private static Entry of(InferenceResponse response, long committedAt, Cause cause) {
       long tokens = Math.max(1, response.inputTokens() + response.outputTokens());
       Bytes32 leaf = response.leaf();
       return new Entry(
           leaf,
           committedAt,
-          accused,
+          cause,
           response.amount().doubleValue() / (double) tokens,
           tokens,
           leaf);
@@ -169,7 +194,7 @@ public final class RerunQueue {
 
   private List<Bytes32> takeRun(Backlog backlog, TokenLimits limits) {
     List<Entry> taken = new ArrayList<>();
-    for (Entry entry : firstRun(backlog.waiting)) {
+    for (Entry entry : waitingRun(backlog, backlog.waiting.getFirst())) {
       if (hasRoom(backlog, entry, limits)) {
         backlog.waiting.remove(entry);
         count(backlog, entry, entry.tokens());
@@ -177,17 +202,42 @@ public final class RerunQueue {
       }
     }
     return taken.stream()
-        .sorted(Comparator.comparingLong(Entry::tokens).reversed())
         .map(Entry::leaf)
         .toList();
   }
 
-  private static List<Entry> firstRun(NavigableSet<Entry> waiting) {
-    Entry first = waiting.getFirst();
-    return waiting.stream()
-        .takeWhile(each -> each.committedAt() == first.committedAt())
+  /** The turns of this one's run that had no room. */
+  synchronized List<Bytes32> leftOf(Turn turn) {
+    return waitingRun(backlogOf(turn), running(turn.leaves().getFirst())).stream()
+        .limit(ConversationTurn.RUN_TURNS_MAX - (long) turn.leaves().size())
+        .map(Entry::leaf)
+        .toList();
+  }
+
+  /** Adds waiting re-runs that need no room, because the engine reads their tokens anyway. */
+  synchronized Turn join(Turn turn, List<Bytes32> prefixes) {
+    List<Bytes32> leaves = new ArrayList<>(turn.leaves());
+    for (Bytes32 leaf : prefixes) {
+      Entry entry = unfinished.get(leaf);
+      if (entry != null && backlogOf(turn).waiting.remove(entry)) {
+        unfinished.put(leaf, entry.withoutTokens());
+        leaves.add(leaf);
+      }
+    }
+    return new Turn(turn.provider(), leaves);
+  }
+
+  private Backlog backlogOf(Turn turn) {
+    return Objects.requireNonNull(backlogs.get(turn.provider()));
+  }
+
+  /** The longest first. */
+  private static List<Entry> waitingRun(Backlog backlog, Entry first) {
+    return backlog.waiting.stream()
+        .filter(each -> each.committedAt() == first.committedAt())
         .filter(each -> each.run().equals(first.run()))
         .limit(ConversationTurn.RUN_TURNS_MAX)
+        .sorted(Comparator.comparingLong(Entry::tokens).reversed())
         .toList();
   }
 
@@ -206,7 +256,7 @@ public final class RerunQueue {
   }
 
   public synchronized void finish(Turn turn, long tookNanos) {
-    Backlog backlog = Objects.requireNonNull(backlogs.get(turn.provider()));
+    Backlog backlog = backlogOf(turn);
     for (Bytes32 leaf : turn.leaves()) {
       Entry entry = Objects.requireNonNull(unfinished.remove(leaf));
       count(backlog, entry, -entry.tokens());
@@ -214,6 +264,11 @@ public final class RerunQueue {
     backlog.usedNanos += tookNanos;
     backlog.running--;
     notifyAll();
+  }
+
+  /** The earliest commit among this oracle's own unfinished re-runs. */
+  synchronized OptionalLong oldestCommitS() {
+    return unfinished.values().stream().filter(Entry::isOwnDuty).mapToLong(Entry::committedAt).min();
   }
 
   /** The re-runs that wait or run. */

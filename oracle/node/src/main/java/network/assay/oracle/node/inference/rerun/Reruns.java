@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.cache.BoundedMap;
@@ -67,9 +69,19 @@ public final class Reruns implements AutoCloseable {
         .removeIf(each ->
             !isPending(each.getKey())
                 || context.auditors().findWorking(each.getValue()).isPresent());
-    return deferred.size()
-        + shared.size()
-        + ownLanes.values().stream().mapToInt(RerunLane::size).sum();
+    return deferred.size() + lanes().mapToInt(RerunLane::size).sum();
+  }
+
+  /** How long ago the oldest window was committed whose re-runs are queued or running. */
+  public int lagS() {
+    OptionalLong oldestS = lanes().flatMapToLong(lane -> lane.oldestCommitS().stream()).min();
+    return oldestS.isEmpty()
+        ? 0
+        : Math.clamp(context.view().nowS() - oldestS.getAsLong(), 0, Integer.MAX_VALUE);
+  }
+
+  private Stream<RerunLane> lanes() {
+    return Stream.concat(Stream.of(shared), ownLanes.values().stream());
   }
 
   /**
@@ -104,9 +116,17 @@ public final class Reruns implements AutoCloseable {
             model,
             _ -> {
               RerunLane lane = new RerunLane(workers, this::tryRerun);
-              lane.startPasses(together.getAsInt());
+              lane.startPasses(together.getAsInt(), this::textOf);
               return lane;
             });
+  }
+
+  private Optional<int[]> textOf(Bytes32 leaf) {
+    try {
+      return openings.load(leaf).flatMap(Opening::tokens);
+    } catch (RuntimeException _) {
+      return Optional.empty(); // The re-run reports the failure.
+    }
   }
 
   private boolean isPending(Bytes32 leaf) {

@@ -135,6 +135,50 @@ class ReferenceAuditsTest {
   }
 
   @Test
+  void onlyAReferenceServerAnnouncesTheDraw() {
+    committee.auditors.get(1).measuresRatios = false;
+
+    assertThat(models(0).getDrawsPenaltiesList()).containsExactly(Wire.bytes(FakeAuditor.MODEL));
+    assertThat(models(1).getDrawsPenaltiesList()).isEmpty();
+  }
+
+  private static AuditedModels models(int oracle) {
+    return committee.ingress(oracle).listModels(Accepted.getDefaultInstance());
+  }
+
+  @Test
+  void aRunWaitsForAllItsOpenings() {
+    Opening[] served = {device.serveTurn(16), device.serve(FakeAuditor.HONEST), device.serveTurn(16)};
+    AuditCommittee.Committed window = committee.commit(BigInteger.ZERO, served);
+
+    committee.openSamples(List.of(0), window, served[0], served[1]);
+    assertThat(committee.outcome(0, served[1])).isEqualTo(AuditResult.PASSED);
+    assertThat(engine.reruns).containsExactly(served[1].claim().id());
+
+    committee.open(0, window, served[2]);
+    assertThat(served).allMatch(each -> committee.outcome(0, each) == AuditResult.PASSED);
+  }
+
+  @Test
+  void anOracleThatFallsBehindSaysByHowMuch() {
+    engine.gate = new CountDownLatch(1);
+    var _ = openToFirstOracle(device, 3);
+    AuditCommittee.await("three audits").until(() -> engine.reruns.size() == 3);
+    assertThat(healthReasons()).noneMatch(reason -> reason.contains("audits are"));
+
+    committee.pass(FakeMarket.PARAMS.holdS() + 1);
+
+    AuditCommittee.await("the lag").until(() -> models(0).getAuditLagS() > FakeMarket.PARAMS.holdS());
+    assertThat(healthReasons()).anyMatch(reason -> reason.matches("audits are 100. min behind.*: 3 responses .*"));
+    engine.gate.countDown();
+    AuditCommittee.await("no lag").until(() -> models(0).getAuditLagS() == 0);
+  }
+
+  private static List<String> healthReasons() {
+    return committee.nodes.engine(0).status().getReasonsList();
+  }
+
+  @Test
   void auditsThatWaitForAnEngineAreInTheBacklog() {
     engine.down = true;
     var _ = openToFirstOracle(device, 3);

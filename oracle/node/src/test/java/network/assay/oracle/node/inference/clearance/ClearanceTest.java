@@ -101,6 +101,27 @@ class ClearanceTest {
   }
 
   @Test
+  void aBusyCertifierKeepsItsSampleUntilVotesAreOverdue() throws Exception {
+    TestDevice dear = committee.openSession(1_000, 10_000_000);
+    List<Opening> served =
+        Stream.generate(() -> dear.serve(HONEST, InferenceRequest.AUDIT, new byte[1])).limit(24).toList();
+    Bytes32 window = committee.commit(WITH_THE_FOURTH, served);
+    committee.openSamples(window, served);
+    committee.anvil.pass(params.holdS() + params.voteS() / 2);
+    committee.demandAsTheFourth(window);
+    committee.openDemanded(window, served);
+
+    // Each oracle gets a turn to clear.
+    long untilS = committee.anvil.nowS() + params.voteS() / 10;
+    committee.passUntil("some turns", () -> committee.anvil.nowS() >= untilS);
+    assertThat(committee.auditors).allMatch(auditor -> auditor.reruns.size() < served.size());
+
+    committee.anvil.pass(params.voteS() / 2);
+    assertThat(committee.awaitPay(window)).isPositive();
+    assertThat(committee.auditors.getFirst().reruns).hasSameSizeAs(served);
+  }
+
+  @Test
   void anOutageOfTenMinutesAndARotationCostNothing() throws Exception {
     List<Opening> served = List.of(requested(HONEST), requested(HONEST));
     Bytes32 window = committee.commit(HONEST_ONES, served);

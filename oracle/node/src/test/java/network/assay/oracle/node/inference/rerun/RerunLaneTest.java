@@ -53,21 +53,46 @@ class RerunLaneTest {
         leaves.stream()
             .collect(
                 Collectors.toMap(
-                    leaf -> new RerunQueue.Entry(leaf, 1, false, 1, 1, run.orElse(leaf)),
+                    leaf -> new RerunQueue.Entry(leaf, 1, RerunQueue.Cause.SELECTED, 1, 1, run.orElse(leaf)),
                     _ -> provider)));
     return leaves;
   }
 
   @Test
   void theTurnsOfAConversationAreSubmittedTogether() {
-    lane.startPasses(8);
+    lane.startPasses(8, RerunLaneTest::unrelated);
     List<Bytes32> turns = add(FLOOD, 5, Optional.of(Bytes32.ZERO));
     AuditCommittee.await("all turns").until(() -> running.containsAll(turns));
   }
 
+  private static Optional<int[]> unrelated(Bytes32 leaf) {
+    return Optional.of(new int[] {leaf.hashCode()});
+  }
+
+  @Test
+  void aLongConversationIsOneBatchWithoutTheTurnThatIsNoPrefix() {
+    Map<Bytes32, int[]> texts = new HashMap<>();
+    for (int turn = 0; turn < 32; turn++) {
+      Bytes32 leaf = Keccak.hashUtf8("turn " + turn);
+      int tokens = 100_000 + 500 * turn;
+      texts.put(leaf, IntStream.range(0, tokens).toArray());
+      var entry = new RerunQueue.Entry(leaf, 1, RerunQueue.Cause.SELECTED, 1, tokens, Bytes32.ZERO);
+      lane.addAll(Map.of(entry, FLOOD));
+    }
+    Bytes32 stray = Keccak.hashUtf8("turn 3");
+    texts.computeIfPresent(stray, (_, text) -> new int[text.length]);
+
+    lane.startPasses(128, leaf -> Optional.ofNullable(texts.get(leaf)));
+
+    AuditCommittee.await("the batch").until(() -> running.size() >= 31);
+    assertThat(running).doesNotContain(stray);
+    ends.release(32);
+    AuditCommittee.await("all audits").until(() -> lane.size() == 0);
+  }
+
   @Test
   void aFloodFillsNoMoreThanOnePassAndAnotherProviderIsNext() {
-    lane.startPasses(8);
+    lane.startPasses(8, RerunLaneTest::unrelated);
     var _ = add(FLOOD, 100, Optional.empty());
     AuditCommittee.await("a full pass").until(() -> running.size() == 8);
     List<Bytes32> other = add(TestDevice.PROVIDER, 1, Optional.empty());
@@ -82,7 +107,7 @@ class RerunLaneTest {
     for (int i = 0; i < count; i++) {
       Bytes32 leaf = Keccak.hashUtf8(provider + " " + committedAt + " " + i);
       Bytes32 run = Keccak.hashUtf8("run " + i / 10);
-      entries.put(new RerunQueue.Entry(leaf, committedAt, false, 1, tokens, run), provider);
+      entries.put(new RerunQueue.Entry(leaf, committedAt, RerunQueue.Cause.SELECTED, 1, tokens, run), provider);
     }
     lane.addAll(entries);
     return entries.keySet().stream().map(RerunQueue.Entry::leaf).toList();
@@ -101,7 +126,7 @@ class RerunLaneTest {
       Address provider = TestDevice.key("flood " + i).address();
       var _ = addSized(provider, 200, committed ? 1 : Long.MAX_VALUE, tokens);
     }
-    lane.startPasses(128);
+    lane.startPasses(128, RerunLaneTest::unrelated);
     AuditCommittee.await("the flood").until(() -> running.size() >= together);
     List<Bytes32> other = addSized(TestDevice.PROVIDER, 1, 5, 100);
     AuditCommittee.await("the other provider").until(() -> running.containsAll(other));
@@ -114,7 +139,7 @@ class RerunLaneTest {
   @ParameterizedTest
   @ValueSource(longs = {1, Long.MAX_VALUE})
   void twentyOrdinaryAuditsStartTogether(long committedAt) {
-    lane.startPasses(128);
+    lane.startPasses(128, RerunLaneTest::unrelated);
     List<Bytes32> audits = addSized(FLOOD, 20, committedAt, 1_500);
     AuditCommittee.await("all audits").until(() -> running.containsAll(audits));
   }

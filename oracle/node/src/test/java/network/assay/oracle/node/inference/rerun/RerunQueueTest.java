@@ -105,6 +105,19 @@ class RerunQueueTest {
   }
 
   @Test
+  void aSampleThatWasTakenOverComesAfterOwnWorkAndIsNoLag() throws InterruptedException {
+    InferenceResponse early = response(1, 1_000);
+    InferenceResponse takenOver = response(1, 1_000);
+    queue.add(FLOODER, RerunQueue.Entry.early(early));
+    queue.add(FLOODER, RerunQueue.Entry.takenOver(takenOver, COMMITTED_AT - 1));
+    InferenceResponse own = add(FLOODER, 100, 1);
+
+    assertThat(queue.oldestCommitS()).hasValue(COMMITTED_AT);
+    assertThat(List.of(run(1), run(1), run(1)))
+        .containsExactly(own.leaf(), takenOver.leaf(), early.leaf());
+  }
+
+  @Test
   void theTurnsOfARunAreTakenTogetherAndTheLongestFirst() throws InterruptedException {
     var turn = new ConversationTurn(1, Bytes32.ZERO, 7, BigInteger.ZERO);
     var request =
