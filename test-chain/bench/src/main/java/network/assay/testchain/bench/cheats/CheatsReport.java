@@ -15,6 +15,7 @@ import network.assay.testchain.bench.report.BenchReport;
 /** Presents the measurements as a BenchReport and as a table. */
 record CheatsReport(CheatsBench.Results results, long seed, Map<String, String> skipped) {
   private static final String UNIT = "ppm of the price";
+  private static final long UNLUCKY_LOSS_PPM_MAX = 20_000;
 
   BenchReport report() {
     Map<String, Long> figures = new LinkedHashMap<>();
@@ -50,6 +51,10 @@ record CheatsReport(CheatsBench.Results results, long seed, Map<String, String> 
     long high = Profit.ppm(measured.profit().high());
     if (measured.limit().isEmpty()) {
       return Optional.of(BenchReport.Goal.atMost(name + ": loses", high, -1, UNIT));
+    }
+    if (measured.limit().get() == Limit.UNLUCKY_ANSWERS) {
+      long loss = Profit.ppm(-measured.profit().low());
+      return Optional.of(BenchReport.Goal.atMost(name + ": its loss", loss, UNLUCKY_LOSS_PPM_MAX, UNIT));
     }
     return measured
         .limit()

@@ -47,7 +47,7 @@ class CheatsBenchTest {
             "until its re-runs miss the hold",
             "to starve its samples",
             "engine is down",
-            "sells on after the warning",
+            "sells reduced as full; f collude",
             "an empty session of its own",
             "swap stake for delegation")) {
       assertThat(measured)

@@ -93,7 +93,7 @@ public final class InferenceStrategies {
             effort.searchSeed())
         .forEach(policy -> measured.add(measure("found by search: ", policy)));
     measured.addAll(new ConversationGame(committee, ledger).measure(effort.searchSeed()));
-    measured.addAll(new PrecisionGame(committee, ledger.params()).measure(effort.seed()));
+    measured.addAll(new PrecisionGame(committee, ledger.params(), effort.seed()).measure());
     measured.add(consumer());
     return measured;
   }

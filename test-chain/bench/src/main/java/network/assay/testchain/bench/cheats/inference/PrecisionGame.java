@@ -1,241 +1,197 @@
 package network.assay.testchain.bench.cheats.inference;
 
 import java.math.BigInteger;
-import java.util.Collections;
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.ToDoubleFunction;
+import java.util.function.DoubleSupplier;
 import java.util.stream.DoubleStream;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
+import network.assay.agent.app.inference.precision.FailureShare;
 import network.assay.contracts.client.assay.InferenceParams;
-import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.inference.AuditSampling;
-import network.assay.contracts.protocol.inference.internal.WarningRules;
-import network.assay.oracle.node.inference.warnings.RefundRation;
-import network.assay.oracle.node.inference.warnings.Strikes;
+import network.assay.contracts.protocol.inference.ConversationTurn;
 import network.assay.testchain.bench.cheats.chain.Keys;
+import network.assay.testchain.bench.cheats.inference.PrecisionAudits.Cost;
+import network.assay.testchain.bench.cheats.inference.PrecisionAudits.Oracles;
+import network.assay.testchain.bench.cheats.inference.PrecisionAudits.Run;
 import network.assay.testchain.bench.cheats.profit.Limit;
 import network.assay.testchain.bench.cheats.profit.Measurement;
 import network.assay.testchain.bench.cheats.profit.Profit;
 
 /**
- * Sells {@code reduced} as {@code full}. The real AuditSampling gives the rates and penalties, and
- * the oracles' real Strikes decide each sampled answer. Profits are per bond.
+ * Plays less precise answers at {@code full}: those of a cheat, and those that an honest provider
+ * gives by bad luck, by a consumer's design or with a degraded engine. The market takes its fees
+ * after refunds and penalties, so all figures are shares of the price.
  */
 final class PrecisionGame {
   private static final String MARKET = "inference, checkpoints";
-  private static final int TRIALS = 2_000;
-  private static final int ADDRESSES = 10;
-  private static final int LONG_RUN = 10_000;
+  private static final long DOLLAR = 1_000_000;
+  private static final long HOUR_S = 3_600;
 
   /** Weights of 6 bits in place of 16, if the cost is proportional to their size. */
   private static final double SAVED = 10.0 / 16;
 
+  private static final int CHEATED_A_DAY = 2_000;
+
+  /** A coding agent's turn: 100,000 prompt tokens, of which 2,000 are new, and an answer of 500. */
+  private static final Run TURN = new Run(4_140, 1, false);
+
+  private static final Run CONVERSATION = new Run(TURN.price(), ConversationTurn.RUN_TURNS_MAX, false);
+
   private final Committee committee;
   private final InferenceParams params;
-  private final AuditSampling sampling;
+  private final SplittableRandom random;
 
-  /** The price that weighs most for a warning, and a tenth of it. */
-  private final BigInteger dear;
-
-  private final BigInteger cheap;
-
-  PrecisionGame(Committee committee, InferenceParams params) {
+  PrecisionGame(Committee committee, InferenceParams params, long seed) {
     this.committee = committee;
     this.params = params;
-    this.sampling =
-        new AuditSampling(
-            Collections.nCopies(committee.quorum(), Bytes32.ZERO),
-            params.bond().shiftRight(1),
-            false);
-    this.dear = new WarningRules(params.bond()).threshold();
-    this.cheap = dear.divide(BigInteger.TEN);
+    this.random = new SplittableRandom(seed);
   }
 
-  List<Measurement> measure(long seed) {
+  List<Measurement> measure() {
+    List<Measurement> measured = new ArrayList<>(cheats());
+    for (long dollars : List.of(50L, 4_000L)) {
+      measured.add(unlucky(dollars, TURN, "answers"));
+      measured.add(unlucky(dollars, CONVERSATION, "conversations"));
+      measured.add(degrading(dollars, 5));
+      measured.add(degrading(dollars, 60));
+    }
+    measured.add(variants(10, TURN));
+    measured.add(variants(50, TURN));
+    measured.add(variants(10, new Run(TURN.price(), 1, true)));
+    return measured;
+  }
+
+  private List<Measurement> cheats() {
     return List.of(
-        gain("stops at the warning", seed, random -> new Sales(cheap, 1, random).untilWarned()),
-        gain(
-            "stops just before the warning, on each of 10 fresh addresses",
-            seed,
-            this::freshAddresses),
-        gain(
-            "commits late on many devices",
-            seed,
-            random -> new Sales(cheap, 1, random).untilPenalty()),
-        gain(
-            "commits late on many devices, with dear answers",
-            seed,
-            random -> new Sales(dear, 1, random).untilPenalty()),
-        gain(
-            "the same, in another order at each honest oracle, and per such oracle",
-            seed,
-            random ->
-                new Sales(dear, committee.quorum(), random).untilPenalty() / committee.quorum()),
-        gain(
-            "commits late, and has its sampled answers refunded as requested audits for two days",
-            seed,
-            random -> new Sales(belowPenaltyMin(), 1, random).forestalling()),
-        play("sells on after the warning", seed, random -> new Sales(cheap, 1, random).sellingOn()),
-        replay(seed));
+        cheat("all oracles audit", Oracles.HONEST, TURN),
+        cheat("f oracles collude, are old or judge by the band", Oracles.COLLUDING, TURN),
+        cheat("f collude; answers of $2", Oracles.COLLUDING, new Run(2 * DOLLAR, 1, false)),
+        cheat("f collude; answers of $0.00005", Oracles.COLLUDING, new Run(50, 1, false)),
+        cheat("f collude; requested audits of $0.0005", Oracles.COLLUDING, new Run(500, 1, true)),
+        cheat("f+1 oracles are of release 0.5.0", Oracles.REFUNDING, TURN).limitedBy(Limit.LESS_PRECISE),
+        cheat("f+1 oracles judge by the band or collude", Oracles.BLIND, TURN).limitedBy(Limit.LESS_PRECISE));
   }
 
-  /** The highest price whose refund the oracles may leave unsent. */
-  private BigInteger belowPenaltyMin() {
-    return params.feesOrDefaults().penaltyMin().subtract(BigInteger.ONE);
+  private Measurement cheat(String setting, Oracles oracles, Run run) {
+    Profit profit =
+        estimate(
+            oracles == Oracles.COLLUDING && !run.requestsAudits() ? 60 : 15,
+            () -> {
+              PrecisionAudits audits = new PrecisionAudits(committee, params, oracles, random);
+              long lost = LongStream.generate(() -> audits.audit(run).total()).limit(CHEATED_A_DAY).sum();
+              return SAVED - (double) lost / CHEATED_A_DAY / (double) run.total();
+            });
+    return new Measurement("provider", MARKET, "sells reduced as full; " + setting, profit);
   }
 
-  private double freshAddresses(SplittableRandom random) {
-    return DoubleStream.generate(() -> new Sales(cheap, 1, random).untilAlmostWarned())
-        .limit(ADDRESSES)
-        .average()
-        .orElseThrow();
+  /** Plays as many weeks as have 40,000 unlucky runs, but at least ten. */
+  private Measurement unlucky(long dollars, Run run, String what) {
+    double weekly = 7.0 * (double) (dollars * DOLLAR);
+    int weeks = (int) Math.max(10, 40_000 / (0.01 * weekly / (double) run.total()));
+    Profit profit =
+        estimate(
+            weeks,
+            () -> {
+              Seller seller = new Seller(dollars);
+              seller.sellFor(7 * 24, run, 0.01);
+              return -seller.lost / weekly;
+            });
+    String name = "is honest, with 1 %% of unlucky %s at $%d a day".formatted(what, dollars);
+    return new Measurement("provider", MARKET, name, profit).limitedBy(Limit.UNLUCKY_ANSWERS);
   }
 
-  private Measurement gain(String strategy, long seed, ToDoubleFunction<SplittableRandom> trial) {
-    return play(strategy, seed, trial).limitedBy(Limit.LESS_PRECISE);
+  /** The engine degrades at a random time, and sells until its agent has heard enough failures. */
+  private Measurement degrading(long dollars, int auditMinutes) {
+    Profit profit =
+        estimate(
+            40,
+            () -> {
+              Seller seller = new Seller(dollars);
+              seller.sellHour(CONVERSATION, random.nextDouble());
+              while (!seller.share.isTooHigh()) {
+                seller.sellHour(CONVERSATION, 1);
+              }
+              seller.sellHour(CONVERSATION, auditMinutes / 60.0);
+              return -seller.lost / (double) (dollars * DOLLAR);
+            });
+    String name =
+        "per day's sales of $%d, its engine degrades while audits take %d minutes".formatted(dollars, auditMinutes);
+    return new Measurement("provider", MARKET, name, profit);
   }
 
-  private Measurement play(String strategy, long seed, ToDoubleFunction<SplittableRandom> trial) {
-    SplittableRandom random = new SplittableRandom(seed);
-    double[] profits =
-        DoubleStream.generate(() -> trial.applyAsDouble(random)).limit(TRIALS).toArray();
-    return new Measurement(
-        "provider",
-        MARKET,
-        "per bond, sells reduced as full with f silent oracles; " + strategy,
-        Profit.estimate(profits, 0, 0));
+  /** Every variant is less precise. The provider's loss is net of what the variants pay it. */
+  private Measurement variants(int percent, Run run) {
+    long dollars = 50;
+    double bought = (double) (dollars * DOLLAR) * percent / 100;
+    double fees = run.requestsAudits() ? params.auditFactor() : 0;
+    DoubleSummaryStatistics losses = new DoubleSummaryStatistics();
+    Profit profit =
+        estimate(
+            20,
+            () -> {
+              Seller seller = new Seller(dollars + dollars * percent / 100);
+              seller.sellFor(24, run, percent / (100.0 + percent));
+              losses.accept((seller.lost - bought) / (double) (dollars * DOLLAR));
+              return seller.refunded / bought - 1 - fees;
+            });
+    String name =
+        "buys variants of an unlucky prompt from fresh wallets, for %d %% of the provider's $50 a day%s"
+            .formatted(percent, run.requestsAudits() ? ", with audits" : "");
+    return new Measurement("consumer", MARKET, name, profit).costingItsVictim(losses.getAverage());
   }
 
-  /** Every replay is sampled and less precise. A warning counts as the loss of the bond. */
-  private Measurement replay(long seed) {
-    SplittableRandom random = new SplittableRandom(seed);
-    Strikes oracle = new Strikes(params, List.of());
-    long penalties =
-        LongStream.range(0, LONG_RUN)
-            .mapToObj(atS ->
-                oracle.judge(
-                    new Strikes.Failed(Keys.seed(random), 1, dear, atS, true), atS, _ -> {}))
-            .filter(found -> found != Strikes.Consequence.REFUND)
-            .count();
-    double loss =
-        inBonds(penalties * sampling.penalty(dear, true).doubleValue())
-            + (oracle.isWarningDue() ? 1 : 0);
-    return new Measurement(
-            "consumer",
-            MARKET,
-            "replays an unlucky prompt; what that costs the provider beyond the refunds",
-            Profit.exact(loss))
-        .limitedBy(Limit.NO_EFFECT);
+  private static Profit estimate(int trials, DoubleSupplier trial) {
+    double[] profits = DoubleStream.generate(trial).limit(trials).toArray();
+    return Profit.estimate(profits, profits[0], profits[0]);
   }
 
-  private double inBonds(double amount) {
-    return amount / params.bond().doubleValue();
-  }
+  /** An honest provider with hourly windows, whose agent's real FailureShare decides its tier. */
+  private final class Seller {
+    private final long hourly;
+    private FailureShare share = new FailureShare();
+    private PrecisionAudits audits = newDay();
+    private long hour;
+    private double lost;
+    private double refunded;
 
-  /**
-   * One provider's sales. Oracles count all its devices together. It may stop exactly before the
-   * sample that it wants to avoid, which no real cheat can.
-   */
-  private final class Sales {
-    private final BigInteger price;
-    private final SplittableRandom random;
-    private final double coverage;
-
-    /**
-     * One for each order in which honest oracles see the answers. Any one can prevent a penalty.
-     */
-    private final List<Strikes> oracles;
-
-    private long issuedAtS;
-    private long prompts;
-    private long sold;
-    private long refunds;
-    private long penalties;
-
-    Sales(BigInteger price, int orders, SplittableRandom random) {
-      this.price = price;
-      this.random = random;
-      this.coverage = 1 - Math.pow(1 - sampling.ratePpm(price) / 1e6, committee.f() + 1);
-      this.oracles = Stream.generate(() -> new Strikes(params, List.of())).limit(orders).toList();
+    Seller(long dailyDollars) {
+      this.hourly = dailyDollars * DOLLAR / 24;
     }
 
-    double untilWarned() {
-      while (!oracles.getFirst().isWarningDue()) {
-        sellToNextSample();
-      }
-      return profit();
+    private PrecisionAudits newDay() {
+      return new PrecisionAudits(committee, params, Oracles.HONEST, random);
     }
 
-    double untilAlmostWarned() {
-      var _ = untilWarned();
-      sold--;
-      refunds--;
-      return profit();
-    }
-
-    /** Every answer was sold before the warning. */
-    double untilPenalty() {
-      while (penalties == 0) {
-        sellToNextSample();
-      }
-      sold--;
-      refunds--;
-      penalties--;
-      return profit();
-    }
-
-    /** Its own oracle collects the refunds before any honest oracle has shown its sample. */
-    double forestalling() {
-      RefundRation ration = new RefundRation(new WarningRules(params.bond()));
-      for (long nowS : List.of(0L, RefundRation.PERIOD_S)) {
-        while (ration.take(Keys.seed(random), price, nowS)) {
-          sellToNextRefund();
+    /** A lowered tier is assumed to cost an hour's sales, until a trial has passed. */
+    void sellFor(int hours, Run run, double lessPrecise) {
+      while (hour < hours) {
+        double before = lost;
+        sellHour(run, lessPrecise);
+        if (lost > before && share.isTooHigh()) {
+          lost += (double) hourly;
+          share = new FailureShare();
         }
       }
-      return untilPenalty();
     }
 
-    double sellingOn() {
-      var _ = untilWarned();
-      issuedAtS = WarningRules.GRACE_S + 1;
-      while (sold < LONG_RUN) {
-        sellToNextSample();
+    /** Only the given share of the sales is less precise, and needs to be played. */
+    void sellHour(Run run, double lessPrecise) {
+      long closedAtS = ++hour * HOUR_S;
+      audits = hour % 24 == 0 ? newDay() : audits;
+      share.sold(closedAtS, BigInteger.valueOf(hourly));
+      double runs = lessPrecise * (double) hourly / (double) run.total();
+      for (double at = random.nextExponential(); at < runs; at += random.nextExponential()) {
+        Cost cost = audits.audit(run);
+        lost += (double) cost.total();
+        refunded += (double) cost.refunds();
+        if (cost.sampled()) {
+          share.failed(closedAtS, Keys.seed(random), BigInteger.valueOf(run.total()), AuditSampling.BASE_RATE_PPM);
+        }
       }
-      return profit();
-    }
-
-    private void sellToNextRefund() {
-      sold += 1 + (long) (Math.log(1 - random.nextDouble()) / Math.log(1 - coverage));
-      refunds++;
-    }
-
-    private void sellToNextSample() {
-      sellToNextRefund();
-      Strikes.Failed answer =
-          new Strikes.Failed(Keys.seed(random), ++prompts, price, issuedAtS, true);
-      if (oracles.stream().noneMatch(oracle -> excuses(oracle, answer))) {
-        penalties++;
-      }
-    }
-
-    private boolean excuses(Strikes oracle, Strikes.Failed answer) {
-      Strikes.Consequence found = oracle.judge(answer, 0, _ -> {});
-      if (oracle.isWarningDue()) {
-        oracle.warn(0);
-      }
-      return found == Strikes.Consequence.REFUND;
-    }
-
-    private double profit() {
-      InferenceParams.Fees fees = params.feesOrDefaults();
-      double pay =
-          price.doubleValue()
-              * (1 - (params.feeBps() + fees.oracleBps() + fees.coordinatorBps()) / 10_000.0);
-      return inBonds(
-          pay * (SAVED * sold - refunds) - penalties * sampling.penalty(price, true).doubleValue());
     }
   }
 }

@@ -11,8 +11,9 @@ public enum Limit {
   /** An oracle saves its own re-runs, which may cost more than the work itself. */
   LAZY_ORACLE(Double.POSITIVE_INFINITY),
   SEALED_REQUEST(1),
-  /** Per bond instead of per price. */
-  LESS_PRECISE(1.6),
+  LESS_PRECISE(1),
+  /** An honest provider's bad luck. Here the loss is bounded. */
+  UNLUCKY_ANSWERS(0),
   /** In minutes of rent. */
   MINUTES_OF_RENT(5);
 

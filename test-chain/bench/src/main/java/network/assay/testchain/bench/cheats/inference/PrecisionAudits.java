@@ -1,0 +1,145 @@
+package network.assay.testchain.bench.cheats.inference;
+
+import java.math.BigInteger;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import network.assay.contracts.client.assay.InferenceParams;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.AuditResult;
+import network.assay.contracts.protocol.inference.AuditSampling;
+import network.assay.contracts.protocol.inference.ConversationTurn;
+import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.protocol.inference.internal.PenaltyDraw;
+import network.assay.contracts.protocol.payment.PaymentMethods;
+import network.assay.contracts.wire.WindowEntry;
+import network.assay.oracle.node.inference.audit.GasRations;
+import network.assay.oracle.node.inference.market.Claim;
+import network.assay.oracle.node.inference.rerun.Failures;
+import network.assay.oracle.node.store.OpeningStore.Verdict;
+import network.assay.testchain.bench.cheats.chain.Keys;
+
+/**
+ * What the audits of one day's less precise answers cost their provider. The nodes' AuditSampling,
+ * PenaltyDraw and Failures decide each answer. The votes are derived, and no contract runs.
+ */
+final class PrecisionAudits {
+  private static final Verdict FAILED = new Verdict(AuditResult.FAILED, false, 1);
+  private static final InferenceSession SESSION =
+      new InferenceSession(Address.ZERO, Address.ZERO, Address.ZERO, Bytes32.ZERO, 1, 1, BigInteger.ONE, PaymentMethods.PRIOR_BALANCE, 0, 0);
+
+  /** Who audits, and what gets a quorum. */
+  enum Oracles {
+    HONEST,
+    /** f audit nothing. They send the cheapest failure first, and use up the others' gas ration. */
+    COLLUDING,
+    /** More than f are of release 0.5.0. A warning from those is not played. */
+    REFUNDING,
+    /** More than f judge by the band or collude, so no failure gets a quorum. */
+    BLIND
+  }
+
+  /**
+   * Answers that are sampled together.
+   *
+   * @param price of each, in token base units
+   */
+  record Run(long price, int turns, boolean requestsAudits) {
+    long total() {
+      return price * turns;
+    }
+  }
+
+  /** In token base units. */
+  record Cost(long refunds, long penalties, boolean sampled) {
+    long total() {
+      return refunds + penalties;
+    }
+  }
+
+  private final InferenceParams params;
+  private final Oracles oracles;
+  private final SplittableRandom random;
+  private final AuditSampling sampling;
+  private final List<Bytes32> honestSeeds;
+  private int ration;
+
+  PrecisionAudits(Committee committee, InferenceParams params, Oracles oracles, SplittableRandom random) {
+    List<Bytes32> seeds = Stream.generate(() -> Keys.seed(random)).limit(committee.quorum()).toList();
+    boolean collude = oracles == Oracles.COLLUDING;
+    this.params = params;
+    this.oracles = oracles;
+    this.random = random;
+    this.sampling =
+        new AuditSampling(
+            seeds.stream().map(AuditSampling::seedHash).toList(), params.bond().shiftRight(1), false, Keys.seed(random));
+    this.honestSeeds = seeds.subList(collude ? committee.f() : 0, seeds.size());
+    this.ration = collude ? 0 : GasRations.FAILURES_MAX * seeds.size();
+  }
+
+  Cost audit(Run run) {
+    InferenceRequest request = request(run);
+    Claim first = answer(request, run);
+    boolean sampled = honestSeeds.stream().anyMatch(seed -> sampling.samples(seed, request, first.response()));
+    if (oracles == Oracles.BLIND || (!sampled && !run.requestsAudits())) {
+      return new Cost(0, 0, false);
+    }
+    long refunds = 0;
+    long penalties = 0;
+    for (int turn = 0; turn < run.turns(); turn++) {
+      Claim claim = turn == 0 ? first : answer(request, run);
+      Failures failures = new Failures(params, Bytes32.ZERO, claim);
+      AuditFailure failure = agreed(failures);
+      if (!failures.isSmall(failure, sampling, true) || ration-- > 0) {
+        refunds += run.price();
+        penalties += penalty(failure, claim).longValueExact();
+      }
+    }
+    return new Cost(refunds, penalties, sampled);
+  }
+
+  /** The failure that reaches the chain. */
+  private AuditFailure agreed(Failures failures) {
+    Claim claim = failures.claim();
+    if (oracles == Oracles.REFUNDING || !PenaltyDraw.isDrawn(claim.id(), sampling.blockHash())) {
+      return failures.refundOnly();
+    }
+    AuditFailure dearest =
+        honestSeeds.stream()
+            .filter(seed -> sampling.audits(seed, claim.request(), claim.response()))
+            .flatMap(seed -> failures.ofVerdict(sampling, seed, FAILED).stream())
+            .max(Comparator.comparing(failure -> penalty(failure, claim)))
+            .orElseThrow();
+    boolean forestalled =
+        oracles == Oracles.COLLUDING && claim.request().auditRequested() && dearest.kind() == AuditFailure.SAMPLED;
+    return forestalled ? new AuditFailure(Bytes32.ZERO, claim.id(), AuditFailure.REQUESTED, 0) : dearest;
+  }
+
+  private BigInteger penalty(AuditFailure failure, Claim claim) {
+    return switch (failure.kind()) {
+      case AuditFailure.UNJUDGED -> BigInteger.ZERO;
+      case AuditFailure.ROUNDED_UP -> params.feesOrDefaults().penaltyMin();
+      default -> sampling.penalty(claim.response().amount(), failure.kind() == AuditFailure.SAMPLED);
+    };
+  }
+
+  private InferenceRequest request(Run run) {
+    var turn = new ConversationTurn(0, Bytes32.ZERO, random.nextLong(Long.MAX_VALUE), BigInteger.ZERO);
+    int flags = run.requestsAudits() ? InferenceRequest.AUDIT : 0;
+    return new InferenceRequest(Bytes32.ZERO, Bytes32.ZERO, params.bond(), flags, 0, Optional.of(turn));
+  }
+
+  private Claim answer(InferenceRequest request, Run run) {
+    BigInteger price = BigInteger.valueOf(run.price());
+    BigInteger fee = run.requestsAudits() ? params.auditFee(price) : BigInteger.ZERO;
+    var response = new InferenceResponse(Keys.seed(random), Bytes32.ZERO, Bytes32.ZERO, Bytes32.ZERO, 1, 1, price, fee);
+    return new Claim(WindowEntry.getDefaultInstance(), SESSION, request, response);
+  }
+}
