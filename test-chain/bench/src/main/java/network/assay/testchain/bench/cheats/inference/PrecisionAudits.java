@@ -2,7 +2,9 @@ package network.assay.testchain.bench.cheats.inference;
 
 import java.math.BigInteger;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -27,7 +29,7 @@ import network.assay.oracle.node.store.OpeningStore.Verdict;
 import network.assay.testchain.bench.cheats.chain.Keys;
 
 /**
- * What the audits of one day's less precise answers cost their provider. The nodes' AuditSampling,
+ * What the audits of less precise answers cost their provider. The nodes' AuditSampling,
  * PenaltyDraw and Failures decide each answer. The votes are derived, and no contract runs.
  */
 final class PrecisionAudits {
@@ -69,6 +71,7 @@ final class PrecisionAudits {
   private final SplittableRandom random;
   private final AuditSampling sampling;
   private final List<Bytes32> honestSeeds;
+  private final Map<Boolean, InferenceRequest> requests = new HashMap<>();
   private int ration;
 
   PrecisionAudits(Committee committee, InferenceParams params, Oracles oracles, SplittableRandom random) {
@@ -81,20 +84,23 @@ final class PrecisionAudits {
         new AuditSampling(
             seeds.stream().map(AuditSampling::seedHash).toList(), params.bond().shiftRight(1), false, Keys.seed(random));
     this.honestSeeds = seeds.subList(collude ? committee.f() : 0, seeds.size());
-    this.ration = collude ? 0 : GasRations.FAILURES_MAX * seeds.size();
+    startDay();
+  }
+
+  void startDay() {
+    ration = oracles == Oracles.COLLUDING ? 0 : GasRations.FAILURES_MAX * honestSeeds.size();
   }
 
   Cost audit(Run run) {
-    InferenceRequest request = request(run);
-    Claim first = answer(request, run);
-    boolean sampled = honestSeeds.stream().anyMatch(seed -> sampling.samples(seed, request, first.response()));
+    double rate = sampling.ratePpm(BigInteger.valueOf(run.price())) / 1e6;
+    boolean sampled = random.nextDouble() >= Math.pow(1 - rate, honestSeeds.size());
     if (oracles == Oracles.BLIND || (!sampled && !run.requestsAudits())) {
       return new Cost(0, 0, false);
     }
     long refunds = 0;
     long penalties = 0;
     for (int turn = 0; turn < run.turns(); turn++) {
-      Claim claim = turn == 0 ? first : answer(request, run);
+      Claim claim = answer(run, sampled);
       Failures failures = new Failures(params, Bytes32.ZERO, claim);
       AuditFailure failure = agreed(failures);
       if (!failures.isSmall(failure, sampling, true) || ration-- > 0) {
@@ -103,6 +109,17 @@ final class PrecisionAudits {
       }
     }
     return new Cost(refunds, penalties, sampled);
+  }
+
+  /** Hashing every sale would take minutes, so a request whose run has the right sample is reused. */
+  private Claim answer(Run run, boolean sampled) {
+    while (true) {
+      Claim claim = respond(requests.computeIfAbsent(sampled, _ -> request(run)), run);
+      if (sampled == honestSeeds.stream().anyMatch(seed -> sampling.samples(seed, claim.request(), claim.response()))) {
+        return claim;
+      }
+      requests.remove(sampled);
+    }
   }
 
   /** The failure that reaches the chain. */
@@ -136,7 +153,7 @@ final class PrecisionAudits {
     return new InferenceRequest(Bytes32.ZERO, Bytes32.ZERO, params.bond(), flags, 0, Optional.of(turn));
   }
 
-  private Claim answer(InferenceRequest request, Run run) {
+  private Claim respond(InferenceRequest request, Run run) {
     BigInteger price = BigInteger.valueOf(run.price());
     BigInteger fee = run.requestsAudits() ? params.auditFee(price) : BigInteger.ZERO;
     var response = new InferenceResponse(Keys.seed(random), Bytes32.ZERO, Bytes32.ZERO, Bytes32.ZERO, 1, 1, price, fee);

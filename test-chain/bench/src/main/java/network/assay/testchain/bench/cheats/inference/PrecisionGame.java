@@ -79,7 +79,7 @@ final class PrecisionGame {
   private Measurement cheat(String setting, Oracles oracles, Run run) {
     Profit profit =
         estimate(
-            oracles == Oracles.COLLUDING && !run.requestsAudits() ? 60 : 15,
+            run.requestsAudits() ? 10 : 100,
             () -> {
               PrecisionAudits audits = new PrecisionAudits(committee, params, oracles, random);
               long lost = LongStream.generate(() -> audits.audit(run).total()).limit(CHEATED_A_DAY).sum();
@@ -108,7 +108,7 @@ final class PrecisionGame {
   private Measurement degrading(long dollars, int auditMinutes) {
     Profit profit =
         estimate(
-            40,
+            25,
             () -> {
               Seller seller = new Seller(dollars);
               seller.sellHour(CONVERSATION, random.nextDouble());
@@ -131,7 +131,7 @@ final class PrecisionGame {
     DoubleSummaryStatistics losses = new DoubleSummaryStatistics();
     Profit profit =
         estimate(
-            20,
+run.requestsAudits() ? 10 : 50,
             () -> {
               Seller seller = new Seller(dollars + dollars * percent / 100);
               seller.sellFor(24, run, percent / (100.0 + percent));
@@ -153,17 +153,13 @@ final class PrecisionGame {
   private final class Seller {
     private final long hourly;
     private FailureShare share = new FailureShare();
-    private PrecisionAudits audits = newDay();
+    private final PrecisionAudits audits = new PrecisionAudits(committee, params, Oracles.HONEST, random);
     private long hour;
     private double lost;
     private double refunded;
 
     Seller(long dailyDollars) {
       this.hourly = dailyDollars * DOLLAR / 24;
-    }
-
-    private PrecisionAudits newDay() {
-      return new PrecisionAudits(committee, params, Oracles.HONEST, random);
     }
 
     /** A lowered tier is assumed to cost an hour's sales, until a trial has passed. */
@@ -181,7 +177,9 @@ final class PrecisionGame {
     /** Only the given share of the sales is less precise, and needs to be played. */
     void sellHour(Run run, double lessPrecise) {
       long closedAtS = ++hour * HOUR_S;
-      audits = hour % 24 == 0 ? newDay() : audits;
+      if (hour % 24 == 0) {
+audits.startDay();
+}
       share.sold(closedAtS, BigInteger.valueOf(hourly));
       double runs = lessPrecise * (double) hourly / (double) run.total();
       for (double at = random.nextExponential(); at < runs; at += random.nextExponential()) {
