@@ -35,6 +35,7 @@ import network.assay.contracts.service.network.CheckedNetwork;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.network.NetworkDescription.AgentEndpoint;
+import network.assay.oracle.models.vllm.Sizing;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -89,7 +90,7 @@ final class InitCommand implements Callable<Integer> {
     }
     containers.validate(network != null);
     Optional<CheckedNetwork> checked = Optional.ofNullable(network).map(this::check);
-    Optional<InitialSale.Sale> sale = selling.check(checked);
+    Optional<InitialSale.Sale> sale = selling.check(checked, spec.commandLine().getErr()::println);
     checked.ifPresent(this::printRpcNeeds);
     BigInteger stake =
         sale.map(each -> JOB_STAKE.add(each.bond())).orElse(JOB_STAKE).add(containers.stake());
@@ -106,7 +107,8 @@ final class InitCommand implements Callable<Integer> {
       NewFiles.create(file, template(hosting).getBytes(UTF_8));
     }
     containers.advice().forEach(spec.commandLine().getErr()::println);
-    print(file, device, provider, stake, checked.map(CheckedNetwork::description));
+    Map<String, Sizing> sizing = sale.map(InitialSale.Sale::sizing).orElse(Map.of());
+    print(file, device, provider, stake, sizing, checked.map(CheckedNetwork::description));
     return 0;
   }
 
@@ -239,6 +241,7 @@ final class InitCommand implements Callable<Integer> {
       Address device,
       Address provider,
       BigInteger stake,
+      Map<String, Sizing> sizing,
       Optional<NetworkDescription> joined) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
@@ -247,6 +250,7 @@ final class InitCommand implements Callable<Integer> {
       result.put("provider", provider);
       result.put("stake", stake);
       result.put("config", file.toString());
+      result.put("sizing", sizing);
       joined.ifPresent(description -> result.put("network", description.id()));
       out.println(Json.write(result));
       return;
@@ -255,6 +259,7 @@ final class InitCommand implements Callable<Integer> {
     out.println("device key    " + device + " (signs offers and work)");
     out.println("provider key  " + provider + " (stakes, pays gas and is paid)");
     out.println("stake         " + Amounts.dollars(stake));
+    sizing.forEach((model, size) -> out.println("sizing        " + model + ": " + size.summary()));
     out.println(
         (joined.isPresent() ? "Check" : "Fill in " + file + ", and check")
             + " this machine with: assay agent check --config "

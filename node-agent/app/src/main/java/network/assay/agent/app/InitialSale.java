@@ -2,10 +2,14 @@ package network.assay.agent.app;
 
 import java.math.BigInteger;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import network.assay.agent.gpu.GpuDiscovery;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.rpc.RpcConfig;
@@ -15,7 +19,10 @@ import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.network.CheckedNetwork;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.models.checkpoint.ServeCommand;
+import network.assay.oracle.models.vllm.Sizing;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -55,21 +62,59 @@ final class InitialSale {
           "Serve chat models from this vLLM server. Default: llama.cpp, which the agent installs.")
   private @Nullable URI vllm;
 
+  @Option(
+      names = "--slots",
+      paramLabel = "N",
+      description =
+          "Simultaneous requests for each model. Default: chosen from the engine and the GPUs.")
+  private Optional<Integer> slots = Optional.empty();
+
+  @Option(
+      names = "--context",
+      paramLabel = "TOKENS",
+      description = "The longest context of a chat model. Default: as much as fits.")
+  private Optional<Integer> contextTokens = Optional.empty();
+
   /**
    * What the options add to the configuration.
    *
    * @param section the value of {@code inference}
+   * @param sizing by the name that {@code --model} gave
    */
-  record Sale(Map<String, Object> section, BigInteger bond) {}
+  record Sale(Map<String, Object> section, BigInteger bond, Map<String, Sizing> sizing) {}
 
   /** Checks the options against the chain. Empty without {@code --model}. */
-  Optional<Sale> check(Optional<CheckedNetwork> network) {
-    if (vllm != null && (models.isEmpty() || !vllm.toString().matches("https?://.+"))) {
-      throw new ConfigProblem("--vllm needs --model, and a URL such as http://127.0.0.1:8000.");
-    }
+  Optional<Sale> check(Optional<CheckedNetwork> network, Consumer<String> warnings) {
+    InitialSizing sizing = sizing(warnings);
     if (models.isEmpty()) {
       return Optional.empty();
     }
+    Prices prices = prices();
+    CheckedNetwork checked =
+        network.orElseThrow(() -> new ConfigProblem("--model needs --network."));
+    Deployment at = checked.description().deployment();
+    try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(checked.rpc(), at.chainId()))) {
+      AssayContracts contracts = new AssayContracts(rpc, at);
+      List<ListedModel> listed = new ModelCatalog(contracts).listed();
+      List<String> names = models.stream().distinct().toList();
+      List<Manifest> manifests = names.stream().map(name -> manifest(name, listed)).toList();
+      List<Sizing> chosen = sizing.choose(manifests);
+      List<Object> entries = new ArrayList<>();
+      Map<String, Sizing> byName = new LinkedHashMap<>();
+      for (int i = 0; i < names.size(); i++) {
+        entries.add(entry(names.get(i), manifests.get(i)));
+        byName.put(names.get(i), chosen.get(i));
+      }
+      Map<String, Object> section =
+          section(entries, prices.input(), prices.cached(), prices.output());
+      section.put("slots", chosen.getFirst().slots());
+      return Optional.of(new Sale(section, contracts.inference().params().bond(), byName));
+    }
+  }
+
+  private record Prices(BigInteger input, BigInteger cached, BigInteger output) {}
+
+  private Prices prices() {
     BigInteger input = Amounts.parseDollars(inputPrice);
     BigInteger output = Amounts.parseDollars(outputPrice);
     if (input.add(output).signum() == 0) {
@@ -79,15 +124,23 @@ final class InitialSale {
     if (cached.compareTo(input) > 0) {
       throw new ConfigProblem("--cached-price must not be above --input-price.");
     }
-    CheckedNetwork checked =
-        network.orElseThrow(() -> new ConfigProblem("--model needs --network."));
-    Deployment at = checked.description().deployment();
-    try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(checked.rpc(), at.chainId()))) {
-      AssayContracts contracts = new AssayContracts(rpc, at);
-      List<ListedModel> listed = new ModelCatalog(contracts).listed();
-      List<Object> entries = models.stream().distinct().map(name -> entry(name, listed)).toList();
-      return Optional.of(
-          new Sale(section(entries, input, cached, output), contracts.inference().params().bond()));
+    return new Prices(input, cached, output);
+  }
+
+  private InitialSizing sizing(Consumer<String> warnings) {
+    if (vllm != null && (models.isEmpty() || !vllm.toString().matches("https?://.+"))) {
+      throw new ConfigProblem("--vllm needs --model, and a URL such as http://127.0.0.1:8000.");
+    }
+    if (models.isEmpty() && (slots.isPresent() || contextTokens.isPresent())) {
+      throw new ConfigProblem("--slots and --context need --model.");
+    }
+    try {
+      Optional<ChatServing.Vllm> server =
+          Optional.ofNullable(vllm).map(url -> ChatServing.Vllm.at(url.toString()));
+      return new InitialSizing(
+          slots, contextTokens, server, () -> GpuDiscovery.open().cards(), warnings);
+    } catch (IllegalArgumentException e) {
+      throw new ConfigProblem(String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -102,7 +155,7 @@ final class InitialSale {
     return section;
   }
 
-  private Object entry(String name, List<ListedModel> listed) {
+  private Manifest manifest(String name, List<ListedModel> listed) {
     ListedModel model =
         ModelCatalog.resolve(listed, name)
             .orElseThrow(() -> new ConfigProblem(ModelCatalog.whyUnknown(listed, name)));
@@ -111,8 +164,19 @@ final class InitialSale {
           "%s is a checkpoint, which needs --vllm URL. Start the server with: %s"
               .formatted(name, ServeCommand.forProvider(model.manifest())));
     }
-    return vllm != null && model.manifest().modelKind().isChat()
-        ? new TreeMap<>(Map.of("name", name, "vllm", Map.of("url", vllm)))
-        : name;
+    return model.manifest();
+  }
+
+  /** Without {@code --context}, the agent takes the context from its engine at every start. */
+  private Object entry(String name, Manifest model) {
+    if (!model.modelKind().isChat() || (vllm == null && contextTokens.isEmpty())) {
+      return name;
+    }
+    Map<String, Object> entry = new TreeMap<>(Map.of("name", name));
+    contextTokens.ifPresent(tokens -> entry.put("contextTokens", tokens));
+    if (vllm != null) {
+      entry.put("vllm", Map.of("url", vllm));
+    }
+    return entry;
   }
 }

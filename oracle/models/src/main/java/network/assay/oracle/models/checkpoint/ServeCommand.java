@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
+import network.assay.oracle.models.vllm.EngineCapacity;
 
 /**
  * The commands that start stock vLLM for a listed checkpoint. Errors and {@code init} print them.
@@ -28,13 +29,21 @@ public final class ServeCommand {
    * With linear attention, vLLM needs a block of cache for each sequence. It does not start if its
    * default of 256 does not fit.
    */
-  public static final List<String> BATCH_FLAGS = List.of("--max-num-seqs", "32");
+  private static final String BATCH_FLAG = "--max-num-seqs";
 
-  private static final List<String> PROVIDER_FLAGS = List.of("--enable-scale-out");
+  private static final List<String> PROVIDER_FLAGS =
+      List.of(BATCH_FLAG, Integer.toString(EngineCapacity.SLOTS_MAX), "--enable-scale-out");
 
   /** Penalties change logits by their sign and size, which log probabilities do not keep. */
   public static final List<String> ORACLE_FLAGS =
-      List.of("--enable-scale-out", "--max-logprobs", "64", "--logprobs-mode", "raw_logits");
+      List.of(
+          BATCH_FLAG,
+          "32",
+          "--enable-scale-out",
+          "--max-logprobs",
+          "64",
+          "--logprobs-mode",
+          "raw_logits");
 
   /** The entry of a manifest's calibration with the model's class in {@code config.json}. */
   public static final String ARCHITECTURE = "architecture";
@@ -89,7 +98,6 @@ public final class ServeCommand {
             variables,
             List.of("vllm", "serve", model),
             COMMON_FLAGS,
-            BATCH_FLAGS,
             roleFlags,
             exactFlags(architecture))
         .flatMap(List::stream)

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -18,19 +19,22 @@ import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.manifest.ReducedSetups;
 import network.assay.oracle.models.checkpoint.ReferenceLogits;
 import network.assay.oracle.models.llama.LogitDistance;
+import network.assay.oracle.models.vllm.Sizing;
 
 /**
  * How far honest engines and the protocol's controls lie from a checkpoint's reference engine. It
  * holds no address, path or key, so it can be shared.
  *
  * @param ratios present if the reference server reads the checkpoint
+ * @param sizing what this machine could sell; absent in reports up to release 0.5.0
  */
 public record Calibration(
     String reference,
     List<Distances> honest,
     List<Distances> controls,
     String referenceLogits,
-    Optional<RatioCalibration> ratios) {
+    Optional<RatioCalibration> ratios,
+    Optional<Sizing> sizing) {
   /** Below this ratio, a band between the two failed honest answers in measurements. */
   public static final double SEPARATION_MIN = 1.75;
 
@@ -55,28 +59,34 @@ public record Calibration(
 
   public Calibration(
       String reference, List<Distances> honest, List<Distances> controls, String referenceLogits) {
-    this(reference, honest, controls, referenceLogits, Optional.empty());
+    this(reference, honest, controls, referenceLogits, Optional.empty(), Optional.empty());
   }
 
   /** Runs each engine in turn, so the machine needs memory for only one. */
-  static Calibration measure(CalibrationRuns runs, PublishedFiles files, ListingOptions options) {
+  static Calibration measure(
+      CalibrationRuns runs, PublishedFiles files, ListingOptions options, ContextChoice longest) {
     ModelConfig config = files.config();
     if (!runs.manifest().modelKind().readsImages()) {
       options.contextTokens().ifPresent(ReferenceCalibration::requireContext);
     }
     runs.requireEffect(EngineSetup.fewerBits(config));
     boolean isSmall = !config.isQuantized() && files.weightBytes() <= FLOAT32_BYTES_MAX;
-    List<EngineSetup> honest =
-        Stream.concat(
-                Stream.of(EngineSetup.PUBLISHED),
-                options.honestSetups().stream().map(EngineSetup::honest))
-            .toList();
+    List<EngineSetup> honest = honestSetups(options);
     List<EngineSetup> lessPrecise =
         honest.size() > 1 ? List.of() : List.of(EngineSetup.honest("--kv-cache-dtype fp8"));
     CalibrationRuns.ReferenceCheck check = runs.checkReference(config);
     if (check.obstacle().isEmpty()) {
-      return new ReferenceCalibration(runs, config, options, check)
-          .measure(honest, isSmall ? List.of() : lessPrecise);
+      Function<ContextChoice, Calibration> calibration =
+          context ->
+              new ReferenceCalibration(runs, config, context, check)
+                  .measure(honest, isSmall ? List.of() : lessPrecise);
+      Optional<Integer> given = options.contextTokens();
+      ContextChoice chosen =
+          longest.fit(
+              given, runs.manifest().contextTokens(), check, () -> runs.longestContext(honest));
+      return given.isPresent()
+          ? calibration.apply(chosen)
+          : chosen.runOrShorten(calibration, runs::say);
     }
     runs.say(
         "Warning: "
@@ -86,6 +96,13 @@ public record Calibration(
       return onVllm(runs, config, honest, EngineSetup.FLOAT32);
     }
     return onVllm(runs, config, joined(honest, lessPrecise), EngineSetup.honest("--enforce-eager"));
+  }
+
+  private static List<EngineSetup> honestSetups(ListingOptions options) {
+    return Stream.concat(
+            Stream.of(EngineSetup.PUBLISHED),
+            options.honestSetups().stream().map(EngineSetup::honest))
+        .toList();
   }
 
   /**
@@ -133,7 +150,11 @@ public record Calibration(
                 i -> distances(honest.get(i), exact.subList(i * answers.size(), exact.size())))
             .toList(),
         controls.stream().map(run -> distances(run, exact)).toList(),
-        referenceLogitsOf(exact));
+        referenceLogitsOf(exact),
+        Optional.empty(),
+        honest
+            .getFirst()
+            .sizing(runs.manifest().contextTokens(), "A band does not limit the context."));
   }
 
   static String referenceLogitsOf(List<CalibrationRuns.Trace> exact) {
@@ -153,7 +174,9 @@ public record Calibration(
         joined(honest, other.honest),
         joined(controls, other.controls),
         referenceLogits,
-        ratios.map(own -> own.merged(other.ratios.orElseThrow())));
+        ratios.map(own -> own.merged(other.ratios.orElseThrow())),
+        sizing.flatMap(
+            own -> other.sizing.map(its -> its.contextTokens() < own.contextTokens() ? its : own)));
   }
 
   static <T> List<T> joined(List<T> first, List<T> second) {

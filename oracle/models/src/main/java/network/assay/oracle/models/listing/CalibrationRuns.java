@@ -35,8 +35,10 @@ import network.assay.oracle.models.checkpoint.RenderingCodec;
 import network.assay.oracle.models.llama.Prediction;
 import network.assay.oracle.models.reference.ReferenceOptions;
 import network.assay.oracle.models.reference.ReferenceServer;
+import network.assay.oracle.models.vllm.EngineCapacity;
 import network.assay.oracle.models.vllm.EnginePrompt;
 import network.assay.oracle.models.vllm.Generation;
+import network.assay.oracle.models.vllm.Sizing;
 import network.assay.oracle.models.vllm.TokenEngine;
 import network.assay.oracle.models.vllm.VllmProcess;
 import network.assay.oracle.verify.attest.Hashes;
@@ -51,6 +53,9 @@ final class CalibrationRuns {
   static final int ANSWER_TOKENS = 64;
   private static final int CONTEXT_TOKENS = 4_096;
   private static final int PROMPTS_AT_ONCE = 16;
+
+  /** The number for {@code --max-model-len auto}. */
+  private static final int AUTO_CONTEXT = -1;
 
   /** All answers fit into one pass of a reference server. */
   private static final int ANSWERS_IN_ONE_PASS = 256;
@@ -83,8 +88,13 @@ final class CalibrationRuns {
    */
   record Trace(int prompt, int[] answer, List<TopLogits> rows) {}
 
-  /** One engine's traces. */
-  record Run(String setup, String version, List<Trace> traces) {}
+  /** One engine's traces. The reference server and the runs of release 0.5.0 have no capacity. */
+  record Run(String setup, String version, List<Trace> traces, Optional<EngineCapacity> capacity) {
+    Optional<Sizing> sizing(int contextTokens, String reason) {
+      return capacity.map(
+          engine -> new Sizing(engine.slots(), contextTokens, engine.slotsReason() + " " + reason));
+    }
+  }
 
   /** What the reference server says about this checkpoint on this machine. */
   record ReferenceCheck(Optional<String> obstacle, boolean hasGpu, int contextTokens) {}
@@ -160,7 +170,16 @@ final class CalibrationRuns {
   }
 
   Run generate(EngineSetup setup) {
-    return onVllm(setup, "", this::generateAll);
+    return onVllm(setup, "", contextTokens(), this::generateAll);
+  }
+
+  /** The longest context with which vLLM starts in each of these set-ups. */
+  int longestContext(List<EngineSetup> setups) {
+    return setups.stream()
+        .map(setup -> onVllm(setup, "capacity", AUTO_CONTEXT, _ -> List.of()))
+        .mapToInt(run -> run.capacity().orElseThrow().contextTokens())
+        .min()
+        .orElseThrow();
   }
 
   /** Short prompts share a batch, as on a provider. A long one would stall it, and comes later. */
@@ -191,6 +210,7 @@ final class CalibrationRuns {
     return onVllm(
         setup,
         textOf(answers),
+        contextTokens(),
         engine ->
             answers.stream()
                 .gather(
@@ -215,7 +235,9 @@ final class CalibrationRuns {
         List.of("reference", setup, exactly.size(), textOf(all)),
         () ->
             onReference(
-                setup, engine -> new Run(setup.name(), engine.version(), work.apply(engine))));
+                setup,
+                engine ->
+                    new Run(setup.name(), engine.version(), work.apply(engine), Optional.empty())));
   }
 
   /** Starts the reference server once, to learn whether it reads this checkpoint. */
@@ -295,16 +317,22 @@ final class CalibrationRuns {
         given.prompt(), given.answer(), rows.stream().map(TokenEngine.Row::top).toList());
   }
 
-  private Run onVllm(EngineSetup setup, String input, Function<TokenEngine, List<Trace>> work) {
+  private Run onVllm(
+      EngineSetup setup, String input, int contextTokens, Function<TokenEngine, List<Trace>> work) {
     return kept(
         List.of(setup, options.program(), options.engineArguments(), input),
         () -> {
           Map<String, Path> checkpoint = files.get();
           progress.accept("Calibrating: starting vLLM with " + setup.name());
-          try (VllmProcess server = setup.start(options, checkpoint, folder, contextTokens())) {
-            TokenEngine engine = new TokenEngine(ChatServing.Vllm.at(server.url()), "");
-            progress.accept("Calibrating: running " + tasks.size() + " prompts");
-            return new Run(setup.name(), engine.version(), work.apply(engine));
+          try (VllmProcess server = setup.start(options, checkpoint, folder, contextTokens)) {
+            ChatServing.Vllm address = ChatServing.Vllm.at(server.url());
+            TokenEngine engine = new TokenEngine(address, "");
+            EngineCapacity capacity = EngineCapacity.read(address, "");
+            if (contextTokens != AUTO_CONTEXT) {
+              progress.accept("Calibrating: running " + tasks.size() + " prompts");
+            }
+            return new Run(
+                setup.name(), engine.version(), work.apply(engine), Optional.of(capacity));
           }
         });
   }

@@ -187,7 +187,7 @@ public record CheckpointListing(Hub hub, Path folder) {
                     Reproduction.of(
                         listed,
                         model.manifest(),
-                        Calibration.measure(runs, files, options),
+                        Calibration.measure(runs, files, options, ContextChoice.toCheck(listed)),
                         runs)));
   }
 
@@ -226,7 +226,8 @@ public record CheckpointListing(Hub hub, Path folder) {
         own,
         progress,
         (model, runs) -> {
-          Calibration calibration = Calibration.measure(runs, draft.files(), options);
+          Calibration calibration =
+              Calibration.measure(runs, draft.files(), options, ContextChoice.LONGEST);
           return new Report(calibration.applyTo(model.manifest()), calibration);
         });
   }

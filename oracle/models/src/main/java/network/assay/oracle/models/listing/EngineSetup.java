@@ -83,7 +83,6 @@ public record EngineSetup(
         new ModelConfig(JsonMapper.shared().readTree(model.resolve(PublishedFiles.CONFIG)))
             .architecture();
     Stream.of(
-            ServeCommand.BATCH_FLAGS,
             ServeCommand.ORACLE_FLAGS,
             ServeCommand.exactFlags(architecture),
             options.engineArguments(),

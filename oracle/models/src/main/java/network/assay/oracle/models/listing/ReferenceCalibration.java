@@ -23,8 +23,6 @@ import network.assay.oracle.models.llama.LogitDistance;
 
 /** Calibrates a checkpoint that the reference server reads: its band, and its ratio limits. */
 final class ReferenceCalibration {
-  private static final int GPU_CONTEXT_TOKENS = 32_768;
-  private static final int CONTEXT_TOKENS_MIN = 4_500;
   private static final int LONG_ANSWER_TOKENS = 384;
   private static final int WINDOW = 64;
 
@@ -33,6 +31,7 @@ final class ReferenceCalibration {
 
   private final CalibrationRuns runs;
   private final ModelConfig config;
+  private final ContextChoice choice;
 
   /** The band comes from so many first prompts, as it does without a reference server. */
   private final int bandPrompts;
@@ -52,15 +51,15 @@ final class ReferenceCalibration {
   ReferenceCalibration(
       CalibrationRuns plain,
       ModelConfig config,
-      ListingOptions options,
+      ContextChoice choice,
       CalibrationRuns.ReferenceCheck check) {
     RenderingCodec codec = plain.codec();
-    int wanted =
-        options.contextTokens().orElse(check.hasGpu() ? GPU_CONTEXT_TOKENS : CONTEXT_TOKENS_MIN);
-    int context = Math.min(wanted, plain.manifest().contextTokens());
+    int context = choice.tokens();
     requireMemory(context, check);
+    plain.say("Calibrating with a context of %,d tokens. %s".formatted(context, choice.reason()));
     int promptMax = context - 2 * LongSample.POSITIONS;
     this.config = config;
+    this.choice = choice;
     this.bandPrompts = plain.tasks().size();
     this.sampleLines = LongPrompt.linesFor(codec, Math.min(LongPrompt.TOKENS, promptMax));
     List<Task> more = new ArrayList<>();
@@ -71,16 +70,16 @@ final class ReferenceCalibration {
             LONG_ANSWER_TOKENS,
             false));
     more.add(longTask(sampleLines));
-    if (context > CONTEXT_TOKENS_MIN) {
+    if (context > ContextChoice.TOKENS_MIN) {
       more.add(longTask(LongPrompt.linesFor(codec, promptMax)));
     }
     this.runs = plain.followedBy(more);
   }
 
   static void requireContext(int wanted) {
-    if (wanted < CONTEXT_TOKENS_MIN) {
+    if (wanted < ContextChoice.TOKENS_MIN) {
       throw new ModelException(
-          "The context must have at least %,d tokens.".formatted(CONTEXT_TOKENS_MIN));
+          "The context must have at least %,d tokens.".formatted(ContextChoice.TOKENS_MIN));
     }
   }
 
@@ -126,7 +125,8 @@ final class ReferenceCalibration {
         engines.stream().map(this::forBand).toList(),
         bandControls.stream().map(this::forBand).toList(),
         Calibration.referenceLogitsOf(published.stream().map(Evaluated::exact).toList()),
-        Optional.of(ratios(engines.subList(0, honest.size()), reduced, fourBit)));
+        Optional.of(ratios(engines.subList(0, honest.size()), reduced, fourBit)),
+        generated.getFirst().sizing(lengthOf(published.getLast()), choice.reason()));
   }
 
   private static List<Evaluated> evaluated(List<Trace> answers, List<Trace> passes) {

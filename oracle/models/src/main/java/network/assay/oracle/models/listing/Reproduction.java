@@ -81,7 +81,7 @@ public record Reproduction(
     }
     if (listed.band(RatioLimits.CONTEXT) > ROOM_MIN * measured.contextTokens()) {
       problems.add(
-          "It allows audits of %,.0f tokens, but only %,d were compared. Check it with a larger --context."
+          "It allows audits of %,.0f tokens, but only %,d were compared. Check it with a larger --context, which may need a GPU with more memory."
               .formatted(listed.band(RatioLimits.CONTEXT), measured.contextTokens()));
     }
     return problems;

@@ -85,9 +85,17 @@ public final class VllmHttp {
   }
 
   public JsonNode get(String route) {
+    try {
+      return JSON.readTree(text(route));
+    } catch (JacksonException e) {
+      throw failed(e);
+    }
+  }
+
+  String text(String route) {
     try (InputStream in = body(open(route, QUERY_TIMEOUT_MS))) {
-      return JSON.readTree(in.readNBytes(BODY_BYTES_MAX));
-    } catch (IOException | JacksonException | Refusal e) {
+      return new String(in.readNBytes(BODY_BYTES_MAX), UTF_8);
+    } catch (IOException | Refusal e) {
       throw failed(e);
     }
   }

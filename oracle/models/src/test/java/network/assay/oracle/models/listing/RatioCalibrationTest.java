@@ -13,9 +13,13 @@ import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelKind;
 import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.models.checkpoint.ServeCommand;
+import network.assay.oracle.models.vllm.EngineCapacity;
+import network.assay.oracle.models.vllm.Sizing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 class RatioCalibrationTest {
   private static final Manifest DRAFT = draft("acme/tiny", Map.of());
@@ -53,7 +57,8 @@ class RatioCalibrationTest {
             List.of(new Calibration.Distances("honest", List.of(0.16))),
             List.of(new Calibration.Distances("with 4-bit weights", List.of(1.0))),
             "",
-            Optional.of(ratios));
+            Optional.of(ratios),
+            Optional.of(new Sizing(64, 4_300, "A reason.")));
     return new CheckpointListing.Report(calibration.applyTo(DRAFT), calibration);
   }
 
@@ -84,6 +89,45 @@ class RatioCalibrationTest {
     assertThat(limitsOf(first).full()).isLessThan(1.69);
     assertThat(limitsOf(first.merged(second)).full()).isEqualTo(1.95);
     assertThat(first.merged(first).manifest()).isEqualTo(first.manifest());
+  }
+
+  @Test
+  void reportsAndRunsWithoutASizingStillOpen() {
+    CheckpointListing.Report current = report(1, 2.25, 9);
+    ObjectNode json = current.toJson().withObjectProperty("calibration");
+    assertThat(JsonMapper.shared().treeToValue(json, Calibration.class))
+        .isEqualTo(current.calibration());
+
+    json.remove("sizing");
+    // Release 0.5.0 uses the same mapper, and must skip the field that it does not know.
+    json.put("unknown", 1);
+    Calibration released = JsonMapper.shared().treeToValue(json, Calibration.class);
+    assertThat(released.sizing()).isEmpty();
+    assertThat(current.calibration().merged(released)).isEqualTo(released);
+    String run = "{\"setup\":\"\",\"version\":\"\",\"traces\":[]}";
+    assertThat(JsonMapper.shared().readValue(run, CalibrationRuns.Run.class).capacity()).isEmpty();
+  }
+
+  @Test
+  void aKeptRunKeepsItsCapacity() {
+    var capacity = new EngineCapacity(8_192, Optional.of(50_000L));
+    var run = new CalibrationRuns.Run("", "", List.of(), Optional.of(capacity));
+    JsonMapper json = JsonMapper.shared();
+    assertThat(json.readValue(json.writeValueAsBytes(run), CalibrationRuns.Run.class))
+        .isEqualTo(run);
+  }
+
+  @Test
+  void aCheckAimsAtTheListedContext() {
+    Manifest listed = DRAFT.calibrated(Map.of(RatioLimits.CONTEXT, 140_000.0), Map.of());
+    assertThat(ContextChoice.toCheck(listed).tokens()).isEqualTo(140_000);
+    assertThat(ContextChoice.toCheck(report(1, 2.25, 9).manifest()).tokens()).isEqualTo(32_768);
+  }
+
+  @Test
+  void onlyAProvidersCommandNeedsRoomForAllSlots() {
+    assertThat(ServeCommand.forProvider(DRAFT)).contains(" --max-num-seqs 64 ");
+    assertThat(ServeCommand.forOracle(DRAFT)).contains(" --max-num-seqs 32 ");
   }
 
   @Test

@@ -41,7 +41,7 @@ final class CheckpointOptions {
       names = "--context",
       paramLabel = "TOKENS",
       description =
-          "Compare vLLM with the reference server on a text of nearly this length, at least 4500. Oracles with a reference server audit no longer text. Default: 32768 on a GPU, and 4500 on a CPU.")
+          "Compare vLLM with the reference server on a text of nearly this length, at least 4500. Oracles with a reference server audit no longer text. Default: what fits the GPU, up to 262144, and 4500 on a CPU.")
   private Optional<Integer> contextTokens = Optional.empty();
 
   ListingOptions listing() {

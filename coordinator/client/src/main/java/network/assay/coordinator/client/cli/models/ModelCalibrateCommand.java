@@ -109,12 +109,17 @@ final class ModelCalibrateCommand implements Callable<Integer> {
         spec,
         options.json(),
         report.toJson(),
-        "%s%nband       %s, which rules out %s%n%s%nList it with: ./assay models add %s %s"
+        "%s%nband       %s, which rules out %s%n%s%n%sList it with: ./assay models add %s %s"
             .formatted(
                 table(report.calibration()),
                 manifest.band(Manifest.DISTANCE),
                 manifest.calibration().get(Manifest.RULES_OUT),
                 ratios(report.calibration()),
+                report
+                    .calibration()
+                    .sizing()
+                    .map(size -> "sizing     " + size.summary() + "\n")
+                    .orElse(""),
                 model,
                 out.map(file -> "--calibration " + file).orElse("--checkpoint")));
     return 0;
@@ -130,7 +135,7 @@ final class ModelCalibrateCommand implements Callable<Integer> {
         .ifPresent(compared ->
             Output.progress(spec)
                 .accept(
-                    "Warning: the model reads %,d tokens, but a reference server will audit only %,d, and offers end there. For more, calibrate with --context on every machine."
+                    "Warning: the model reads %,d tokens, but a reference server will audit only %,d, and offers end there. For more, calibrate with --context on every machine, which may need more GPU memory."
                         .formatted(stated, compared)));
   }
 
