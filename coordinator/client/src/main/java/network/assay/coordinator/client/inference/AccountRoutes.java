@@ -3,11 +3,13 @@ package network.assay.coordinator.client.inference;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.keys.internal.Allowance;
 import network.assay.coordinator.client.keys.internal.KeyLedger;
 import network.assay.coordinator.client.keys.internal.NamedKey;
@@ -40,6 +42,11 @@ record AccountRoutes(InferenceClient client, String key) {
         .orElseGet(() -> Allowance.ofBudget(client.settings().budget, client.budget().left()));
   }
 
+  /** The smallest of what the key's limit, the budget and the wallet have left. */
+  private BigInteger spendable(Allowance allowance) {
+    return allowance.left().min(client.spendable());
+  }
+
   ObjectNode describeKey() {
     Allowance allowance = allowance();
     ObjectNode answer = MarketApi.JSON.createObjectNode();
@@ -49,10 +56,11 @@ record AccountRoutes(InferenceClient client, String key) {
             .put("label", key)
             .put("limit", Units.inDollars(allowance.limit()))
             .put("usage", Units.inDollars(allowance.used()))
-            .put("limit_remaining", Units.inDollars(allowance.left()))
+            .put("limit_remaining", Units.inDollars(spendable(allowance)))
             .putNull("limit_reset")
             .put("is_free_tier", false)
             .put("is_provisioning_key", false);
+    client.storedText().diskWarning().ifPresent(warning -> data.put("warning", warning));
     LocalDate today = client.ledger().today();
     named()
         .ifPresent(named ->
@@ -69,10 +77,12 @@ record AccountRoutes(InferenceClient client, String key) {
 
   ObjectNode credits() {
     Allowance allowance = allowance();
+    // Clients show the difference between the two fields as the balance.
+    BigInteger credits = allowance.used().add(spendable(allowance)).min(allowance.limit());
     ObjectNode answer = MarketApi.JSON.createObjectNode();
     answer
         .putObject("data")
-        .put("total_credits", Units.inDollars(allowance.limit()))
+        .put("total_credits", Units.inDollars(credits))
         .put("total_usage", Units.inDollars(allowance.used()));
     return answer;
   }
@@ -84,7 +94,14 @@ record AccountRoutes(InferenceClient client, String key) {
     UsageReader reader =
         new UsageReader(
             today.minusDays(UsagePage.DAYS - 1), named().map(NamedKey::name), UsagePage.REQUESTS);
-    reader.addLimit(allowance());
+    Allowance allowance = allowance();
+    reader.addLimit(allowance);
+    BigInteger spendable = spendable(allowance);
+    if (spendable.compareTo(allowance.left()) < 0) {
+      reader.addNote(
+          "The proxy's wallet and budget can pay only " + Amounts.dollars(spendable) + ".");
+    }
+    client.storedText().diskWarning().ifPresent(reader::addNote);
     try {
       reader.addProxy(client.settings().folder);
       if (key.equals(NamedKey.OWNER)) {

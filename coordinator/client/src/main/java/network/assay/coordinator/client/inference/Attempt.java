@@ -3,13 +3,11 @@ package network.assay.coordinator.client.inference;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
-import network.assay.coordinator.client.keys.internal.NamedKey;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -37,7 +35,7 @@ record Attempt(
       Duration.ofSeconds(InferenceRequest.CLOCK_SKEW_MAX_S / 2);
 
   Completion run() throws InterruptedException {
-    Optional<Exchange> earlier = purchase.signed().unanswered(offer.device());
+    Optional<Exchange> earlier = purchase.retries().signed().unanswered(offer.device());
     if (earlier.isEmpty()) {
       return signAndSend();
     }
@@ -48,7 +46,17 @@ record Attempt(
     if (!client.budget().resume(earlier.get().reservation())) {
       throw new RequestRefused(409, "SESSION_ENDED", "", "The session has ended.");
     }
-    return holding(earlier.get().reservation(), () -> send(earlier.get()));
+    return holding(earlier.get().reservation(), () -> repeat(earlier.get()));
+  }
+
+  private Completion repeat(Exchange exchange) {
+    try {
+      client.receipts().ledger().resume(exchange.id(), exchange.reservation().amountMax());
+    } catch (RuntimeException e) {
+      client.budget().refuse(exchange.reservation());
+      throw e;
+    }
+    return send(exchange);
   }
 
   private Completion signAndSend() throws InterruptedException {
@@ -57,60 +65,37 @@ record Attempt(
     BigInteger costMax = purchase.costMax(offer);
     // A key that cannot pay must not open a session.
     purchase.requireKeyAllows(offer, costMax);
-    if (codec.isEmpty()) {
-      requireContext();
+    client.receipts().ledger().requireRoom(purchase.key(), costMax);
+    var funding = new Funding(client, offer, costMax, devices);
+    boolean hasEarlierPrices = purchase.choice().hasEarlierPrices(offer);
+    Reservation reservation =
+        hasEarlierPrices
+            ? funding.reserveInOpenSession()
+            : funding.reserve(purchase.choice().isCheapest(offer));
+    if (!hasEarlierPrices) {
+      funding.openNextIfDue();
     }
-    Budget.Reservation reservation = reserve(costMax);
     return holding(
         reservation,
         () -> {
-          prepare(reservation);
-          if (!purchase.hasEarlierPrices(offer)) {
-            openNextIfDue(costMax);
-          }
           var exchange =
               new Exchange(
                   client.domain(),
                   reservation,
                   purchase.request(),
                   codec,
-                  purchase.turn(reservation.session()),
+                  purchase.choice().turn(reservation.session()),
                   nowS());
           holdForKey(exchange);
-          purchase.signed().add(offer.device(), exchange);
+          purchase.retries().signed().add(offer.device(), exchange);
           return send(exchange);
         });
-  }
-
-  private Budget.Reservation reserve(BigInteger costMax) throws InterruptedException {
-    if (purchase.hasEarlierPrices(offer)) {
-      return client
-          .budget()
-          .reserveInOpenSession(offer, costMax)
-          .orElseThrow(Errors::earlierPriceIsOver);
-    }
-    return client
-        .budget()
-        .reserve(offer, costMax, devices, purchase.isCheapest(offer), this::draft);
-  }
-
-  private void openNextIfDue(BigInteger costMax) {
-    client
-        .budget()
-        .prepareNext(offer, costMax, devices, this::draft)
-        .ifPresent(next -> {
-          var _ = CompletableFuture.runAsync(() -> open(next), Thread::startVirtualThread);
-        });
-  }
-
-  private PaidSession draft(BigInteger deposit) {
-    return client.sessions().draft(offer, deposit);
   }
 
   /**
    * Runs the request while its reservation counts as running, and tells the budget how it ended.
    */
-  private Completion holding(Budget.Reservation reservation, Supplier<Completion> request) {
+  private Completion holding(Reservation reservation, Supplier<Completion> request) {
     BigInteger costMax = purchase.costMax(offer);
     try {
       return request.get();
@@ -119,7 +104,7 @@ record Attempt(
           Errors.TOO_EXPENSIVE.contains(refused.code())
               && reservation.amountMax().compareTo(costMax) < 0;
       if (!budgetIsShort) {
-        if (Errors.endsSession(refused)) {
+        if (Errors.endsSession(refused) && !purchase.retries().mayBeRestarting(this, refused)) {
           client.budget().retire(reservation.session());
         }
         throw refused;
@@ -130,33 +115,9 @@ record Attempt(
     throw client.budget().insufficient(costMax);
   }
 
-  /**
-   * A signed request counts against its key even after a refusal, and coding agents often exceed
-   * the context. So a prompt that could be too long is counted before it is signed.
-   */
-  private void requireContext() {
-    if (purchase.key().equals(NamedKey.OWNER)
-        || !purchase.request().route().equals(ProxyCall.CHAT)
-        || purchase.request().body().length < offer.contextTokens()) {
-      return;
-    }
-    long tokens;
-    try {
-      tokens = purchase.inputTokens();
-    } catch (RequestRefused refused) {
-      if (refused.code().equals(RequestRefused.TOO_LONG)) {
-        throw refused;
-      }
-      // The request may still be served, for example by an older coordinator that cannot count.
-      return;
-    }
-    if (tokens >= offer.contextTokens()) {
-      throw RequestRefused.tooLong(offer.contextTokens(), tokens + " tokens");
-    }
-  }
-
   private void holdForKey(Exchange exchange) {
     try {
+      purchase.caller().require();
       client
           .receipts()
           .hold(purchase.key(), exchange.id(), offer, exchange.reservation().amountMax());
@@ -170,38 +131,29 @@ record Attempt(
     return client.settings().clock.instant().getEpochSecond();
   }
 
-  private void prepare(Budget.Reservation reservation) {
-    try {
-      open(reservation.session());
-      purchase.requireCaller();
-    } catch (RuntimeException e) {
-      client.budget().charge(reservation, BigInteger.ZERO);
-      throw e;
-    }
-  }
-
-  private void open(PaidSession session) {
-    try {
-      client.sessions().ensureOpen(session);
-    } catch (RuntimeException e) {
-      client.budget().retire(session);
-      throw e;
-    }
-  }
-
   private Completion send(Exchange exchange) {
-    Budget.Reservation reservation = exchange.reservation();
+    try {
+      return deliver(exchange);
+    } finally {
+      client.receipts().ledger().finish(exchange.id());
+    }
+  }
+
+  private Completion deliver(Exchange exchange) {
+    Reservation reservation = exchange.reservation();
     ResponseFormat format = purchase.format(exchange.id(), reservation.session().offer.rules());
     InferenceReceipt receipt = receive(exchange, reservation, format);
     client.budget().charge(reservation, receipt.cost());
     client.receipts().add(receipt);
-    exchange.truncation().ifPresent(purchase::reportCut);
+    exchange.truncation().ifPresent(purchase.caller().cut());
     byte[] output = receipt.content().orElseThrow().output();
     Usage usage = Exchange.usage(receipt);
     try {
       boolean cancelled = format.isCancelled(output);
       boolean traceOnly = purchase.endsInCutTrace(cancelled);
-      if (cancelled && !traceOnly && purchase.signed().replacesCutAnswer(offer.device())) {
+      if (cancelled
+          && !traceOnly
+          && purchase.retries().signed().replacesCutAnswer(offer.device())) {
         throw new RequestRefused(
             502,
             Errors.COORDINATOR_UNREACHABLE,
@@ -222,7 +174,7 @@ record Attempt(
   }
 
   private InferenceReceipt receive(
-      Exchange exchange, Budget.Reservation reservation, ResponseFormat format) {
+      Exchange exchange, Reservation reservation, ResponseFormat format) {
     try {
       client.receipts().begin(exchange.id());
       slot.start();
@@ -230,6 +182,7 @@ record Attempt(
     } catch (RuntimeException e) {
       if (e instanceof RequestRefused refused && !Errors.MAY_BE_CHARGED.contains(refused.code())) {
         client.budget().refuse(reservation);
+        client.receipts().release(exchange.id());
       }
       // Whoever refused the request still has its signature.
       client.receipts().expect(exchange.id(), cost -> client.budget().charge(reservation, cost));
@@ -247,13 +200,13 @@ record Attempt(
       return exchange.run(client.api(), queues, text -> pass(text, format, watch));
     } catch (BudgetPassed _) {
       purchase.passThinkingBudget();
-      return exchange.run(client.api(), true, _ -> purchase.requireCaller());
+      return exchange.run(client.api(), true, _ -> purchase.caller().require());
     }
   }
 
   /** An empty text is a keep-alive. */
   private void pass(String text, ResponseFormat format, Optional<TraceWatch> watch) {
-    purchase.requireCaller();
+    purchase.caller().require();
     if (!text.isEmpty()) {
       slot.token();
       if (format.streams() || watch.isPresent()) {

@@ -30,55 +30,10 @@ final class Budget {
 
   private static final BigInteger REQUESTS_PER_DEPOSIT = BigInteger.valueOf(8);
 
-  /** A part of a session's deposit that one request may spend. */
-  static final class Reservation {
-    private enum State {
-      HELD,
-      REFUSED,
-      CHARGED
-    }
+  /** A closed session's rest is normally back in the wallet within this time. */
+  private static final Duration REFUND_TIME = Duration.ofSeconds(30);
 
-    private final PaidSession session;
-    private final BigInteger amountMax;
-    private State state = State.HELD;
-
-    private Reservation(PaidSession session, BigInteger amountMax) {
-      this.session = session;
-      this.amountMax = amountMax;
-      count(amountMax);
-    }
-
-    PaidSession session() {
-      return session;
-    }
-
-    BigInteger amountMax() {
-      return amountMax;
-    }
-
-    /** A known cost is final. Returns whether the state has changed. */
-    private boolean become(State next) {
-      if (state == State.CHARGED) {
-        return false;
-      }
-      count(amountMax.negate());
-      state = next;
-      count(amountMax);
-      return true;
-    }
-
-    private void count(BigInteger amount) {
-      switch (state) {
-        case HELD -> {
-          session.used = session.used.add(amount);
-          session.reserved = session.reserved.add(amount);
-        }
-        case REFUSED -> session.refused = session.refused.add(amount);
-        case CHARGED -> {}
-      }
-    }
-  }
-
+  private final WalletFunds wallet;
   private final BigInteger total;
   private final InstantSource clock;
   private final List<PaidSession> sessions = new ArrayList<>();
@@ -88,9 +43,11 @@ final class Budget {
   private BigInteger settled = BigInteger.ZERO;
 
   private BigInteger spent = BigInteger.ZERO;
+  private Instant refundExpectedUntil = Instant.MIN;
   private boolean stopped;
 
-  Budget(BigInteger total, InstantSource clock) {
+  Budget(BigInteger total, WalletFunds wallet, InstantSource clock) {
+    this.wallet = wallet;
     this.total = total;
     this.clock = clock;
   }
@@ -120,7 +77,10 @@ final class Budget {
                 session.room().compareTo(session.terms.budget().shiftRight(2)) > 0
                     && clock.instant().isBefore(session.renewAt));
     BigInteger deposit = lasts ? BigInteger.ZERO : deposit(offer, costMax, devices);
-    if (lasts || stopped || free().compareTo(deposit.shiftLeft(1)) < 0) {
+    if (lasts
+        || stopped
+        || wallet.depositMax().isPresent()
+        || wallet.affordable(free()).compareTo(deposit.shiftLeft(1)) < 0) {
       return Optional.empty();
     }
     sessions.add(newSession.apply(deposit));
@@ -150,8 +110,8 @@ final class Budget {
       if (inOpenSession.isPresent()) {
         return inOpenSession.get();
       }
-      BigInteger free = free();
-      BigInteger left = left();
+      BigInteger free = wallet.affordable(free());
+      BigInteger left = free.add(inSessions());
       BigInteger amount = costMax.min(left).max(BigInteger.ONE);
       BigInteger depositMin = amount.max(offer.terms().depositMin());
       boolean isShort = left.compareTo(costMax.max(depositMin)) < 0;
@@ -222,7 +182,11 @@ final class Budget {
    */
   synchronized RequestRefused insufficient(BigInteger needed) {
     BigInteger left = left();
+    BigInteger spendable = spendable();
     retireIf(session -> session.running == 0 && session.reserved.signum() > 0);
+    if (spendable.compareTo(left) < 0) {
+      return Errors.insufficientFunds(spendable, needed);
+    }
     BigInteger held =
         total
             .subtract(left)
@@ -234,9 +198,28 @@ final class Budget {
     return Errors.insufficientQuota(left, needed, held);
   }
 
-  /** What requests can still reserve. */
+  /** What is left of the budget, whatever the wallet has. */
   synchronized BigInteger left() {
-    return live().map(PaidSession::room).reduce(free(), BigInteger::add);
+    return free().add(inSessions());
+  }
+
+  /** What requests can still reserve. */
+  synchronized BigInteger spendable() {
+    return wallet.affordable(free()).add(inSessions());
+  }
+
+  synchronized boolean hasRoom(ModelOffer offer, BigInteger costMax) {
+    return of(offer).anyMatch(session -> session.room().compareTo(costMax) >= 0);
+  }
+
+  /** Whether a running request or a session that has just ended will soon return money. */
+  synchronized boolean expectsFunds() {
+    return clock.instant().isBefore(refundExpectedUntil)
+        || sessions.stream().anyMatch(session -> session.running > 0 && session.isOpen());
+  }
+
+  private BigInteger inSessions() {
+    return live().map(PaidSession::room).reduce(BigInteger.ZERO, BigInteger::add);
   }
 
   private BigInteger free() {
@@ -252,12 +235,13 @@ final class Budget {
   private BigInteger deposit(ModelOffer offer, BigInteger costMax, int devices) {
     BigInteger used =
         of(offer).map(session -> session.used).reduce(BigInteger.ZERO, BigInteger::add);
-    BigInteger share = total.divide(BigInteger.valueOf(Math.max(4, 2L * devices)));
+    BigInteger funds = wallet.affordable(total).add(inSessions()).min(total);
+    BigInteger share = funds.divide(BigInteger.valueOf(Math.max(4, 2L * devices)));
     BigInteger concurrent =
         costMax.multiply(REQUESTS_PER_DEPOSIT).min(share.add(BigInteger.ONE).shiftLeft(2));
-    return share
-        .min(DEPOSIT_USUAL_MAX.max(used.shiftLeft(1)))
-        .max(concurrent)
+    BigInteger wanted = share.min(DEPOSIT_USUAL_MAX.max(used.shiftLeft(1))).max(concurrent);
+    return wanted
+        .min(wallet.depositMax().orElse(wanted))
         .max(costMax)
         .max(offer.terms().depositMin());
   }
@@ -269,12 +253,16 @@ final class Budget {
   }
 
   /** The same signed request runs again. Returns false if its session takes no more requests. */
-  synchronized boolean resume(Reservation reservation) {
-    if (stopped || reservation.session.retired) {
+  synchronized boolean resume(Reservation reservation) throws InterruptedException {
+    // Others may have taken its room since the refusal, and the device would end the session.
+    while (!stopped && reservation.lacksRoom() && reservation.session().running > 0) {
+      wait();
+    }
+    if (stopped || reservation.session().retired) {
       return false;
     }
     reservation.become(Reservation.State.HELD);
-    reservation.session.running++;
+    reservation.session().running++;
     return true;
   }
 
@@ -288,10 +276,16 @@ final class Budget {
   /** The device signed this cost, or the request was never signed and the cost is zero. */
   synchronized void charge(Reservation reservation, BigInteger cost) {
     if (reservation.become(Reservation.State.CHARGED)) {
-      reservation.session.used = reservation.session.used.add(cost);
+      reservation.session().used = reservation.session().used.add(cost);
       spent = spent.add(cost);
       notifyAll();
     }
+  }
+
+  /** Nothing was signed for it. */
+  synchronized void cancel(Reservation reservation) {
+    charge(reservation, BigInteger.ZERO);
+    finish(reservation);
   }
 
   /** The coordinator says that the request was not served. */
@@ -304,6 +298,9 @@ final class Budget {
   synchronized void retire(PaidSession session) {
     if (!session.retired) {
       session.retired = true;
+      if (session.isOpen()) {
+        refundExpectedUntil = clock.instant().plus(REFUND_TIME);
+      }
       toClose.add(session);
       notifyAll();
     }

@@ -5,6 +5,7 @@ import java.util.Optional;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
@@ -21,9 +22,23 @@ interface ChainView {
   /** Empty if the session is not on chain. */
   Optional<Charge> charge(Bytes32 session);
 
+  /** A wallet's dollars, in token base units. Empty if they cannot be read. */
+  default Optional<BigInteger> balance(Address wallet) {
+    return Optional.empty();
+  }
+
   static ChainView of(AssayContracts contracts) {
     var catalog = new ModelCatalog(contracts);
     return new ChainView() {
+      @Override
+      public Optional<BigInteger> balance(Address wallet) {
+        try {
+          return Optional.of(contracts.money().tokenBalance(wallet));
+        } catch (RpcException _) {
+          return Optional.empty();
+        }
+      }
+
       @Override
       public Optional<ListedModel> model(String nameOrId) {
         try {

@@ -1,6 +1,7 @@
 package network.assay.coordinator.client.inference;
 
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.Set;
 import network.assay.contracts.service.Amounts;
 import network.assay.oracle.inference.workload.RequestRefused;
@@ -10,6 +11,7 @@ final class Errors {
   /** OpenAI's code for a spent budget. */
   static final String INSUFFICIENT_QUOTA = "insufficient_quota";
 
+  static final String INSUFFICIENT_FUNDS = "INSUFFICIENT_FUNDS";
   static final String INVALID_RESPONSE = "INVALID_RESPONSE";
   static final String DEVICE_UNAVAILABLE = "DEVICE_UNAVAILABLE";
   static final String COORDINATOR_UNREACHABLE = "COORDINATOR_UNREACHABLE";
@@ -34,7 +36,32 @@ final class Errors {
   /** The request could cost more than its signed maximum or the rest of its session. */
   static final Set<String> TOO_EXPENSIVE = Set.of("SESSION_EXHAUSTED", AMOUNT_TOO_LOW);
 
+  static final Set<String> NO_MONEY = Set.of(INSUFFICIENT_QUOTA, INSUFFICIENT_FUNDS);
+
   private Errors() {}
+
+  /** Whether the same call should succeed later. */
+  static boolean isOverload(RequestRefused refused) {
+    return refused.status() == 429
+        || Set.of("OVERLOADED", "SESSION_OPENING", "TOO_MANY_REFUSALS").contains(refused.code());
+  }
+
+  static RequestRefused afterWaiting(RequestRefused cause, Duration limit) {
+    return new RequestRefused(
+        cause.status(),
+        cause.code(),
+        cause.param(),
+        "%s A request waits at most %d minutes.".formatted(cause.getMessage(), limit.toMinutes()));
+  }
+
+  static RequestRefused insufficientFunds(BigInteger left, BigInteger needed) {
+    return new RequestRefused(
+        409,
+        INSUFFICIENT_FUNDS,
+        "",
+        "The wallet and its open sessions have %s, but this request needs %s. Refill the wallet, or ask for fewer tokens."
+            .formatted(Amounts.dollars(left), Amounts.dollars(needed)));
+  }
 
   static boolean endsSession(RequestRefused refused) {
     return SESSION_OVER.contains(refused.code())

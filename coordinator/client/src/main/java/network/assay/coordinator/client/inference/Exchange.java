@@ -33,7 +33,7 @@ final class Exchange {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final Eip712Domain domain;
-  private final Budget.Reservation reservation;
+  private final Reservation reservation;
   private final PaidSession session;
   private final Payload payload;
   private final SignedMessage<InferenceRequest> request;
@@ -47,7 +47,7 @@ final class Exchange {
 
   Exchange(
       Eip712Domain domain,
-      Budget.Reservation reservation,
+      Reservation reservation,
       ApiRequest call,
       Optional<RequestCodec> codec,
       Optional<Conversations.Turn> turn,
@@ -80,7 +80,7 @@ final class Exchange {
     return id;
   }
 
-  Budget.Reservation reservation() {
+  Reservation reservation() {
     return reservation;
   }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.InferenceCalls;
@@ -28,6 +29,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.finetune.TunedModels;
 import network.assay.coordinator.client.keys.internal.KeyLedger;
 import network.assay.coordinator.client.keys.internal.NamedKey;
@@ -90,7 +92,8 @@ public final class InferenceClient implements AutoCloseable {
                     : Double.POSITIVE_INFINITY),
             settings.clock::millis);
     var sleepers = new Sleepers(settings.clock);
-    var budget = new Budget(settings.budget, settings.clock);
+    var wallet = new WalletFunds(settings);
+    var budget = new Budget(settings.budget, wallet, settings.clock);
     this.data = data;
     this.parts =
         new Purchase.Context(
@@ -102,10 +105,17 @@ public final class InferenceClient implements AutoCloseable {
             new Newcomers(settings.clock),
             router,
             budget,
+            wallet,
             new SessionManager(api, settings, domain, data),
             new ReceiptStore(api, settings, data),
             new Codecs(settings),
             new Conversations(settings.clock::millis));
+    schedule(settings);
+  }
+
+  private void schedule(Builder settings) {
+    timer.execute(this::warnOfSmallFunds);
+    settings.textBytesMax.ifPresent(_ -> timer.execute(storedText()::scan));
     var _ =
         timer.scheduleWithFixedDelay(
             this::maintain, 0, settings.maintenancePeriod.toMillis(), TimeUnit.MILLISECONDS);
@@ -204,6 +214,27 @@ public final class InferenceClient implements AutoCloseable {
     return parts.budget();
   }
 
+  /** The smaller of what the budget and the wallet have left. */
+  BigInteger spendable() {
+    parts.wallet().refresh();
+    return parts.budget().spendable();
+  }
+
+  private void warnOfSmallFunds() {
+    BigInteger spendable = spendable();
+    if (spendable.compareTo(parts.budget().left()) < 0) {
+      settings()
+          .warnings
+          .accept(
+              "The wallet has only %s of the budget of %s."
+                  .formatted(Amounts.dollars(spendable), Amounts.dollars(settings().budget)));
+    }
+  }
+
+  StoredText storedText() {
+    return parts.receipts().text();
+  }
+
   Builder settings() {
     return parts.settings();
   }
@@ -239,6 +270,8 @@ public final class InferenceClient implements AutoCloseable {
   private void maintain() {
     try {
       parts.sessions().close(parts.budget().takeFinished(parts.settings().idleMax));
+      storedText().watchDisk();
+      parts.receipts().trimText();
       parts.receipts().updateDue();
       parts.settings().chain.ifPresent(this::settleClosedSessions);
     } catch (RpcException _) {
@@ -290,6 +323,10 @@ public final class InferenceClient implements AutoCloseable {
     int requestsMax = 4_096;
     int bufferedBytesMax = 64_000_000;
     Optional<Duration> receiptAgeMax = Optional.empty();
+    Optional<Long> textBytesMax = Optional.empty();
+    ToLongFunction<Path> freeBytes = path -> path.toFile().getUsableSpace();
+    Duration restartWait = Duration.ZERO;
+    Backoff.Sleep sleep = Thread::sleep;
     Duration idleMax = Duration.ofMinutes(10);
     Duration maintenancePeriod = Duration.ofSeconds(2);
     Duration keepAlivePeriod = Duration.ofSeconds(10);
@@ -362,6 +399,24 @@ public final class InferenceClient implements AutoCloseable {
     /** Whether stored receipts hold the prompt and the answer. By default they do. */
     public Builder receiptText(boolean kept) {
       receiptText = kept;
+      return this;
+    }
+
+    /**
+     * Limits the size of the receipts with text and the stored responses. Beyond it, the oldest
+     * receipts lose their text, and the oldest responses are deleted. By default there is no limit.
+     */
+    public Builder textMax(long bytes) {
+      textBytesMax = Optional.of(bytes);
+      return this;
+    }
+
+    /**
+     * How long requests wait for the only suitable offer after it has vanished, as it does while
+     * its agent restarts. By default they fail at once.
+     */
+    public Builder restartWait(Duration time) {
+      restartWait = time;
       return this;
     }
 

@@ -56,10 +56,18 @@ final class MarketApi {
   /** A coordinator of release 0.2.0 sends nothing while the device reads a long prompt. */
   private static final Duration SILENCE_TIMEOUT = Duration.ofMinutes(10);
 
+  private static final int RETRY_AFTER_MAX_S = 60;
+
   private final URI base;
+  private volatile int retryAfterS;
 
   MarketApi(URI base) {
     this.base = base;
+  }
+
+  /** What the latest overload asked for. The coordinator's limits apply to all calls alike. */
+  Duration retryAfter() {
+    return Duration.ofSeconds(Math.clamp(retryAfterS, 0, RETRY_AFTER_MAX_S));
   }
 
   JsonNode offers(Optional<String> model, boolean reduced) {
@@ -232,8 +240,11 @@ final class MarketApi {
     return connection;
   }
 
-  private static RequestRefused refusal(HttpURLConnection connection) throws IOException {
+  private RequestRefused refusal(HttpURLConnection connection) throws IOException {
     int status = connection.getResponseCode();
+    if (status == 429 || status == 503) {
+      retryAfterS = connection.getHeaderFieldInt("Retry-After", 0);
+    }
     try (InputStream in = connection.getErrorStream()) {
       return refusal(status, JSON.readTree(in == null ? new byte[0] : in.readNBytes(64 * 1024)));
     } catch (JacksonException e) {

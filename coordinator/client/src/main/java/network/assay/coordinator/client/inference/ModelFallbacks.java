@@ -38,7 +38,8 @@ final class ModelFallbacks {
     Deque<String> names = new ArrayDeque<>(names());
     while (true) {
       try {
-        return attempt(names.removeFirst(), action);
+        String name = names.removeFirst();
+        return attempt(name, !names.isEmpty(), action);
       } catch (RequestRefused refused) {
         if (names.isEmpty() || eventSent || !anotherModelCouldServe(refused)) {
           throw refused;
@@ -59,7 +60,8 @@ final class ModelFallbacks {
         .toList();
   }
 
-  private <T> T attempt(String written, Action<T> action) throws InterruptedException {
+  private <T> T attempt(String written, boolean hasFallback, Action<T> action)
+      throws InterruptedException {
     boolean cheapest = written.endsWith(FLOOR);
     String model = cheapest ? written.substring(0, written.length() - FLOOR.length()) : written;
     ObjectNode request = tree.deepCopy().put("model", model).remove(List.of("models", "route"));
@@ -71,11 +73,11 @@ final class ModelFallbacks {
       provider.putIfAbsent("sort", provider.stringNode("price"));
     }
     ApiRequest one = request.equals(tree) ? given : given.withBody(request);
-    Purchase purchase = new Purchase(client, one, request, caller);
+    Purchase purchase = new Purchase(client, one, request, caller, hasFallback);
     try {
       return action.apply(purchase);
     } finally {
-      eventSent = purchase.hasSentEvent();
+      eventSent = purchase.retries().areForbidden();
     }
   }
 

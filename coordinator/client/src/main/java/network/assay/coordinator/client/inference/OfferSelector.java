@@ -79,6 +79,7 @@ final class OfferSelector {
 
   private final Set<Bytes32> acceptedEnclaves = ConcurrentHashMap.newKeySet();
   private volatile Instant checkedAt = Instant.EPOCH;
+  private final AbsentOffers absent;
   private final Router router;
   private final Sleepers sleepers;
   private final Budget budget;
@@ -93,6 +94,7 @@ final class OfferSelector {
       Router router,
       Sleepers sleepers,
       Budget budget) {
+    this.absent = new AbsentOffers(settings);
     this.budget = budget;
     this.sleepers = sleepers;
     this.router = router;
@@ -107,14 +109,17 @@ final class OfferSelector {
     Map<String, Optional<ListedModel>> found = new HashMap<>();
     Function<String, Optional<ListedModel>> lookup =
         name -> found.computeIfAbsent(name, this::inCatalog);
-    return listed(Optional.empty()).stream()
-        .filter(each -> settings.chain.isEmpty() || hasItsName(each.offer, lookup))
-        .flatMap(each -> {
-          ModelOffer priced = keepingPrices(each, this::isWithinPriceMax).offer;
-          return Stream.of(priced).filter(_ -> objection(each.offer, priced).isEmpty());
-        })
-        .sorted(CHEAPEST_FIRST)
-        .toList();
+    List<ModelOffer> acceptable =
+        listed(Optional.empty()).stream()
+            .filter(each -> settings.chain.isEmpty() || hasItsName(each.offer, lookup))
+            .flatMap(each -> {
+              ModelOffer priced = keepingPrices(each, this::isWithinPriceMax).offer;
+              return Stream.of(priced).filter(_ -> objection(each.offer, priced).isEmpty());
+            })
+            .sorted(CHEAPEST_FIRST)
+            .toList();
+    acceptable.forEach(absent::accepted);
+    return acceptable;
   }
 
   /** A model whose lower-case name yields to another spelling stays on sale, by its id. */
@@ -140,12 +145,7 @@ final class OfferSelector {
     Listing listing =
         listings.compute(
             model,
-            (_, known) ->
-                known != null
-                        && isYounger(known.readAt, LISTING_AGE_MAX)
-                        && known.offers.stream().anyMatch(each -> allowed.test(each.offer.device()))
-                    ? known
-                    : read(model));
+            (_, known) -> known != null && isUsable(known, model, allowed) ? known : read(model));
     List<Listed> offers =
         listing.offers.stream().filter(each -> allowed.test(each.offer.device())).toList();
     if (offers.isEmpty()) {
@@ -164,6 +164,18 @@ final class OfferSelector {
                       (listing.objections.isEmpty() ? GPU_IN_USE : "") + doctorHint(model))));
     }
     return offers;
+  }
+
+  /** Requests that wait for an offer share one listing, to spare the rate limit. */
+  private boolean isUsable(Listing known, String model, Predicate<Address> allowed) {
+    return isYounger(known.readAt, LISTING_AGE_MAX)
+        && (known.offers.stream().anyMatch(each -> allowed.test(each.offer.device()))
+            || expects(model, allowed));
+  }
+
+  /** Whether an allowed device's offer has vanished so recently that it may return. */
+  boolean expects(String model, Predicate<Address> allowed) {
+    return absent.expects(model, allowed);
   }
 
   /** Whether a name or id means the offer's model. Another model can have the same name. */
@@ -252,7 +264,9 @@ final class OfferSelector {
     Optional<Bytes32> id = requiredId(model);
     // A coordinator of release 0.4.0 or earlier matches names exactly.
     List<Listed> offers = listed(Optional.of(id.map(Bytes32::hex).orElse(model)));
-    if (offers.isEmpty() && settings.chain.isEmpty()) {
+    absent.listed(
+        model, offers.stream().map(each -> each.offer.device()).collect(Collectors.toSet()));
+    if (offers.isEmpty() && settings.chain.isEmpty() && !expects(model, _ -> true)) {
       throw Errors.modelNotFound(
           "No provider offers the model \"%s\". GET /v1/models lists the models.%s"
               .formatted(model, GPU_IN_USE));
@@ -268,6 +282,7 @@ final class OfferSelector {
               why -> listing.objections.put(each.offer.device(), why),
               () -> listing.offers.add(priced));
     }
+    listing.offers.forEach(each -> absent.accepted(each.offer));
     return listing;
   }
 

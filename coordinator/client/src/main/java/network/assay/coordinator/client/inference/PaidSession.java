@@ -57,6 +57,10 @@ final class PaidSession {
         usableUntil.minusSeconds(Math.min(300, (terms.expiry() - offer.terms().timeS()) / 10));
   }
 
+  boolean isOpen() {
+    return opened.isDone() && !opened.isCompletedExceptionally();
+  }
+
   BigInteger room() {
     return terms.budget().subtract(used);
   }

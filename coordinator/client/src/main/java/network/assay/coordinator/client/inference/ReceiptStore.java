@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,7 +31,9 @@ final class ReceiptStore {
   private static final Duration DELAY_MIN = Duration.ofSeconds(5);
   private static final Duration AGE_MAX = Duration.ofDays(2);
 
-  /** A failed request that has no receipt after this time no longer counts against its key. */
+  /**
+   * An interrupted request that has no receipt after this time no longer counts against its key.
+   */
   private static final Duration HOLD_MAX = Duration.ofHours(1);
 
   private static final int BATCH_MAX = 500;
@@ -44,6 +47,7 @@ final class ReceiptStore {
   private record Pending(Instant since, Instant due, Consumer<BigInteger> onCost) {}
 
   private final MarketApi api;
+  private final StoredText text;
   private final KeyLedger ledger;
   private final InferenceClient.Builder settings;
   private final DataFolder.Section receipts;
@@ -55,6 +59,7 @@ final class ReceiptStore {
 
   ReceiptStore(MarketApi api, InferenceClient.Builder settings, DataFolder data)
       throws IOException {
+    this.text = new StoredText(settings);
     this.api = api;
     this.ledger = new KeyLedger(settings.folder, settings.clock);
     this.settings = settings;
@@ -63,6 +68,10 @@ final class ReceiptStore {
     for (Bytes32 id : markers.ids()) {
       pending.put(id, new Pending(markers.modified(id), Instant.EPOCH, _ -> {}));
     }
+  }
+
+  StoredText text() {
+    return text;
   }
 
   KeyLedger ledger() {
@@ -74,26 +83,61 @@ final class ReceiptStore {
    * text lacks.
    */
   void hold(String key, Bytes32 id, ModelOffer offer, BigInteger amountMax) {
-    if (key.equals(NamedKey.OWNER) && settings.receiptText) {
+    if (key.equals(NamedKey.OWNER) && settings.receiptText && settings.textBytesMax.isEmpty()) {
       return;
     }
     // The marker comes first, so that no crash leaves a hold that nothing resolves.
     begin(id);
     try {
       ledger.hold(key, id, offer.name(), amountMax);
-    } catch (RequestRefused refused) {
+    } catch (RuntimeException e) {
       expect(id, _ -> {});
-      throw refused;
+      throw e;
+    }
+  }
+
+  /** A refused request holds nothing of its key. */
+  void release(Bytes32 id) {
+    try {
+      ledger.release(id);
+    } catch (IOException e) {
+      settings.warnings.accept("A refused request's hold cannot be released yet: " + e);
+    }
+  }
+
+  /** Removes the oldest text beyond the limit. A batch at a time leaves room for other work. */
+  void trimText() throws IOException {
+    for (int i = 0; i < BATCH_MAX; i++) {
+      Optional<Path> file = text.takeExcess();
+      if (file.isEmpty()) {
+        return;
+      }
+      if (StoredText.isResponse(file.get())) {
+        Files.deleteIfExists(file.get());
+      } else if (Files.exists(file.get())) {
+        removeText(file.get());
+      }
+    }
+  }
+
+  /** The file keeps its time, by which {@link #prune} goes. */
+  private synchronized void removeText(Path file) throws IOException {
+    InferenceReceipt receipt = InferenceReceipt.parse(Files.readAllBytes(file));
+    if (receipt.content().isPresent()) {
+      FileTime modified = Files.getLastModifiedTime(file);
+      receipts.stage(receipt.id(), withoutText(receipt).toJson());
+      Files.setLastModifiedTime(file, modified);
     }
   }
 
   private static InferenceReceipt withoutText(InferenceReceipt receipt) {
     return InferenceReceipt.delivered(
-        receipt.domain(),
-        receipt.session(),
-        receipt.request(),
-        receipt.response(),
-        receipt.countersignature());
+            receipt.domain(),
+            receipt.session(),
+            receipt.request(),
+            receipt.response(),
+            receipt.countersignature())
+        .withAudit(receipt.audit());
   }
 
   Path folder() {
@@ -120,6 +164,7 @@ final class ReceiptStore {
       ledger.settle(receipt);
       receipts.write(
           receipt.id(), (settings.receiptText ? receipt : withoutText(receipt)).toJson());
+      text.add(receipts.file(receipt.id()));
     } catch (IOException e) {
       settings.warnings.accept("The receipt " + receipt.id() + " cannot be stored: " + e);
     }
@@ -172,7 +217,8 @@ final class ReceiptStore {
       try {
         InferenceReceipt theirs = parse(source.get());
         if (pending.containsKey(theirs.id())) {
-          merged.add(merge(theirs.id(), theirs));
+          // A batch of long prompts would fill the heap.
+          merged.add(withoutText(merge(theirs.id(), theirs)));
         }
       } catch (RequestRefused refused) {
         if (refused.code().equals(Errors.COORDINATOR_UNREACHABLE)) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -85,6 +86,9 @@ final class SessionManager {
       } catch (IOException e) {
         session.opened.completeExceptionally(
             new RequestRefused(500, "CANNOT_STORE", "", "A session cannot be stored: " + e));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        session.opened.completeExceptionally(Errors.stopping());
       } catch (RuntimeException e) {
         session.opened.completeExceptionally(e);
       }
@@ -96,7 +100,7 @@ final class SessionManager {
     }
   }
 
-  private void open(PaidSession session) throws IOException {
+  private void open(PaidSession session) throws IOException, InterruptedException {
     ObjectNode stored =
         MarketApi.JSON
             .createObjectNode()
@@ -112,7 +116,24 @@ final class SessionManager {
             BigInteger.valueOf(session.offer.terms().timeS() + PAYMENT_VALID_S),
             session.id);
     Signature signature = settings.wallet.sign(payment.digest(settings.deployment.tokenDomain()));
-    api.open(session.terms, payment, signature);
+    submit(session.terms, payment, signature);
+  }
+
+  /** Repeats the same payment while the coordinator is full, so that only one deposit is made. */
+  private void submit(InferenceSession terms, PaymentAuthorization payment, Signature signature)
+      throws InterruptedException {
+    var backoff = new Backoff(settings, Duration.ofSeconds(PAYMENT_VALID_S / 2));
+    while (true) {
+      try {
+        api.open(terms, payment, signature);
+        return;
+      } catch (RequestRefused refused) {
+        if (!Errors.isOverload(refused) || backoff.isOver()) {
+          throw refused;
+        }
+        backoff.pause(api.retryAfter());
+      }
+    }
   }
 
   /** Closes these sessions, and retries those that could not be closed earlier. */

@@ -1,13 +1,16 @@
 package network.assay.coordinator.client.inference;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.oracle.inference.conversation.internal.Conversations;
-import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestRefused;
 
 /**
@@ -18,14 +21,16 @@ final class SignedRequests {
   static final int MAX = 6;
 
   private final Map<Address, Exchange> unanswered = new HashMap<>();
-  private final Set<Address> queuedAt = new HashSet<>();
-
-  /** The devices that kept a request waiting until it expired. They get no second one. */
-  private final Set<Address> stalled = new HashSet<>();
-
+  private final InstantSource clock;
+  private final Instant start;
   private final Set<Address> interrupted = new HashSet<>();
   private boolean replaced;
   private int count;
+
+  SignedRequests(InstantSource clock) {
+    this.clock = clock;
+    this.start = clock.instant();
+  }
 
   Optional<Exchange> unanswered(Address device) {
     return Optional.ofNullable(unanswered.get(device));
@@ -49,15 +54,15 @@ final class SignedRequests {
     return true;
   }
 
+  void interrupted(Address device) {
+    interrupted.add(device);
+  }
+
   /** Notes what a refusal means for repeating the request. */
-  void refused(Address device, RequestRefused refused, boolean queued) {
+  void refused(Address device, RequestRefused refused) {
     String code = refused.code();
-    if (code.equals(Router.BUSY) && queued) {
-      queuedAt.add(device);
-    } else if (code.equals(Errors.COORDINATOR_UNREACHABLE)) {
-      interrupted.add(device);
-    } else if (code.equals(Errors.REQUEST_EXPIRED) && queuedAt.contains(device)) {
-      stalled.add(device);
+    if (code.equals(Errors.COORDINATOR_UNREACHABLE)) {
+      interrupted(device);
     }
     if (code.equals(Errors.REQUEST_EXPIRED)
         || code.equals(Conversations.NOT_CACHED)
@@ -67,8 +72,13 @@ final class SignedRequests {
     }
   }
 
-  /** Whether the device can be asked again without exceeding {@link #MAX}. */
+  /**
+   * Whether the device can be asked again without exceeding {@link #MAX}. Requests expire during a
+   * long wait, so each lifetime that passes allows one more.
+   */
   boolean allows(Address device) {
-    return unanswered.containsKey(device) || (count < MAX && !stalled.contains(device));
+    long waitedS = Duration.between(start, clock.instant()).toSeconds();
+    return unanswered.containsKey(device)
+        || count < MAX + waitedS / InferenceRequest.CLOCK_SKEW_MAX_S;
   }
 }

@@ -35,7 +35,7 @@ record Wake(Purchase.Context client, String model, ModelOffer offer, BigInteger 
    * @param timeLeft of the request's whole wait
    */
   void await(Runnable requireCaller, Duration timeLeft) throws InterruptedException {
-    Budget.Reservation reservation = reserve(true);
+    Reservation reservation = reserve(true);
     try {
       Instant sentAt = send(reservation.session());
       Instant deadline = client.sleepers().beginWait(offer, sentAt, waitLimit());
@@ -47,7 +47,7 @@ record Wake(Purchase.Context client, String model, ModelOffer offer, BigInteger 
       }
       client.sleepers().woke(offer);
     } finally {
-      release(reservation);
+      client.budget().cancel(reservation);
       client.offers().forget(model);
     }
   }
@@ -56,11 +56,11 @@ record Wake(Purchase.Context client, String model, ModelOffer offer, BigInteger 
   void startInBackground() {
     Thread.startVirtualThread(() -> {
       try {
-        Budget.Reservation reservation = reserve(false);
+        Reservation reservation = reserve(false);
         try {
           Instant _ = send(reservation.session());
         } finally {
-          release(reservation);
+          client.budget().cancel(reservation);
         }
       } catch (RequestRefused _) {
         client.sleepers().pause(offer);
@@ -70,21 +70,13 @@ record Wake(Purchase.Context client, String model, ModelOffer offer, BigInteger 
     });
   }
 
-  private Budget.Reservation reserve(boolean isNeeded) throws InterruptedException {
-    return client
-        .budget()
-        .reserve(offer, costMax, 1, isNeeded, deposit -> client.sessions().draft(offer, deposit));
-  }
-
-  private void release(Budget.Reservation reservation) {
-    client.budget().charge(reservation, BigInteger.ZERO);
-    client.budget().finish(reservation);
+  private Reservation reserve(boolean isNeeded) throws InterruptedException {
+    return new Funding(client, offer, costMax, 1).reserve(isNeeded);
   }
 
   /** Returns the time from which the device has kept the request waiting. */
   private Instant send(PaidSession session) {
     try {
-      client.sessions().ensureOpen(session);
       Instant sentAt = now();
       call(new SessionWake(session.id, sentAt.getEpochSecond()), session);
       return sentAt;

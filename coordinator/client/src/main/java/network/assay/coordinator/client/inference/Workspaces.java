@@ -49,7 +49,9 @@ final class Workspaces implements AutoCloseable {
   private Workspace open(String key) throws IOException {
     Path root = client.settings().folder;
     Path folder = key.equals(NamedKey.OWNER) ? root : root.resolve("workspaces").resolve(key);
-    var responses = new ResponseStore(folder.resolve("responses"), client.settings().warnings);
+    var responses =
+        new ResponseStore(
+            folder.resolve("responses"), client.settings().warnings, client.storedText()::add);
     var routes = new ProxyRoutes(client, responses, key);
     return new Workspace(
         responses,

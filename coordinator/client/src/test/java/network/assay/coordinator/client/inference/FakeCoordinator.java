@@ -111,6 +111,12 @@ public final class FakeCoordinator implements AutoCloseable {
   /** Receives each request's body before a device answers it. */
   volatile Consumer<byte[]> onRequest = _ -> {};
 
+  /** Receives the name of each route that is called, and may refuse the call. */
+  volatile Consumer<String> onRoute = _ -> {};
+
+  /** The wallet's balance before any session. */
+  volatile long funds = Long.MAX_VALUE;
+
   /** Runs after each delta. */
   volatile Runnable pause = () -> {};
 
@@ -136,8 +142,15 @@ public final class FakeCoordinator implements AutoCloseable {
         InferenceClient.builder(url, BOOK, KeySigner.of(WALLET), folder);
     settings.workloads = List.of(new EchoWorkload());
     settings.clock = () -> now;
+    settings.freeBytes = _ -> Long.MAX_VALUE;
+    settings.sleep = time -> now = now.plus(time);
     settings.maintenancePeriod = Duration.ofMillis(20);
     return settings;
+  }
+
+  /** No session is refunded. */
+  long balance() {
+    return funds - sessions.values().stream().mapToLong(each -> each.budget().longValue()).sum();
   }
 
   /** The most that devices could claim with the requests that were signed so far. */
@@ -165,6 +178,7 @@ public final class FakeCoordinator implements AutoCloseable {
 
     try (exchange) {
       try {
+        onRoute.accept(path.get(3));
         switch (path.get(3) + (path.size() > 4 ? "/id" : "")) {
           case "offers" -> json(exchange, 200, listing(exchange.getRequestURI().getQuery()));
           case "count" ->
@@ -200,6 +214,7 @@ public final class FakeCoordinator implements AutoCloseable {
           default -> serve(exchange, body);
         }
       } catch (RequestRefused refused) {
+        exchange.getResponseHeaders().set("Retry-After", "2");
         json(exchange, refused.status(), refused.toJson());
       }
     }
@@ -269,6 +284,9 @@ public final class FakeCoordinator implements AutoCloseable {
     if (!new SignedMessage<>(payment, signature(body))
         .isSignedBy(BOOK.tokenDomain(), WALLET.address())) {
       throw RequestRefused.invalid("signature", "The payment is not signed by the wallet.");
+    }
+    if (session.budget().longValueExact() > balance()) {
+      throw new RequestRefused(409, "INSUFFICIENT_FUNDS", "", "The wallet cannot pay.");
     }
     sessions.put(payment.nonce(), session);
     return body;

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
@@ -126,10 +127,10 @@ class NamedKeysTest {
     call(key, CHAT, HELLO, 200);
     assertThat(call(key, CHAT, HELLO, 402)).contains("alice has $0.0001 left");
     assertThat(market.requests).hasSize(1);
-    run("proxy keys limit alice 1", 0);
+    run("proxy keys limit alice 0.5", 0);
     call(key, CHAT, HELLO, 200);
     market.now = market.now.plus(Duration.ofDays(1));
-    assertThat(get(key, "/key").at("/data/limit_remaining").asDouble()).isEqualTo(1);
+    assertThat(get(key, "/key").at("/data/limit_remaining").asDouble()).isEqualTo(0.5);
     assertThat(get(key, "/key").at("/data/usage_monthly").asDouble()).isEqualTo(0.0002);
     run("proxy keys revoke alice", 0);
     assertThat(run("proxy keys list", 0)).contains("revoked");
@@ -157,7 +158,6 @@ class NamedKeysTest {
     market.cheap.fault = FakeDevice.Fault.SHORT_CONTEXT;
     assertThat(call(key, CHAT, HELLO, 400)).contains(RequestRefused.OPENAI_TOO_LONG);
     assertThat(get(key, "/key").at("/data/usage").asDouble()).isZero();
-    assertThat(market.sessions).isEmpty();
   }
 
   @Test
@@ -177,10 +177,32 @@ class NamedKeysTest {
   }
 
   @Test
-  void aRefusedRequestIsHeldForAnHour() throws Exception {
+  void aPromptIsNotUploadedToBeCounted() throws Exception {
+    List<String> routes = new CopyOnWriteArrayList<>();
+    market.onRoute = routes::add;
+    call(
+        create("alice --limit 1"),
+        "/messages",
+        HELLO.replace("'model'", "'stream':true,'max_tokens':80,'model'"),
+        200);
+    assertThat(routes).containsOnlyOnce("requests").doesNotContain("count");
+  }
+
+  @Test
+  void refusalsHoldNothingAndTheBudgetBoundsWhatIsReported() throws Exception {
+    String key = create("alice --limit 20");
+    market.cheap.fault = FakeDevice.Fault.BUSY;
+    call(key, CHAT, HELLO, 503);
+    assertThat(get(key, "/key").at("/data/usage").asDouble()).isZero();
+    assertThat(get(key, "/key").at("/data/limit_remaining").asDouble()).isBetween(0.99, 1.0);
+  }
+
+  @Test
+  void anInterruptedRequestIsHeldForAnHour() throws Exception {
     String key = create("alice --limit 1");
-    market.refusal = Optional.of(RequestRefused.invalid("", "No."));
-    call(key, CHAT, HELLO, 400);
+    market.refusal =
+        Optional.of(new RequestRefused(502, Errors.COORDINATOR_UNREACHABLE, "", "No."));
+    call(key, CHAT, HELLO, 502);
     assertThat(get(key, "/key").at("/data/usage").asDouble()).isPositive();
     market.now = market.now.plus(Duration.ofMinutes(61));
     while (get(key, "/key").at("/data/usage").asDouble() > 0) {

@@ -263,9 +263,10 @@ class RequestLimitsTest {
   }
 
   @Test
-  void aMessagesStreamStartsWithItsInputTokens() throws Exception {
+  void aMessagesStreamStartsWithAnEstimateAndEndsWithItsInputTokens() throws Exception {
     assertThat(ask("/messages", "'stream':true", 200))
-        .containsPattern("message_start.*'input_tokens':30");
+        .containsPattern("message_start.*'input_tokens':[1-9][0-9],")
+        .containsPattern("message_delta.*'input_tokens':30");
   }
 
   /** The coordinator's x402 routes clean a request in this way. */

@@ -121,14 +121,19 @@ class RoutingTest {
   }
 
   @Test
-  void aDeviceThatIsAlwaysBusyGetsOneSignedRequestAndItsChargeIsFound() throws IOException {
+  void aDeviceThatIsAlwaysBusyGetsOneValidRequestAtATimeAndItsChargesAreFound() throws IOException {
     market.devices.remove(market.dear);
     market.cheap.fault = FakeDevice.Fault.BUSY_BUT_CHARGES;
     try (InferenceClient client = settings.open()) {
       assertThatThrownBy(() -> client.complete(REQUEST)).hasMessageContaining("busy");
-      assertThat(market.requests).hasSizeGreaterThan(10).containsOnly(market.requests.getFirst());
+      List<InferenceRequest> signed = market.requests.stream().distinct().toList();
+      assertThat(signed).hasSizeBetween(4, 5);
+      for (int i = 1; i < signed.size(); i++) {
+        assertThat(signed.get(i).issuedAt() - signed.get(i - 1).issuedAt())
+            .isGreaterThan(InferenceRequest.CLOCK_SKEW_MAX_S);
+      }
       market.now = market.now.plusSeconds(600);
-      await().until(() -> client.spent().intValueExact() == 100);
+      await().until(() -> client.spent().intValueExact() == 100 * signed.size());
     }
   }
 }

@@ -62,6 +62,8 @@ public final class ProxyCommand implements Callable<Integer> {
   /** Keeps an amount's base units within a long. */
   private static final int DOLLAR_DIGITS_MAX = 12;
 
+  private static final Duration RESTART_WAIT = Duration.ofMinutes(3);
+
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
   @Mixin private AttestationOptions attestation = new AttestationOptions();
@@ -145,6 +147,13 @@ public final class ProxyCommand implements Callable<Integer> {
   private Optional<Integer> keepDays = Optional.empty();
 
   @Option(
+      names = "--max-text",
+      paramLabel = "MB",
+      description =
+          "Size of the stored prompts and answers. The oldest go, and their receipts stay. Default: keep all.")
+  private Optional<Integer> textMb = Optional.empty();
+
+  @Option(
       names = "--no-prompts",
       description = "Keep prompts and answers out of the stored receipts.")
   private boolean noPrompts;
@@ -188,6 +197,7 @@ public final class ProxyCommand implements Callable<Integer> {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(stopRequested, stopped)));
       announce(
           server, client, endpoints != null, apiKey.isPresent() || new NamedKeys(data).areInUse());
+      warnOfLargeKeys();
       stopRequested.await();
       spec.commandLine()
           .getErr()
@@ -209,6 +219,18 @@ public final class ProxyCommand implements Callable<Integer> {
       stopped.countDown();
     }
     return 0;
+  }
+
+  private void warnOfLargeKeys() throws IOException {
+    BigInteger total = BigInteger.valueOf(baseUnits("--budget", budget));
+    if (new NamedKeys(data)
+        .all().stream().anyMatch(key -> !key.revoked() && key.limit().compareTo(total) > 0)) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "A key's limit exceeds the %s that all keys can spend in this run. Raise --budget."
+                  .formatted(Amounts.dollars(total)));
+    }
   }
 
   private Optional<String> apiKey() {
@@ -265,12 +287,14 @@ public final class ProxyCommand implements Callable<Integer> {
                             spec.commandLine(), "--tier must be full or reduced.")))
             .warnings(spec.commandLine().getErr()::println);
     settings
+        .restartWait(RESTART_WAIT)
         .privateImages(privateImages)
         .receiptText(!noPrompts)
         .queue(within("--queue", queue, 0, 1_000_000))
         .serverLimits(
             within("--max-requests", requestsMax, 1, 1_000_000),
             1_000_000 * within("--max-buffered", bufferedMb, 3, 2_000));
+    textMb.ifPresent(mb -> settings.textMax(1_000_000L * within("--max-text", mb, 1, 1_000_000)));
     keepDays.ifPresent(
         days -> settings.keepReceipts(Duration.ofDays(within("--keep-receipts", days, 1, 36_500))));
     return sealed ? settings.sealed(attestation.rules().apply(book.chainId())) : settings;

@@ -3,12 +3,14 @@ package network.assay.coordinator.client.keys.internal;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
@@ -28,6 +30,21 @@ public final class KeyLedger {
     }
   }
 
+  /** The key's running requests hold what is missing of an amount. */
+  public static final class Occupied extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final BigInteger amount;
+
+    private Occupied(BigInteger amount) {
+      this.amount = amount;
+    }
+
+    public BigInteger amount() {
+      return amount;
+    }
+  }
+
   private record KeyDay(String key, LocalDate day) {}
 
   private final NamedKeys keys;
@@ -36,6 +53,9 @@ public final class KeyLedger {
   private final Map<String, Line> unsettled = new HashMap<>();
   private final Map<KeyDay, BigInteger> spent = new HashMap<>();
   private final Map<KeyDay, BigInteger> held = new HashMap<>();
+
+  /** The key of each request that this process has sent and still waits for. */
+  private final Map<Bytes32, String> running = new HashMap<>();
 
   public KeyLedger(Path proxyFolder, InstantSource clock) throws IOException {
     this.keys = new NamedKeys(proxyFolder);
@@ -69,7 +89,7 @@ public final class KeyLedger {
   }
 
   /**
-   * Refuses unless the key may spend this amount on a model now.
+   * Refuses unless the key may spend this amount on a model, now or after its running requests.
    *
    * @param meansModel whether a name or id means that model
    */
@@ -85,7 +105,7 @@ public final class KeyLedger {
           "model",
           "The key %s may use only %s.".formatted(name, String.join(", ", key.models())));
     }
-    requireBalance(key, amount);
+    boolean _ = hasRoom(key, amount);
   }
 
   private NamedKey active(String name) {
@@ -95,38 +115,87 @@ public final class KeyLedger {
             () -> new RequestRefused(401, "invalid_api_key", "", "The API key is revoked."));
   }
 
-  private void requireBalance(NamedKey key, BigInteger amount) {
+  /** False if the key must wait for its running requests. Refuses if that cannot help. */
+  private synchronized boolean hasRoom(NamedKey key, BigInteger amount) {
     Balance balance = balance(key);
-    if (amount.compareTo(balance.left()) > 0) {
-      throw new RequestRefused(
-          402,
-          "insufficient_quota",
-          "",
-          "The key %s has %s left of its %s a %s, with %s held for requests that are open or failed in the last two hours. This request can cost %s. Ask for fewer tokens, or for a higher limit."
-              .formatted(
-                  key.name(),
-                  Amounts.dollars(balance.left()),
-                  Amounts.dollars(key.limit()),
-                  key.per().label(),
-                  Amounts.dollars(balance.held()),
-                  Amounts.dollars(amount)));
+    if (amount.compareTo(balance.left()) <= 0) {
+      return true;
+    }
+    if (amount.add(balance.spent()).compareTo(key.limit()) <= 0
+        && running.containsValue(key.name())) {
+      return false;
+    }
+    throw new RequestRefused(
+        402,
+        "insufficient_quota",
+        "",
+        "The key %s has %s left of its %s a %s, with %s held for requests that are open or were interrupted in the last two hours. This request can cost %s. Ask for fewer tokens, or for a higher limit."
+            .formatted(
+                key.name(),
+                Amounts.dollars(balance.left()),
+                Amounts.dollars(key.limit()),
+                key.per().label(),
+                Amounts.dollars(balance.held()),
+                Amounts.dollars(amount)));
+  }
+
+  /** Throws {@link Occupied} or refuses, unless the amount fits now. */
+  public void requireRoom(String key, BigInteger amount) {
+    if (!key.equals(NamedKey.OWNER) && !hasRoom(active(key), amount)) {
+      throw new Occupied(amount);
     }
   }
 
-  /** Holds a request's maximum, or refuses. The model must have passed {@link #require}. */
+  /** Returns whether the amount came to fit within the timeout. */
+  public synchronized boolean awaitRoom(String name, BigInteger amount, Duration timeout)
+      throws InterruptedException {
+    NamedKey key = active(name);
+    long deadlineNs = System.nanoTime() + timeout.toNanos();
+    while (!hasRoom(key, amount)) {
+      long leftNs = deadlineNs - System.nanoTime();
+      if (leftNs <= 0) {
+        return false;
+      }
+      TimeUnit.NANOSECONDS.timedWait(this, leftNs);
+    }
+    return true;
+  }
+
+  /** Holds the maximum again for a repeat, unless it is still held or its cost is known. */
+  public synchronized void resume(Bytes32 request, BigInteger amountMax) {
+    Line open = unsettled.get(request.hex());
+    if (open == null) {
+      return;
+    }
+    if (open.amount().signum() == 0) {
+      hold(open.key(), request, open.model(), amountMax);
+    }
+    running.put(request, open.key());
+  }
+
+  /** The request no longer runs. What it still holds is not worth waiting for. */
+  public synchronized void finish(Bytes32 request) {
+    running.remove(request);
+    notifyAll();
+  }
+
+  /**
+   * Holds a request's maximum, if {@link #requireRoom} allows. The model must have passed {@link
+   * #require}, and {@link #finish} must follow.
+   */
   public void hold(String key, Bytes32 request, String model, BigInteger amountMax) {
     Line line;
     synchronized (this) {
       line = new Line(request.hex(), key, today(), model, amountMax, false, null);
-      if (!key.equals(NamedKey.OWNER)) {
-        requireBalance(active(key), amountMax);
-      }
+      requireRoom(key, amountMax);
+      running.put(request, key);
       apply(line);
     }
     try {
       log.append(line);
     } catch (IOException e) {
       apply(released(line));
+      finish(request);
       throw new RequestRefused(
           500, "CANNOT_STORE", "", "The request was not sent, because it cannot be recorded: " + e);
     }

@@ -4,7 +4,7 @@ import java.util.List;
 import network.assay.coordinator.client.proxy.ApiCall;
 import network.assay.coordinator.client.proxy.Blocks;
 import network.assay.coordinator.client.proxy.Blocks.Block;
-import network.assay.oracle.inference.workload.RequestRefused;
+import network.assay.oracle.inference.routing.RequestShape;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -39,18 +39,13 @@ final class MessageWriter implements Blocks.Writer {
         .setAll(ending(null, null))
         .set(
             "usage",
-            usage(JSON.missingNode()).put("input_tokens", call.streams() ? countInput() : 0));
+            usage(JSON.missingNode()).put("input_tokens", call.streams() ? estimateInput() : 0));
     send(typed("message_start").set("message", message));
   }
 
-  /** The device reports its counts only at the end. A failed count must not lose a paid answer. */
-  private long countInput() {
-    try {
-      return call.inputTokens(
-          chat.deepCopy().set("model", message.path("model")).without("models"));
-    } catch (RequestRefused uncounted) {
-      return 0;
-    }
+  /** The device reports its counts only at the end, and a count would upload the prompt again. */
+  private long estimateInput() {
+    return RequestShape.of(chat, JSON.writeValueAsBytes(chat).length).inputTokens();
   }
 
   @Override

@@ -37,8 +37,16 @@ public final class ResponseStore {
 
   private final Path folder;
   private final Consumer<String> warnings;
+  private final Consumer<Path> onSaved;
 
   public ResponseStore(Path folder, Consumer<String> warnings) throws IOException {
+    this(folder, warnings, _ -> {});
+  }
+
+  /** The same with a listener for each new file. */
+  public ResponseStore(Path folder, Consumer<String> warnings, Consumer<Path> onSaved)
+      throws IOException {
+    this.onSaved = onSaved;
     this.folder = Files.createDirectories(folder);
     this.warnings = warnings;
   }
@@ -79,9 +87,10 @@ public final class ResponseStore {
   /** False if it cannot be written. A full disk does not lose the paid answer. */
   boolean save(JsonNode input, JsonNode response) {
     try {
+      Path file = folder.resolve(response.path("id").asString() + ".json");
       AtomicWriter.PRIVATE.write(
-          folder.resolve(response.path("id").asString() + ".json"),
-          JSON.writeValueAsBytes(Map.of("input", input, "response", response)));
+          file, JSON.writeValueAsBytes(Map.of("input", input, "response", response)));
+      onSaved.accept(file);
       return true;
     } catch (IOException e) {
       warnings.accept("A response cannot be stored: " + e);
@@ -148,6 +157,6 @@ public final class ResponseStore {
         param,
         "The proxy has no such response or item. It keeps them for "
             + AGE_MAX.toDays()
-            + " days, unless \"store\" is false.");
+            + " days, unless \"store\" is false or --max-text is reached.");
   }
 }

@@ -77,6 +77,10 @@ public final class UsageReader {
     ledger.clear();
   }
 
+  public void addNote(String note) {
+    notes.add(note);
+  }
+
   public void addLimit(Allowance limit) {
     if (includes(limit.key())) {
       limits.add(limit);

@@ -1,19 +1,21 @@
 package network.assay.oracle.inference.conversation.internal;
 
 import java.math.BigInteger;
-import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.CacheTerms;
 import network.assay.contracts.protocol.inference.ConversationTurn;
 import network.assay.contracts.protocol.inference.TokenPrices;
+import network.assay.oracle.inference.conversation.internal.RecentResponses.Response;
 import network.assay.oracle.inference.routing.RequestShape;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestRefused;
@@ -26,14 +28,11 @@ public final class Conversations {
   /** A device's refusal of a request whose predecessor it does not remember. */
   public static final String NOT_CACHED = "NOT_CACHED";
 
-  private static final int HOLDERS_MAX = 4_096;
-  private static final int RESPONSES_PER_HOLDER_MAX = 64;
+  private static final int HEAP_DIVISOR = 16;
+  private static final long SWEEP_PERIOD_MS = 60_000;
 
   /** A move is paid for once, so routing spreads its cost over this many turns. */
   private static final int EXPECTED_TURNS = 4;
-
-  /** The share of the lifetime within which a request should still arrive in time. */
-  private static final double LIFETIME_SHARE = 0.95;
 
   /** A consumer's prompts on one offer, in one {@link CacheScope}. */
   public record Holder(Address consumer, Bytes32 scope, Router.Target target) {
@@ -46,36 +45,25 @@ public final class Conversations {
   private record Wallet(Address consumer, Router.Target target) {}
 
   /** Consecutive turns of one session, and what they have cost. */
-  private record Run(Bytes32 session, long number, int turns, BigInteger spent) {
+  record Run(Bytes32 session, long number, int turns, BigInteger spent) {
     Run after(BigInteger amount) {
       return new Run(session, number, turns + 1, spent.add(amount));
     }
   }
 
-  private static final class Response {
-    final Bytes32 id;
-    final Bytes32 scope;
-    final PromptPieces prompt;
-    final long expiresAtMs;
-
-    /** Only one request continues a run, so that its spending is known exactly. */
-    Optional<Run> run;
-
-    Response(Bytes32 id, Bytes32 scope, PromptPieces prompt, long expiresAtMs, Run run) {
-      this.id = id;
-      this.scope = scope;
-      this.prompt = prompt;
-      this.expiresAtMs = expiresAtMs;
-      this.run = Optional.of(run);
-    }
-  }
-
   private final LongSupplier clockMs;
 
-  /** Each wallet's responses, newest first. */
-  private final Map<Wallet, Deque<Response>> recent = BoundedMap.lru(HOLDERS_MAX);
+  private final long bytesMax;
+  private final Map<Wallet, RecentResponses> recent = new HashMap<>();
+  private long bytes;
+  private long sweepAtMs = Long.MIN_VALUE;
 
   public Conversations(LongSupplier clockMs) {
+    this(clockMs, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+  }
+
+  Conversations(LongSupplier clockMs, long bytesMax) {
+    this.bytesMax = bytesMax;
     this.clockMs = clockMs;
   }
 
@@ -114,14 +102,43 @@ public final class Conversations {
   }
 
   private Optional<Response> best(Holder holder, PromptPieces prompt) {
-    Deque<Response> responses = recent.getOrDefault(holder.wallet(), new ArrayDeque<>());
+    change(holder.wallet(), responses -> responses.expire(clockMs.getAsLong()));
+    return Optional.ofNullable(recent.get(holder.wallet()))
+        .flatMap(responses -> responses.best(holder.scope(), prompt))
+        .filter(each -> each.expiresAtMs > clockMs.getAsLong());
+  }
+
+  private synchronized void replace(Wallet wallet, Optional<Response> earlier, Response response) {
+    change(
+        wallet,
+        responses -> {
+          earlier.ifPresent(responses::remove);
+          responses.add(response);
+        });
     long nowMs = clockMs.getAsLong();
-    responses.removeIf(each -> each.expiresAtMs <= nowMs);
-    // Of equal ones, the first and so the newest is taken.
-    return responses.stream()
-        .filter(each -> each.scope.equals(holder.scope()))
-        .max(Comparator.comparingInt(each -> prompt.sharedWith(each.prompt)))
-        .filter(each -> prompt.sharedWith(each.prompt) > 0);
+    if (nowMs >= sweepAtMs) {
+      sweepAtMs = nowMs + SWEEP_PERIOD_MS;
+      List.copyOf(recent.keySet())
+          .forEach(each -> change(each, responses -> responses.expire(nowMs)));
+    }
+    // The wallet that holds most gives way, so none can evict a smaller one.
+    while (bytes > bytesMax) {
+      Wallet largest =
+          Collections.max(
+                  recent.entrySet(), Comparator.comparingLong(each -> each.getValue().bytes()))
+              .getKey();
+      change(largest, RecentResponses::removeOldest);
+    }
+  }
+
+  private void change(Wallet wallet, Consumer<RecentResponses> change) {
+    RecentResponses responses = recent.computeIfAbsent(wallet, _ -> new RecentResponses());
+    bytes -= responses.bytes();
+    change.accept(responses);
+    bytes += responses.bytes();
+    if (responses.bytes() == 0) {
+      recent.remove(wallet);
+    }
   }
 
   /** One request, from its signature to its response. */
@@ -156,39 +173,26 @@ public final class Conversations {
 
     /** Remembers the response, so that a later request can continue it. */
     public void answered(byte[] output, BigInteger amount) {
-      long expiresAtMs =
-          clockMs.getAsLong() + Math.round(LIFETIME_SHARE * 1_000 * terms.lifetimeS());
+      Optional<Response> contained =
+          predecessor.filter(earlier -> prompt.sharedWith(earlier.prompt) == earlier.prompt.size());
       TurnOutput.parse(output)
           .ifPresent(parsed ->
-              remember(
-                  new Response(
-                      parsed.id(), holder.scope(), prompt, expiresAtMs, run.after(amount))));
-    }
-
-    private void remember(Response response) {
-      synchronized (Conversations.this) {
-        Deque<Response> responses =
-            recent.computeIfAbsent(holder.wallet(), _ -> new ArrayDeque<>());
-        predecessor
-            .filter(earlier -> prompt.sharedWith(earlier.prompt) == earlier.prompt.size())
-            .ifPresent(responses::remove);
-        responses.addFirst(response);
-        if (responses.size() > RESPONSES_PER_HOLDER_MAX) {
-          responses.removeLast();
-        }
-      }
+              replace(holder.wallet(), contained, response(parsed.id(), run.after(amount))));
     }
 
     /**
-     * After {@link #NOT_CACHED}, forgets the responses of all scopes. The device has probably
-     * restarted, and the next attempt must not miss again.
+     * After {@link #NOT_CACHED}, forgets the predecessor and marks the prompt as refused. Its next
+     * attempt then names none, because a restarted device would refuse any other too.
      */
     public void refused(RequestRefused refusal) {
-      synchronized (Conversations.this) {
-        if (refusal.code().equals(NOT_CACHED)) {
-          recent.remove(holder.wallet());
-        }
+      if (refusal.code().equals(NOT_CACHED)) {
+        replace(holder.wallet(), predecessor, response(RecentResponses.REFUSED, run));
       }
+    }
+
+    private Response response(Bytes32 id, Run after) {
+      return new Response(
+          id, holder.scope(), prompt, clockMs.getAsLong() + 1_000L * terms.lifetimeS(), after);
     }
   }
 }

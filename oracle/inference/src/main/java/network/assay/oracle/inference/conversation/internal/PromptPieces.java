@@ -50,7 +50,7 @@ public final class PromptPieces {
   }
 
   /** Whether the prompt has earlier answers, which makes further turns likely. */
-  boolean hasHistory() {
+  public boolean hasHistory() {
     return hasHistory;
   }
 
@@ -61,5 +61,10 @@ public final class PromptPieces {
   int sharedWith(PromptPieces other) {
     int mismatch = Arrays.mismatch(hashes, other.hashes);
     return mismatch < 0 ? hashes.length : mismatch;
+  }
+
+  /** In this order, the prompt that shares most with another is next to it. */
+  static int compare(PromptPieces one, PromptPieces other) {
+    return Arrays.compare(one.hashes, other.hashes);
   }
 }

@@ -32,7 +32,7 @@ class ConversationsTest {
   private static final Conversations.Holder HOME = holder("home");
 
   private final AtomicLong nowMs = new AtomicLong();
-  private final Conversations conversations = new Conversations(nowMs::get);
+  private Conversations conversations = new Conversations(nowMs::get);
 
   private static Conversations.Holder holder(String model) {
     return new Conversations.Holder(
@@ -122,7 +122,7 @@ class ConversationsTest {
   @Test
   void neitherAnExpiredResponseNorAForgottenOneIsNamed() {
     play("a", 1);
-    nowMs.addAndGet(290_000);
+    nowMs.addAndGet(300_000);
     assertThat(play("a", 2).predecessor()).isEqualTo(Bytes32.ZERO);
 
     begin("a", 3).refused(new RequestRefused(409, Conversations.NOT_CACHED, "", ""));
@@ -160,5 +160,42 @@ class ConversationsTest {
     try (Router.Slot slot = router.acquire("client", shape, () -> options, Duration.ZERO)) {
       assertThat(slot.target()).isEqualTo(stays ? HOME.target() : other.target());
     }
+  }
+
+  @Test
+  void manyConversationsKeepTheirDiscountForItsLifetimeAndInANewSession() {
+    IntStream.range(0, 640).forEach(agent -> play(agent + "x", 1));
+    nowMs.addAndGet(299_000);
+    for (int agent = 0; agent < 640; agent++) {
+      var prompt = new PromptPieces(request(agent + "x", 2));
+      assertThat(conversations.begin(HOME, Bytes32.ZERO, prompt, TERMS).signed().predecessor())
+          .isEqualTo(Keccak.hashUtf8(agent + "x1"));
+    }
+  }
+
+  @Test
+  void aRefusalForgetsOneConversationWhoseRetryNamesNoOther() {
+    String shared = "s".repeat(200);
+    play(shared + "a", 1);
+    play(shared + "b", 1);
+    begin(shared + "a", 2).refused(new RequestRefused(409, Conversations.NOT_CACHED, "", ""));
+
+    assertThat(play(shared + "b", 2).predecessor()).isEqualTo(Keccak.hashUtf8(shared + "b1"));
+    assertThat(play(shared + "a", 2).predecessor()).isEqualTo(Bytes32.ZERO);
+    assertThat(play(shared + "a", 3).predecessor()).isEqualTo(Keccak.hashUtf8(shared + "a2"));
+  }
+
+  @Test
+  void whenMemoryIsFullTheLargestHolderLosesItsOldestResponse() {
+    conversations = new Conversations(nowMs::get, 10_000);
+    var prompt = new PromptPieces(request("a", 1));
+    byte[] output = new TurnOutput("{}".getBytes(UTF_8), SESSION, PrefixChain.Proof.NONE).encode();
+    conversations.begin(holder("small"), SESSION, prompt, TERMS).answered(output, BigInteger.TEN);
+    IntStream.range(0, 100).forEach(agent -> play(agent + "x", 1));
+
+    assertThat(begin("0x", 2).signed().predecessor()).isEqualTo(Bytes32.ZERO);
+    assertThat(begin("99x", 2).signed().predecessor()).isEqualTo(Keccak.hashUtf8("99x1"));
+    assertThat(conversations.begin(holder("small"), SESSION, prompt, TERMS).signed().predecessor())
+        .isEqualTo(SESSION);
   }
 }

@@ -1,0 +1,66 @@
+package network.assay.coordinator.client.inference;
+
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.cache.BoundedMap;
+import network.assay.oracle.inference.routing.Router;
+
+/**
+ * Remembers the offers that this client has accepted, so that requests can wait for one whose agent
+ * restarts. The wait counts from the first listing without the offer, so a provider that has left
+ * delays requests only once. Thread-safe.
+ */
+final class AbsentOffers {
+  private static final int OFFERS_MAX = 4_096;
+
+  private static final class Seen {
+    final Router.Target target;
+    final String name;
+    Optional<Instant> expectedUntil = Optional.empty();
+
+    Seen(ModelOffer offer) {
+      target = offer.target();
+      name = offer.name();
+    }
+  }
+
+  private final InferenceClient.Builder settings;
+  private final Map<Router.Target, Seen> seen = BoundedMap.lru(OFFERS_MAX);
+
+  AbsentOffers(InferenceClient.Builder settings) {
+    this.settings = settings;
+  }
+
+  synchronized void accepted(ModelOffer offer) {
+    seen.put(offer.target(), new Seen(offer));
+  }
+
+  /** Notes which devices offer a model now, on any terms. */
+  synchronized void listed(String model, Set<Address> devices) {
+    Optional<Instant> until = Optional.of(settings.clock.instant().plus(settings.restartWait));
+    for (Seen each : of(model).toList()) {
+      each.expectedUntil =
+          devices.contains(each.target.device())
+              ? Optional.empty()
+              : each.expectedUntil.or(() -> until);
+    }
+  }
+
+  synchronized boolean expects(String model, Predicate<Address> allowed) {
+    return of(model)
+        .filter(each -> allowed.test(each.target.device()))
+        .flatMap(each -> each.expectedUntil.stream())
+        .anyMatch(settings.clock.instant()::isBefore);
+  }
+
+  private Stream<Seen> of(String model) {
+    return seen.values().stream()
+        .filter(each ->
+            model.equalsIgnoreCase(each.name) || model.equalsIgnoreCase(each.target.model().hex()));
+  }
+}
