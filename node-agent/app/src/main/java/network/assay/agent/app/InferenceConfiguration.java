@@ -12,6 +12,7 @@ import network.assay.agent.app.job.ResourceAllocator;
 import network.assay.agent.app.journal.SqliteJournal;
 import network.assay.agent.app.link.Channels;
 import network.assay.agent.app.link.GrpcOracles;
+import network.assay.agent.app.trial.CommitteeTrials;
 import network.assay.agent.evidence.SystemClock;
 import network.assay.agent.execute.DeviceSigner;
 import network.assay.agent.execute.Gpu;
@@ -107,6 +108,12 @@ class InferenceConfiguration {
             sender,
             new Onboarding(contracts, sender, config.deviceKey(), config.provider())),
         oracles,
-        new CatalogSource(ModelCatalog.watched(contracts), ModelStore.standard(), onOwnGpus));
+        new CatalogSource(ModelCatalog.watched(contracts), ModelStore.standard(), onOwnGpus),
+        new CommitteeTrials(
+            contracts,
+            oracles,
+            config.deviceKey(),
+            config.providerKey().orElse(config.deviceKey()),
+            sender));
   }
 }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import network.assay.agent.app.inference.journal.ServedResponse;
 import network.assay.agent.execute.PortException;
 import network.assay.contracts.client.governance.Units;
@@ -22,6 +22,7 @@ import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.contracts.wire.FailedAudit;
+import network.assay.contracts.wire.FailedAudits;
 import network.assay.oracle.inference.workload.Assessment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +40,15 @@ final class AuditFailures {
   private record Notice(String text, long atMs) {}
 
   private final Context context;
+  private final PrecisionGuard guard;
+  private final Warnings warnings;
   private final Consumer<Bytes32> onModel;
+
+  /**
+   * Each oracle's reasons by request. Oracles list only their latest, and audit at different times.
+   */
+  private final Map<Address, Map<Bytes32, String>> reports = new HashMap<>();
+
   private final Map<Bytes32, String> reasons = BoundedMap.fifo(InferenceWindow.COUNT_MAX);
   private final Map<Market.Forfeit, Boolean> forfeits = BoundedMap.fifo(InferenceWindow.COUNT_MAX);
   private long count;
@@ -47,7 +56,10 @@ final class AuditFailures {
   private Optional<Notice> latest = Optional.empty();
 
   /** {@code onModel} receives the model of each response that the oracles rejected. */
-  AuditFailures(Context context, Consumer<Bytes32> onModel) {
+  AuditFailures(
+      Context context, PrecisionGuard guard, Warnings warnings, Consumer<Bytes32> onModel) {
+    this.guard = guard;
+    this.warnings = warnings;
     this.context = context;
     this.onModel = onModel;
   }
@@ -55,35 +67,40 @@ final class AuditFailures {
   /** Asks every oracle, and believes what f+1 of them report. */
   void askOracles() {
     Committee committee = context.market().committee(context.view().epoch());
-    committee.keys().stream()
-        .gather(Gatherers.mapConcurrent(committee.keys().size(), oracle -> ask(committee, oracle)))
-        .flatMap(answer -> answer.entrySet().stream())
-        .collect(
-            Collectors.groupingBy(
-                Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())))
-        .forEach((request, given) -> {
-          if (given.size() > committee.f()) {
-            rejected(request, mostCommon(given));
-          }
-        });
+    List<FailedAudits> answers =
+        committee.keys().stream()
+            .gather(Gatherers.mapConcurrent(committee.n(), oracle -> ask(committee, oracle)))
+            .toList();
+    warnings.read(committee, answers);
   }
 
-  /** One oracle's reasons, by request. */
-  private Map<Bytes32, String> ask(Committee committee, Address oracle) {
-    Map<Bytes32, String> given = new HashMap<>();
+  private FailedAudits ask(Committee committee, Address oracle) {
     try {
-      for (FailedAudit failure :
-          context.oracles().failures(committee, oracle, context.device()).getFailuresList()) {
-        if (given.size() < PER_ORACLE_MAX
-            && failure.getRequest().size() == Bytes32.SIZE
-            && REASON.matcher(failure.getReason()).matches()) {
-          given.put(Bytes32.of(failure.getRequest().toByteArray()), failure.getReason());
-        }
-      }
+      FailedAudits answer = context.oracles().failures(committee, oracle, context.device());
+      answer.getFailuresList().stream()
+          .limit(PER_ORACLE_MAX)
+          .filter(failure ->
+              failure.getRequest().size() == Bytes32.SIZE
+                  && REASON.matcher(failure.getReason()).matches())
+          .forEach(failure -> reported(committee, oracle, failure));
+      return answer;
     } catch (PortException e) {
       LOG.debug("Failed to list an oracle's failed audits: {}", e.getMessage());
+      return FailedAudits.getDefaultInstance();
     }
-    return given;
+  }
+
+  private synchronized void reported(Committee committee, Address oracle, FailedAudit failure) {
+    Bytes32 request = Bytes32.of(failure.getRequest().toByteArray());
+    reports.keySet().retainAll(committee.keys());
+    reports
+        .computeIfAbsent(oracle, _ -> BoundedMap.fifo(InferenceWindow.COUNT_MAX))
+        .put(request, failure.getReason());
+    List<String> given =
+        reports.values().stream().flatMap(each -> Stream.ofNullable(each.get(request))).toList();
+    if (given.size() > committee.f()) {
+      rejected(request, mostCommon(given));
+    }
   }
 
   private static String mostCommon(List<String> given) {
@@ -96,34 +113,48 @@ final class AuditFailures {
     Optional<ServedResponse> served =
         reasons.containsKey(request) ? Optional.empty() : context.journal().unpaid(request);
     if (served.isPresent()) {
+      guard.failed(served.get());
       remember(request, reason);
       onModel.accept(served.get().session().model());
-      tell(explain(request, reason, Units.dollars(served.get().response().amount())));
+      tell(request, explain(request, reason, Units.dollars(served.get().response().amount())));
     }
   }
 
   private String explain(Bytes32 request, String reason, String price) {
     return reason.equals(Assessment.LESS_PRECISE) && context.params().clears()
         ? ("The response to %s was less precise than the tier \"full\" promises. That refunds its price of %s."
-                + " It costs a penalty only if the provider sells on at that tier after a warning.")
+                + " Half of such answers cost a penalty too.")
             .formatted(request, price)
         : "The response to %s failed its audit with %s. That costs its price of %s, and a penalty of at least half as much."
             .formatted(request, reason, price);
   }
 
-  /** Reports a failure on chain, unless it is known. */
-  synchronized void forfeited(Bytes32 model, Market.Forfeit forfeit) {
+  /** Reports a window's failures on chain. The chain does not say which were only less precise. */
+  void forfeited(Bytes32 model, List<Market.Forfeit> onChain) {
+    if (!onChain.stream().allMatch(this::hasReason)) {
+      askOracles();
+    }
+    onChain.forEach(forfeit -> forfeited(model, forfeit));
+  }
+
+  private synchronized boolean hasReason(Market.Forfeit forfeit) {
+    return reasons.containsKey(forfeit.request());
+  }
+
+  private synchronized void forfeited(Bytes32 model, Market.Forfeit forfeit) {
     if (forfeits.put(forfeit, true) != null) {
       return;
     }
     if (!reasons.containsKey(forfeit.request())) {
       remember(forfeit.request(), describe(forfeit.kind()));
       if (forfeit.kind() != AuditFailure.UNJUDGED) {
+        context.journal().unpaid(forfeit.request()).ifPresent(guard::failed);
         onModel.accept(model);
       }
     }
     forfeited = forfeited.add(forfeit.total());
     tell(
+        forfeit.request(),
         "The failed audit of %s (%s) cost %s."
             .formatted(
                 forfeit.request(), reasons.get(forfeit.request()), Units.dollars(forfeit.total())));
@@ -143,9 +174,12 @@ final class AuditFailures {
     count++;
   }
 
-  private void tell(String text) {
+  /** An honest engine gives a less precise answer now and then, so health does not report one. */
+  private void tell(Bytes32 request, String text) {
     LOG.warn("{}", text);
-    latest = Optional.of(new Notice(text, context.monotonicMs()));
+    if (!Assessment.LESS_PRECISE.equals(reasons.get(request)) || !context.params().clears()) {
+      latest = Optional.of(new Notice(text, context.monotonicMs()));
+    }
   }
 
   /** The latest failure, if it is at most an hour old. */

@@ -5,19 +5,15 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import network.assay.agent.app.link.Wire;
 import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.Signed;
 import network.assay.contracts.protocol.Address;
-import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.WindowAck;
 import network.assay.contracts.wire.Accepted;
-import network.assay.contracts.wire.AuditQuery;
-import network.assay.contracts.wire.AuditStates;
 import network.assay.contracts.wire.AuditedModels;
 import network.assay.contracts.wire.FailedAudits;
 import network.assay.contracts.wire.FailureQuery;
@@ -62,15 +58,6 @@ final class AuditOracles {
     return call(committee, oracle, QUERY_TIMEOUT_S, stub -> stub.listFailures(query));
   }
 
-  AuditStates audits(Committee committee, Address oracle, Set<Bytes32> requests)
-      throws PortException {
-    AuditQuery query =
-        AuditQuery.newBuilder()
-            .addAllRequests(requests.stream().map(id -> ByteString.copyFrom(id.toArray())).toList())
-            .build();
-    return call(committee, oracle, QUERY_TIMEOUT_S, stub -> stub.getAudits(query));
-  }
-
   SignedMessage<WindowAck> certify(Committee committee, Address oracle, WindowProposal proposal)
       throws PortException {
     SignedStruct answer = call(committee, oracle, UPLOAD_TIMEOUT_S, stub -> stub.certify(proposal));
@@ -93,11 +80,6 @@ final class AuditOracles {
       case UNAVAILABLE, DEADLINE_EXCEEDED, UNKNOWN -> true;
       default -> false;
     };
-  }
-
-  /** Whether the oracle's release lacks the call. */
-  static boolean isUnimplemented(Throwable failure) {
-    return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
   }
 
   /** Whether the oracle's hardware policy is the reason for a refusal. */

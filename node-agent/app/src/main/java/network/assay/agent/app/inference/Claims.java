@@ -2,12 +2,9 @@ package network.assay.agent.app.inference;
 
 import java.math.BigInteger;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import network.assay.agent.app.inference.journal.ServedResponse;
 import network.assay.agent.app.schedule.TaskGroup;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceWindow;
@@ -20,6 +17,7 @@ final class Claims {
   private final TaskGroup tasks;
   private final Certifier certifier;
   private final AuditFailures failures;
+  private final PrecisionGuard guard;
   private final Runnable attestationRefused;
   private final Map<Bytes32, WindowClaim> running = new ConcurrentHashMap<>();
 
@@ -28,8 +26,10 @@ final class Claims {
       WindowBuilder builder,
       TaskGroup tasks,
       AuditFailures failures,
+      PrecisionGuard guard,
       Runnable attestationRefused) {
     this.failures = failures;
+    this.guard = guard;
     this.context = context;
     this.builder = builder;
     this.tasks = tasks;
@@ -65,6 +65,7 @@ final class Claims {
             tasks,
             window,
             failures,
+            guard,
             () -> {
               attestationRefused.run();
               builder.dissolve(id);
@@ -107,21 +108,6 @@ final class Claims {
         .flatMap(claim -> claim.refusalFor(model).stream())
         .findAny()
         .map(why -> "Sales are paused until a window is certified. " + why);
-  }
-
-  /** The weight of a model's responses in windows that may still become strikes. */
-  BigInteger atRisk(Bytes32 model, Function<List<ServedResponse>, BigInteger> weigh) {
-    Exposure exposure = new Exposure();
-    context.journal().windows().stream()
-        .filter(window -> window.model().equals(model))
-        .map(window -> window.digest(context.domain()))
-        .forEach(id ->
-            Optional.ofNullable(running.get(id))
-                .flatMap(WindowClaim::openings)
-                .ifPresentOrElse(
-                    openings -> openings.addRisk(exposure, weigh),
-                    () -> exposure.add(weigh.apply(context.journal().responses(id)))));
-    return exposure.total();
   }
 
   int count() {

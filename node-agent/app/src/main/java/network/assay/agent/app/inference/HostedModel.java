@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import network.assay.agent.execute.cards.LoadPrice;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.TokenPrices;
@@ -24,6 +25,9 @@ final class HostedModel implements AutoCloseable {
   private static final int WAITING_PER_SLOT = 4;
   private static final long SLOT_WAIT_S = 5;
 
+  /** vLLM's renderer has this many. More calls would wait there, in the order of their arrival. */
+  private static final int RENDER_WORKERS = 4;
+
   private final ListedModel listing;
   private final TokenPrices floor;
   private final LoadPrice price;
@@ -33,6 +37,7 @@ final class HostedModel implements AutoCloseable {
   private final int slotCount;
   private final Semaphore slots;
   private final Semaphore admitted;
+  private final RenderQueue renderer;
   private final AtomicLong served = new AtomicLong();
 
   HostedModel(
@@ -52,6 +57,15 @@ final class HostedModel implements AutoCloseable {
     this.enclave = enclave;
     this.slots = new Semaphore(slots, true);
     this.admitted = new Semaphore(slots * (1 + WAITING_PER_SLOT));
+    this.renderer =
+        new RenderQueue(
+            listing.manifest().modelKind().needsOwnEngine()
+                ? RENDER_WORKERS
+                : Math.max(RENDER_WORKERS, Runtime.getRuntime().availableProcessors()));
+  }
+
+  ListedModel listing() {
+    return listing;
   }
 
   Bytes32 id() {
@@ -98,13 +112,13 @@ final class HostedModel implements AutoCloseable {
     return engine.profile().map(EngineProfile::tier).orElse(InferenceTier.NONE);
   }
 
-  boolean readsImages() {
-    return listing.manifest().modelKind().readsImages();
-  }
-
   /** Validates a call, and returns the most that it can use on this device. */
-  Usage usageMax(Call call) {
-    Usage most = engine.codec().usageMax(call);
+  Usage usageMax(Call call, Address wallet, BooleanSupplier cancelled) throws InterruptedException {
+    Usage most;
+    try (Place _ = renderer.enter(wallet)) {
+      requireWanted(cancelled);
+      most = engine.codec().usageMax(call);
+    }
     return engine
         .profile()
         .map(profile -> profile.within(call.serving().contextTokens()).fit(most))
@@ -148,12 +162,17 @@ final class HostedModel implements AutoCloseable {
       throw Refusals.busy();
     }
     try {
-      if (cancelled.getAsBoolean()) {
-        throw Refusals.unavailable("The request was cancelled before it started.");
-      }
+      requireWanted(cancelled);
       return engine.answer(call, deltas, cancelled);
     } finally {
       slots.release();
+    }
+  }
+
+  /** A shutdown cancels too. After {@code BUSY}, a client keeps its session and tries again. */
+  static void requireWanted(BooleanSupplier cancelled) {
+    if (cancelled.getAsBoolean()) {
+      throw Refusals.busy("The request was cancelled before it started.");
     }
   }
 

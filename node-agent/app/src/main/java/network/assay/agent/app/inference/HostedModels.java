@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import network.assay.agent.app.cards.Placement;
+import network.assay.agent.app.inference.journal.ServedResponse;
 import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.Tee;
 import network.assay.agent.execute.cards.LoadPrice;
@@ -28,6 +29,7 @@ final class HostedModels implements AutoCloseable {
   private static final int MODELS_MAX = 64;
 
   private static final long LOAD_RETRY_MS = 60_000;
+  private static final int RESTORED_TURNS_MAX = 1_024;
 
   /** Where models come from. */
   interface Source {
@@ -159,6 +161,10 @@ final class HostedModels implements AutoCloseable {
             ? Optional.of(new ModelEnclave(context, tee, id))
             : Optional.empty();
     enclave.ifPresent(HostedModels::attestFirst);
+    Optional<ServedTurns> turns = turns(model, engine);
+    if (model.entry().chat().vllm().isPresent() && model.placement().isEmpty()) {
+      turns.ifPresent(empty -> restore(model.listing(), empty));
+    }
     synchronized (this) {
       if (closed) {
         engine.close();
@@ -173,7 +179,7 @@ final class HostedModels implements AutoCloseable {
               engine,
               engine.profile().map(EngineProfile::slots).orElse(config.engine().slots()),
               enclave,
-              turns(model, engine)));
+              turns));
     }
     progress.remove(id);
   }
@@ -198,6 +204,24 @@ final class HostedModels implements AutoCloseable {
                         cache.terms(),
                         cache.tokens().orElse((long) profile.slots() * profile.contextTokens()),
                         bytes)));
+  }
+
+  /** A server that outlives the agent keeps its cache, so conversations keep their discount. */
+  private void restore(ListedModel model, ServedTurns turns) {
+    long nowMs = context.clock().wallMs();
+    long offsetMs = context.monotonicMs() - nowMs;
+    long sinceMs = nowMs - 1_000L * turns.terms().lifetimeS();
+    for (ServedResponse served : context.journal().uncontinued(sinceMs, RESTORED_TURNS_MAX)) {
+      Bytes32 request = served.response().request();
+      if (served.session().model().equals(model.id()) && served.request().turn().isPresent()) {
+        context
+            .journal()
+            .content(request)
+            .map(content ->
+                ServedTurns.Served.restore(model, request, content, served.servedMs() + offsetMs))
+            .ifPresent(turn -> turns.add(served.session().consumer(), turn, Optional.empty()));
+      }
+    }
   }
 
   /** The first offer should carry the evidence. If this fails, {@link #attest} tries again. */

@@ -21,13 +21,16 @@ import network.assay.oracle.inference.workload.EngineOptions;
  * @param reserve token base units that are paid into the reserve once, after joining
  * @param spareOracles how many oracles beyond 2f+1 must have a model before it is sold. With one, a
  *     false failure and f faulty votes bring no penalty.
+ * @param trialBeforeFull whether a new or changed engine of a checkpoint must pass a trial before
+ *     it sells at {@code full}
  */
 public record InferenceConfig(
     List<Model> models,
     EngineOptions engine,
     Optional<Long> windowS,
     BigInteger reserve,
-    int spareOracles) {
+    int spareOracles,
+    boolean trialBeforeFull) {
   private static final int SLOTS_MAX = 1024;
   private static final long WINDOW_MAX_S = 3_600;
   private static final long CACHE_MAX_S = 86_400;

@@ -14,8 +14,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import network.assay.agent.app.cards.SharedGpus;
 import network.assay.agent.app.inference.journal.InferenceJournal;
+import network.assay.agent.app.inference.precision.PrecisionStore;
 import network.assay.agent.app.link.GrpcOracles;
 import network.assay.agent.app.schedule.TaskGroup;
+import network.assay.agent.app.trial.Trials;
 import network.assay.agent.execute.Clock;
 import network.assay.agent.execute.DeviceSigner;
 import network.assay.agent.execute.PortException;
@@ -63,6 +65,7 @@ public final class InferenceService implements AutoCloseable {
   private final HostedModels models;
   private final OracleCoverage coverage;
   private final PrecisionGuard guard;
+  private final EngineTrials trials;
   private final Offers offers;
   private final SessionBudgets budgets;
   private final AuditFailures failures;
@@ -86,7 +89,8 @@ public final class InferenceService implements AutoCloseable {
       Host host,
       Market market,
       AuditOracles.Directory oracles,
-      HostedModels.Source source) {
+      HostedModels.Source source,
+      Trials committee) {
     int slots = config.engine().slots();
     this.context =
         new Context(
@@ -101,7 +105,12 @@ public final class InferenceService implements AutoCloseable {
     this.onDemand = new OnDemand(context, host.gpus());
     this.models = new HostedModels(context, config, source, host.tee(), onDemand);
     this.coverage = new OracleCoverage(context, tasks, config.spareOracles());
-    this.guard = new PrecisionGuard(context, models);
+    Warnings warnings = new Warnings(context, coverage);
+    PrecisionStore precision = new PrecisionStore(host.store());
+    this.guard = new PrecisionGuard(context, models, warnings, precision, config.trialBeforeFull());
+    this.trials =
+        new EngineTrials(
+            context, models, onDemand, guard, precision, committee, this::canBeAudited);
     this.offers =
         new Offers(
             context, slots, models, onDemand, coverage, guard, this::obstacle, this::claimObstacle);
@@ -110,8 +119,11 @@ public final class InferenceService implements AutoCloseable {
         new WindowBuilder(context, budgets, coverage, config.windowS(market.params()));
     this.failures =
         new AuditFailures(
-            context, id -> models.find(id).ifPresent(model -> model.engine().requalify()));
-    this.claims = new Claims(context, builder, tasks, failures, offers::pauseEnclaves);
+            context,
+            guard,
+            warnings,
+            id -> models.find(id).ifPresent(model -> model.engine().requalify()));
+    this.claims = new Claims(context, builder, tasks, failures, guard, offers::pauseEnclaves);
     this.sales = new TokenSales(models, onDemand);
     this.server = new RequestServer(context, offers, budgets, builder, guard, onDemand, sales);
     this.payments = new CoordinatorTerms(context, budgets);
@@ -133,8 +145,9 @@ public final class InferenceService implements AutoCloseable {
       Host host,
       ContractMarket market,
       GrpcOracles oracles,
-      CatalogSource models) {
-    return new InferenceService(config, host, market, oracles::channel, models).start();
+      CatalogSource models,
+      Trials trials) {
+    return new InferenceService(config, host, market, oracles::channel, models, trials).start();
   }
 
   InferenceService start() {
@@ -153,13 +166,14 @@ public final class InferenceService implements AutoCloseable {
     tasks.repeat("attest the enclave", RETRY_MAX, every(WAITING_POLL, models::attest));
     tasks.repeat(
         "ask the oracles for their models", RETRY_MAX, every(WAITING_POLL, this::askOracles));
+    TaskGroup.Step askForFailures = polled(() -> false, this::askForFailures);
     tasks.repeat(
-        "ask the oracles for failed audits", RETRY_MAX, polled(() -> false, this::askForFailures));
-    tasks.repeat(
-        "ask the oracles for warnings",
+        "ask the oracles for failed audits",
         RETRY_MAX,
-        polled(guard::isUrgent, () -> guard.refresh(claims)));
-    tasks.repeat("log the sales", RETRY_MAX, every(TICK, new SalesLog(models, offers)::update));
+        () -> hasReadCatalog() ? askForFailures.run() : TICK);
+    tasks.repeat("watch the engines", RETRY_MAX, every(TICK, () -> trials.watchModels(tasks)));
+    tasks.repeat(
+        "log the sales", RETRY_MAX, every(TICK, new SalesLog(models, offers, guard)::update));
     tasks.repeat("reach the coordinator", RETRY_MAX, link::maintain);
     tasks.repeat(
         "name the coordinator", PRUNE_INTERVAL, every(WAITING_POLL, payments::nameCoordinator));
@@ -202,8 +216,12 @@ public final class InferenceService implements AutoCloseable {
     return server.isIdle() && claims.areSettled();
   }
 
+  private boolean hasReadCatalog() {
+    return !models.wanted().isEmpty() || !models.unlisted().isEmpty();
+  }
+
   private void loadModels() {
-    boolean hasReadCatalog = !models.wanted().isEmpty() || !models.unlisted().isEmpty();
+    boolean hasReadCatalog = hasReadCatalog();
     if (membership.state() != Membership.State.LEFT) {
       models.loadMissing();
     }
@@ -217,9 +235,13 @@ public final class InferenceService implements AutoCloseable {
   }
 
   private void askForFailures() {
-    if (!claims.areSettled()) {
+    if (!claims.areSettled() || !guard.guarded().isEmpty()) {
       failures.askOracles();
     }
+  }
+
+  private boolean canBeAudited(Bytes32 model) {
+    return obstacle().isEmpty() && coverage.obstacle(model).isEmpty();
   }
 
   private Optional<String> claimObstacle(Bytes32 model) {
@@ -227,7 +249,7 @@ public final class InferenceService implements AutoCloseable {
   }
 
   private void closeWindows() {
-    claims.closeWindows(guard.takeFlush() || obstacle().isPresent());
+    claims.closeWindows(obstacle().isPresent());
     budgets.maintain();
   }
 
@@ -318,13 +340,15 @@ public final class InferenceService implements AutoCloseable {
         .unlisted()
         .forEach(name ->
             problems.add("No listed model matches \"" + name + "\"; see \"assay models ls\"."));
-    if (models.wanted().isEmpty() && models.unlisted().isEmpty()) {
+    if (!hasReadCatalog()) {
       problems.add("The model catalog has not been read yet.");
     }
     for (HostedModels.Wanted wanted : models.wanted()) {
       Bytes32 id = wanted.listing().id();
       Optional<String> obstacle = offers.obstacle(id).filter(_ -> !awaitsFirstTurn(id));
-      Stream.concat(models.find(id).flatMap(guard::problem).stream(), obstacle.stream())
+      Optional<HostedModel> model = models.find(id);
+      Stream.of(model.flatMap(guard::problem), model.flatMap(trials::progress), obstacle)
+          .flatMap(Optional::stream)
           .forEach(why -> problems.add(wanted.listing().manifest().name() + ": " + why));
     }
     if (offers.areEnclavesPaused()) {

@@ -31,6 +31,7 @@ public record InferenceSettings(
     Optional<Long> windowS,
     @DefaultValue("0") long reserve,
     @DefaultValue("0") int spareOracles,
+    @DefaultValue("false") boolean trialBeforeFull,
     Optional<OnDemandSettings> onDemand,
     @DefaultValue("100") int priceMaxPercent) {
 
@@ -81,7 +82,8 @@ public record InferenceSettings(
         new EngineOptions(slots, threads),
         windowS,
         BigInteger.valueOf(reserve),
-        spareOracles);
+        spareOracles,
+        trialBeforeFull);
   }
 
   private InferenceConfig.Model model(ModelEntry entry) {

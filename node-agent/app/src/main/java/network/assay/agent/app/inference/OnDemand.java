@@ -139,6 +139,11 @@ final class OnDemand implements AutoCloseable {
     limits.woke(wallet, model, context.monotonicMs());
   }
 
+  /** Starts a sleeping model if it can have a GPU now. The limits are only for consumers. */
+  void wakeForTrial(Bytes32 model) {
+    boolean _ = ask((ledger, nowMs) -> ledger.wake(model, nowMs));
+  }
+
   /**
    * Keeps wakes from the model's GPUs until the answer has ended.
    *

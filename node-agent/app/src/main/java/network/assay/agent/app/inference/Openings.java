@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import network.assay.agent.app.inference.journal.ServedResponse;
 import network.assay.agent.app.schedule.TaskGroup;
 import network.assay.agent.execute.PortException;
@@ -36,25 +36,17 @@ final class Openings {
   private static final Logger LOG = LoggerFactory.getLogger(Openings.class);
   private static final long RETRY_MIN_MS = 250;
 
-  /** After this time, a certifier that has not revealed its seed counts as silent. */
-  private static final long REVEAL_MS = 300_000;
-
-  /** A tenth is over three times the share that all certifiers together are expected to sample. */
-  private static final BigInteger SILENT_PARTS = BigInteger.TEN;
-
   /** What one oracle has received. One task at a time delivers to it. */
   private static final class Recipient {
     final Address oracle;
-    final SignedPasses passes;
     final Set<Bytes32> delivered = ConcurrentHashMap.newKeySet();
     final Set<Bytes32> seeds = ConcurrentHashMap.newKeySet();
     final Set<Bytes32> seedsDone = ConcurrentHashMap.newKeySet();
     final AtomicBoolean active = new AtomicBoolean();
     volatile @Nullable Bytes32 unrevealed;
 
-    Recipient(Address oracle, @Nullable Bytes32 seedHash, SignedPasses passes) {
+    Recipient(Address oracle, @Nullable Bytes32 seedHash) {
       this.oracle = oracle;
-      this.passes = passes;
       this.unrevealed = seedHash;
     }
 
@@ -71,7 +63,7 @@ final class Openings {
   private final long retryMaxMs;
   private final List<Recipient> recipients = new ArrayList<>();
   private final Map<Bytes32, List<Bytes32>> selections = new ConcurrentHashMap<>();
-  private final long startedMs;
+  private final Map<Bytes32, ServedResponse> samples = new ConcurrentHashMap<>();
   private volatile boolean stopped;
 
   Openings(
@@ -87,16 +79,12 @@ final class Openings {
     this.committee = committee;
     this.sampling = sampling;
     this.retryMaxMs = retryMax.toMillis();
-    this.startedMs = context.monotonicMs();
     Map<Address, SignedMessage<WindowAck>> acks = context.journal().acks(window);
     for (Address oracle : committee.keys()) {
       Optional<Bytes32> seedHash =
           Optional.ofNullable(acks.get(oracle)).map(ack -> ack.message().seedHash());
       recipients.add(
-          new Recipient(
-              oracle,
-              seedHash.filter(sampling.seedHashes()::contains).orElse(null),
-              new SignedPasses(context, committee, oracle)));
+          new Recipient(oracle, seedHash.filter(sampling.seedHashes()::contains).orElse(null)));
     }
   }
 
@@ -118,52 +106,14 @@ final class Openings {
     return recipients.stream().allMatch(Recipient::isDone);
   }
 
-  /**
-   * Adds the responses that certifiers have drawn at random, or still may. A silent certifier's
-   * sample is estimated, because one faulty oracle could otherwise stop the sales of every
-   * provider.
-   */
-  void addRisk(Exposure exposure, Function<List<ServedResponse>, BigInteger> weigh) {
-    Set<Bytes32> seeds = Set.copyOf(selections.keySet());
-    if (!seeds.stream().map(AuditSampling::seedHash).toList().containsAll(sampling.seedHashes())) {
-      BigInteger all = weigh.apply(context.journal().responses(window));
-      if (context.monotonicMs() - startedMs < REVEAL_MS) {
-        exposure.add(all);
-        return;
-      }
-      exposure.add(all.divide(SILENT_PARTS));
-    }
-    List<ServedResponse> sampled =
-        seeds.stream()
-            .flatMap(seed -> selections.getOrDefault(seed, List.of()).stream())
-            .distinct()
-            .flatMap(request -> context.journal().unpaid(request).stream())
-            .filter(served -> isSampled(served, seeds))
-            .toList();
-    sampled.forEach(
-        served -> exposure.addSampled(weigh.apply(List.of(served)), committee, passedBy(served)));
-    recipients.forEach(recipient -> askForPasses(recipient, sampled));
+  /** The responses that the seeds known so far select at random. */
+  Collection<ServedResponse> samples() {
+    return samples.values();
   }
 
-  private boolean isSampled(ServedResponse served, Set<Bytes32> seeds) {
-    return seeds.stream()
-        .anyMatch(seed -> sampling.samples(seed, served.request(), served.response()));
-  }
-
-  private List<Address> passedBy(ServedResponse served) {
-    return recipients.stream()
-        .filter(recipient -> recipient.passes.contains(served.response().request()))
-        .map(recipient -> recipient.oracle)
-        .toList();
-  }
-
-  private void askForPasses(Recipient recipient, List<ServedResponse> sampled) {
-    recipient.passes.refresh(
-        sampled.stream()
-            .map(ServedResponse::response)
-            .filter(response -> recipient.delivered.contains(response.request()))
-            .toList(),
-        executor);
+  /** About how likely the certifiers together are to sample a response of this price. */
+  long ratePpm(BigInteger price) {
+    return sampling.ratePpm(price) * sampling.seedHashes().size();
   }
 
   void stop() {
@@ -250,10 +200,14 @@ final class Openings {
 
   /** Newest first, so that an oracle reads a conversation's longest prompt and reuses it. */
   private List<Bytes32> select(Bytes32 seed) {
-    return context.journal().responses(window).reversed().stream()
-        .filter(served -> sampling.audits(seed, served.request(), served.response()))
-        .map(served -> served.response().request())
-        .toList();
+    List<ServedResponse> audited =
+        context.journal().responses(window).reversed().stream()
+            .filter(served -> sampling.audits(seed, served.request(), served.response()))
+            .toList();
+    audited.stream()
+        .filter(served -> sampling.samples(seed, served.request(), served.response()))
+        .forEach(served -> samples.put(served.response().request(), served));
+    return audited.stream().map(served -> served.response().request()).toList();
   }
 
   private static ByteString bytes(Bytes32 value) {

@@ -151,6 +151,13 @@ final class OracleCoverage {
         && agreed(model, listing -> listing.audited().getSamplesByBlock()).orElse(false);
   }
 
+  /** Whether 2f+1 oracles penalise less precise answers by the draw, and so ignore warnings. */
+  boolean drawsPenalties(Bytes32 model) {
+    ByteString id = ByteString.copyFrom(model.toArray());
+    return agreed(model, listing -> listing.audited().getDrawsPenaltiesList().contains(id))
+        .orElse(false);
+  }
+
   /** The largest value that 2f+1 oracles with the model reach. */
   private <T extends Comparable<T>> Optional<T> agreed(Bytes32 model, Function<Listing, T> value) {
     return reachedBy(Committee::quorum, model, value);

@@ -1,116 +1,187 @@
 package network.assay.agent.app.inference;
 
 import java.math.BigInteger;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import network.assay.agent.app.inference.journal.ServedResponse;
+import network.assay.agent.app.inference.precision.FailureShare;
+import network.assay.agent.app.inference.precision.PrecisionStore;
+import network.assay.agent.app.inference.precision.Standing;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceTier;
-import network.assay.contracts.protocol.inference.internal.PrecisionWarning;
+import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.RatioLimits;
+import network.assay.oracle.inference.workload.Call;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * Keeps an honest provider from paying a penalty for less precise answers. It follows the oracles'
- * warnings, and limits what is sold at {@code full} before one could be known. Thread-safe.
- */
+/** Decides whether a checkpoint, and each of its prompts, is sold at {@code full}. Thread-safe. */
 final class PrecisionGuard {
+  private static final Logger LOG = LoggerFactory.getLogger(PrecisionGuard.class);
+  private static final int COUNTED_MAX = 65_536;
+  private static final String UNTRIED =
+      "The engine is new or has changed, and sells at \"full\" only after a passed trial.";
+  private static final String LOWERED =
+      "Audits show that at least a quarter of the recent sales at \"full\" fail."
+          + " That tier returns after a passed trial. Run the engine with the published weights and a 16-bit cache.";
+
   private final Context context;
   private final HostedModels models;
   private final Warnings warnings;
-  private final SalesAtRisk atRisk;
+  private final PrecisionStore store;
+  private final boolean trialBeforeFull;
+  private final Map<Bytes32, Bytes32> engines = new ConcurrentHashMap<>();
+  private final Map<Bytes32, FailureShare> shares = new HashMap<>();
 
-  PrecisionGuard(Context context, HostedModels models) {
+  /** The windows and requests that the shares include. */
+  private final Set<Bytes32> counted = Collections.newSetFromMap(BoundedMap.lru(COUNTED_MAX));
+
+  PrecisionGuard(
+      Context context,
+      HostedModels models,
+      Warnings warnings,
+      PrecisionStore store,
+      boolean trialBeforeFull) {
     this.context = context;
     this.models = models;
-    this.warnings = new Warnings(context);
-    this.atRisk = new SalesAtRisk(context);
+    this.warnings = warnings;
+    this.store = store;
+    this.trialBeforeFull = trialBeforeFull;
   }
 
-  /** Whether the engine offers {@code full} for a model whose answers can be less precise. */
-  private boolean applies(HostedModel model) {
-    return context.params().clears()
-        && model.ratioLimits().isPresent()
-        && model.engineTier() != InferenceTier.REDUCED;
-  }
-
-  private List<HostedModel> guarded() {
+  /** The wanted models whose answers can be less precise. */
+  List<HostedModels.Wanted> guarded() {
     return models.wanted().stream()
-        .flatMap(wanted -> models.find(wanted.listing().id()).stream())
-        .filter(this::applies)
+        .filter(wanted ->
+            context.params().clears() && RatioLimits.of(wanted.listing().manifest()).isPresent())
         .toList();
   }
 
-  void refresh(Claims claims) {
-    List<Runnable> counts =
-        guarded().stream()
-            .map(model ->
-                atRisk.count(model.id(), claims, request -> canUseAllowance(model, request)))
-            .toList();
-    if (!counts.isEmpty() && warnings.askOracles()) {
-      counts.forEach(Runnable::run);
-    }
-  }
-
-  /** Whether sales are waiting for a refresh. */
-  boolean isUrgent() {
+  private Optional<ListedModel> listing(Bytes32 model) {
     return guarded().stream()
-        .anyMatch(model -> !isInformed(model) || atRisk.problem(model.id()).isPresent());
+        .map(HostedModels.Wanted::listing)
+        .filter(listing -> listing.id().equals(model))
+        .findAny();
   }
 
-  private boolean isInformed(HostedModel model) {
-    return warnings.areKnown() && atRisk.isCounted(model.id());
+  private boolean applies(HostedModel model) {
+    return listing(model.id()).isPresent() && model.engineTier() != InferenceTier.REDUCED;
   }
 
-  private Optional<PrecisionWarning> warning(HostedModel model) {
-    return warnings.find(model.id()).filter(_ -> applies(model));
+  private static boolean hasReducedTier(ListedModel model) {
+    return RatioLimits.of(model.manifest()).filter(RatioLimits::hasReducedTier).isPresent();
   }
 
-  /** The engine's tier, or {@code reduced} after a warning. */
-  InferenceTier tier(HostedModel model) {
-    return warning(model).isPresent() ? InferenceTier.REDUCED : model.engineTier();
-  }
-
-  /** Why the model must not be sold. */
-  Optional<String> obstacle(HostedModel model) {
-    if (warning(model).isPresent()) {
-      return Optional.of("The listing has no tier \"reduced\".")
-          .filter(_ -> model.ratioLimits().filter(RatioLimits::hasReducedTier).isEmpty());
-    }
-    return Optional.of("Too few oracles have said whether this provider is warned.")
-        .filter(_ -> applies(model) && !isInformed(model));
-  }
-
-  /** What the operator should know about a model, whether it is on sale or not. */
-  Optional<String> problem(HostedModel model) {
-    return warning(model)
-        .map(warning ->
-            Warnings.cause(warning)
-                + " The agent sells at \"reduced\" until then, if it can. "
-                + Warnings.remedy())
-        .or(() -> atRisk.problem(model.id()));
-  }
-
-  /**
-   * Makes room for an answer. A request for {@code full} that was admitted just before a warning
-   * needs it too.
-   *
-   * @throws RequestRefused if there is none
-   */
-  SalesAtRisk.Hold hold(HostedModel model, InferenceRequest request, BigInteger costMax) {
-    return applies(model) && canUseAllowance(model, request)
-        ? atRisk.hold(model.id(), costMax)
-        : () -> {};
-  }
-
-  /** Only an answer at {@code full} that oracles may draw at random can become a strike. */
-  private static boolean canUseAllowance(HostedModel model, InferenceRequest request) {
-    boolean reduced =
-        request.rules().tier() == InferenceTier.REDUCED
-            && model.ratioLimits().filter(RatioLimits::hasReducedTier).isPresent();
+  private static boolean isAuditedAtFull(ListedModel model, InferenceRequest request) {
+    boolean reduced = request.rules().tier() == InferenceTier.REDUCED && hasReducedTier(model);
     return !reduced && !request.sealed();
   }
 
-  /** Whether windows should close early, because a commit takes most answers out of the risk. */
-  boolean takeFlush() {
-    return atRisk.takeFlush();
+  InferenceTier tier(HostedModel model) {
+    return problem(model).isPresent() ? InferenceTier.REDUCED : model.engineTier();
+  }
+
+  /** Why the model is not sold at {@code full}, although its engine offers that. */
+  Optional<String> problem(HostedModel model) {
+    return causeOfTrial(model).or(() -> warnings.find(model.id()).filter(_ -> applies(model)));
+  }
+
+  /** Why the model must not be sold at all. */
+  Optional<String> obstacle(HostedModel model) {
+    if (trialBeforeFull && applies(model) && !engines.containsKey(model.id())) {
+      return Optional.of("The engine has not been identified yet.");
+    }
+    return problem(model)
+        .filter(_ -> !hasReducedTier(model.listing()))
+        .map(_ -> "The listing has no tier \"reduced\".");
+  }
+
+  /** Empty unless the model needs a trial. */
+  Optional<String> causeOfTrial(HostedModel model) {
+    if (!applies(model)) {
+      return Optional.empty();
+    }
+    Standing standing = store.standing(model.id());
+    if (standing.isLowered()) {
+      return Optional.of(LOWERED);
+    }
+    boolean hasPassed = standing.passedEngine().equals(engines.get(model.id()));
+    return trialBeforeFull && !hasPassed ? Optional.of(UNTRIED) : Optional.empty();
+  }
+
+  /** Records which engine runs a model now. */
+  void identify(Bytes32 model, Bytes32 engine) {
+    engines.put(model, engine);
+  }
+
+  /** Restores the tier. Failures of earlier sales no longer count. */
+  synchronized void passed(Bytes32 model, Bytes32 engine) {
+    shares.remove(model);
+    store.update(model, _ -> new Standing(engine, false, context.clock().wallMs()));
+  }
+
+  /**
+   * Refuses a replay. The status is 400, because clients and coordinators hold a 503 against the
+   * device.
+   */
+  void requireUnfailed(HostedModel model, InferenceRequest request, Call call) {
+    if (applies(model)
+        && isAuditedAtFull(model.listing(), request)
+        && store.hasFailed(PromptHash.of(model, call))) {
+      throw Refusals.invalid(
+          "PROMPT_REFUSED",
+          "An answer to this prompt failed an audit, so this device no longer sells it at the tier \"full\". Change the prompt.");
+    }
+  }
+
+  /** Remembers the prompt of a response that f+1 oracles or the chain report as failed. */
+  void failed(ServedResponse served) {
+    Bytes32 request = served.response().request();
+    listing(served.session().model())
+        .filter(model -> isAuditedAtFull(model, served.request()))
+        .flatMap(model ->
+            context.journal().content(request).map(content -> PromptHash.of(model, content)))
+        .ifPresent(prompt -> store.addFailure(prompt, request));
+  }
+
+  /**
+   * Adds what is new of a committed window to its model's share of failures. Every unpaid window
+   * calls this regularly, which also rebuilds the share after a restart.
+   */
+  synchronized void count(Bytes32 model, Bytes32 window, long committedAtS, Openings openings) {
+    Optional<ListedModel> listing = listing(model);
+    Standing standing = store.standing(model);
+    if (listing.isEmpty() || standing.isLowered()) {
+      return;
+    }
+    Predicate<ServedResponse> counts =
+        served ->
+            served.servedMs() >= standing.sinceMs()
+                && isAuditedAtFull(listing.get(), served.request());
+    FailureShare share = shares.computeIfAbsent(model, _ -> new FailureShare());
+    if (counted.add(window)) {
+      share.sold(
+          committedAtS,
+          ServedResponse.pay(context.journal().responses(window).stream().filter(counts).toList()));
+    }
+    for (ServedResponse sample : openings.samples()) {
+      Bytes32 request = sample.response().request();
+      BigInteger price = sample.response().amount();
+      if (counts.test(sample) && store.isFirstFailure(request) && counted.add(request)) {
+        share.failed(committedAtS, sample.run(), price, openings.ratePpm(price));
+      }
+    }
+    if (share.isTooHigh()) {
+      store.update(model, known -> known.lowered(context.clock().wallMs()));
+      LOG.warn("{}: {}", listing.get().manifest().name(), LOWERED);
+    }
   }
 }

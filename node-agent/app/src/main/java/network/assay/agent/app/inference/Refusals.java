@@ -39,7 +39,11 @@ final class Refusals {
   }
 
   static RequestRefused busy() {
-    return new RequestRefused(503, "BUSY", "", "The device has no free slot. Try again shortly.");
+    return busy("The device has no free slot.");
+  }
+
+  static RequestRefused busy(String cause) {
+    return new RequestRefused(503, "BUSY", "", cause + " Try again shortly.");
   }
 
   static RequestRefused invalid(String code, String message) {

@@ -14,7 +14,6 @@ import java.util.function.Consumer;
 import network.assay.agent.app.inference.journal.InferenceJournal;
 import network.assay.agent.app.inference.journal.ServedResponse;
 import network.assay.contracts.client.governance.Units;
-import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.InferenceRequest;
@@ -50,11 +49,13 @@ final class RequestServer {
   private final PrecisionGuard guard;
   private final OnDemand onDemand;
   private final TokenSales sales;
-  private final UnpaidWork unpaid = new UnpaidWork();
   private final SecureRandom random = new SecureRandom();
 
-  /** vLLM asks for a salt that its other users cannot guess. */
-  private final byte[] cacheSecret = random.generateSeed(Bytes32.SIZE);
+  /**
+   * vLLM asks for a salt that its other users cannot guess. It stays the same after a restart,
+   * which vLLM's cache outlives.
+   */
+  private final byte[] cacheSecret;
 
   private final Map<Bytes32, CountDownLatch> running = new ConcurrentHashMap<>();
 
@@ -73,6 +74,8 @@ final class RequestServer {
     this.offers = offers;
     this.budgets = budgets;
     this.windows = windows;
+    this.cacheSecret =
+        context.deviceKey().sign(Keccak.hashUtf8("assay/agent/cache-secret/v1")).toArray();
   }
 
   boolean isIdle() {
@@ -139,33 +142,12 @@ final class RequestServer {
   private ResponseOpening answer(
       SignedCall call, Consumer<ByteString> deltas, BooleanSupplier cancelled)
       throws InterruptedException {
+    HostedModel.requireWanted(cancelled);
     HostedModel model = admit(call);
-    Address wallet = call.session().consumer();
-    long startMs = context.monotonicMs();
-    unpaid.requireAllowance(wallet, startMs);
-    long readingMs = 0;
     try (Place _ = model.enter();
         Place _ = windows.runs().enter(call.request())) {
-      Priced priced = price(call, model);
-      readingMs = context.monotonicMs() - startMs;
-      return answer(call, priced, deltas, cancelled);
-    } catch (RuntimeException e) {
-      long nowMs = context.monotonicMs();
-      if (isConsumersFault(e)) {
-        unpaid.add(wallet, nowMs - startMs, nowMs);
-      } else {
-        unpaid.addReading(wallet, readingMs, nowMs);
-      }
-      throw e;
+      return answer(call, price(call, model, cancelled), deltas, cancelled);
     }
-  }
-
-  private static boolean isConsumersFault(RuntimeException failure) {
-    return switch (failure) {
-      case RequestRefused refused -> refused.status() < 500;
-      case UnsignableAnswer answer -> !answer.isUndecided;
-      default -> false;
-    };
   }
 
   /** A valid request, with the most that it can cost. */
@@ -174,15 +156,24 @@ final class RequestServer {
       Optional<ModelEnclave> enclave,
       Payload payload,
       Call work,
+      Optional<TurnBilling> turn,
       BigInteger costMax) {}
 
-  private Priced price(SignedCall call, HostedModel model) throws InterruptedException {
+  /** Rendering is expensive, so every check that does not need it comes first. */
+  private Priced price(SignedCall call, HostedModel model, BooleanSupplier cancelled)
+      throws InterruptedException {
     Optional<ModelEnclave> enclave = offers.enclave(model);
     Payload payload = call.payload(enclave);
     Call.Serving serving = serving(call, payload, model);
     Call work = new Call(payload.body(), call.id(), call.request().rules(), serving);
-    BigInteger costMax = costMax(call, confidential(call, () -> model.usageMax(work)));
-    return new Priced(model, enclave, payload, work, costMax);
+    Optional<TurnBilling> turn =
+        call.request()
+            .turn()
+            .map(_ -> new TurnBilling(model, call, payload, context.monotonicMs()));
+    Usage usageMax =
+        confidential(call, () -> model.usageMax(work, call.session().consumer(), cancelled));
+    guard.requireUnfailed(model, call.request(), work);
+    return new Priced(model, enclave, payload, work, turn, costMax(call, usageMax));
   }
 
   private ResponseOpening answer(
@@ -190,13 +181,9 @@ final class RequestServer {
       throws InterruptedException {
     HostedModel model = priced.model();
     Payload payload = priced.payload();
-    Optional<TurnBilling> turn =
-        call.request()
-            .turn()
-            .map(_ -> new TurnBilling(model, call, payload, context.monotonicMs()));
+    Optional<TurnBilling> turn = priced.turn();
     try (SessionBudgets.Reservation reservation =
             budgets.reserve(call.request().session(), call.session().budget(), priced.costMax());
-        SalesAtRisk.Hold risk = guard.hold(model, call.request(), priced.costMax());
         Place _ = onDemand.beginAnswer(model.id())) {
       Answer generated =
           confidential(
@@ -233,7 +220,6 @@ final class RequestServer {
               context.clock().wallMs());
       windows.add(new InferenceJournal.Addition(served, content, turn.flatMap(TurnBilling::base)));
       reservation.charge(response.total());
-      risk.sold(response.amount());
       model.countServed();
       sales.add(model.id(), response.amount());
       onDemand.sold(model.id(), call.session().consumer(), response.amount());
@@ -248,18 +234,8 @@ final class RequestServer {
         ResponseIntake.check(
             unsigned, context.params(), work.serving().contextTokens(), model.engine().codec());
     if (fault.isPresent()) {
-      throw new UnsignableAnswer(fault.get());
-    }
-  }
-
-  private static final class UnsignableAnswer extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    final boolean isUndecided;
-
-    UnsignableAnswer(ResponseIntake.Fault fault) {
-      super("The engine's answer was not signed, because it " + fault.problem() + ".");
-      isUndecided = fault.reason().equals(ResponseIntake.UNDECIDED);
+      throw new IllegalStateException(
+          "The engine's answer was not signed, because it " + fault.get().problem() + ".");
     }
   }
 

@@ -14,9 +14,11 @@ final class SalesLog {
 
   private final HostedModels models;
   private final Offers offers;
+  private final PrecisionGuard guard;
   private final Map<Bytes32, InferenceTier> selling = new HashMap<>();
 
-  SalesLog(HostedModels models, Offers offers) {
+  SalesLog(HostedModels models, Offers offers, PrecisionGuard guard) {
+    this.guard = guard;
     this.models = models;
     this.offers = offers;
   }
@@ -27,17 +29,21 @@ final class SalesLog {
       String name = wanted.listing().manifest().name();
       Optional<String> obstacle = offers.anyObstacle(id);
       if (obstacle.isEmpty()) {
-        models.find(id).ifPresent(model -> onSale(id, name, offers.rules(model).tier()));
+        models.find(id).ifPresent(model -> onSale(model, name));
       } else if (selling.remove(id) != null) {
         LOG.warn("Stopped selling {}. {}", name, obstacle.get());
       }
     }
   }
 
-  private void onSale(Bytes32 id, String name, InferenceTier tier) {
-    if (selling.put(id, tier) != tier) {
+  private void onSale(HostedModel model, String name) {
+    InferenceTier tier = offers.rules(model).tier();
+    if (selling.put(model.id(), tier) != tier) {
       LOG.info(
-          "Selling {}{}.", name, tier == InferenceTier.NONE ? "" : " at the tier " + tier.label());
+          "Selling {}{}.{}",
+          name,
+          tier == InferenceTier.NONE ? "" : " at the tier " + tier.label(),
+          guard.problem(model).map(why -> " " + why).orElse(""));
     }
   }
 }

@@ -2,31 +2,32 @@ package network.assay.agent.app.inference;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import network.assay.agent.app.inference.journal.StoredTurn;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.CacheTerms;
 import network.assay.contracts.protocol.inference.ConversationTurn;
+import network.assay.contracts.protocol.inference.Payload;
+import network.assay.contracts.wire.ResponseOpening;
+import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.chat.Transcript;
+import network.assay.oracle.inference.conversation.internal.CacheScope;
 import network.assay.oracle.inference.conversation.internal.Conversations;
 import network.assay.oracle.inference.conversation.internal.PrefixChain;
+import network.assay.oracle.inference.conversation.internal.TurnOutput;
 import network.assay.oracle.inference.workload.RequestRefused;
 
 /**
- * The recent responses of one model that their consumers may continue at the cached price. They are
- * kept in memory only, because a restart empties the engine's cache too. Thread-safe.
+ * The recent responses of one model that their consumers may continue at the cached price.
+ * Thread-safe.
  */
 final class ServedTurns {
-  private static final int TURNS_PER_CONSUMER_MAX = 256;
-  private static final int RUNS_MAX = 4_096;
+  private static final int TURNS_PER_CONSUMER_MAX = 4_096;
 
   /** The cache counts whole blocks, and a template may end the last prompt differently. */
   private static final int SLACK_TOKENS = 64;
@@ -45,6 +46,22 @@ final class ServedTurns {
       List<Bytes32> images,
       StoredTurn stored,
       long servedMs) {
+    /** A turn from the journal. */
+    static Served restore(
+        ListedModel model, Bytes32 request, ResponseOpening content, long servedMs) {
+      Payload payload = Payload.parse(content.getPayload().toByteArray());
+      Transcript transcript =
+          Transcript.decode(content.getTranscript().toByteArray()).orElseThrow();
+      return new Served(
+          TurnOutput.parse(content.getOutput().toByteArray()).orElseThrow().id(),
+          PrefixChain.of(payload, transcript),
+          transcript.prompt().length,
+          CacheScope.of(payload.body()),
+          PromptHash.images(model, payload.body()),
+          StoredTurn.withoutContent(request),
+          servedMs);
+    }
+
     long bytes() {
       return (long) Integer.BYTES * chain.tokens().length + stored.bytes();
     }
@@ -74,8 +91,6 @@ final class ServedTurns {
     }
   }
 
-  private record Run(Bytes32 session, long number) {}
-
   private final CacheTerms terms;
   private final long tokensMax;
   private final long bytesMax;
@@ -83,7 +98,6 @@ final class ServedTurns {
   /** The consumer that was served last comes last. */
   private final LinkedHashMap<Address, Turns> byConsumer = new LinkedHashMap<>();
 
-  private final Map<Run, Set<Bytes32>> runs = BoundedMap.lru(RUNS_MAX);
   private long bytes;
 
   /**
@@ -128,13 +142,7 @@ final class ServedTurns {
           "The device has not cached the predecessor with these images in this scope. It keeps %d tokens for each consumer, for %d s."
               .formatted(tokensMax, terms.lifetimeS()));
     }
-    Set<Bytes32> requests =
-        runs.computeIfAbsent(new Run(call.request().session(), turn.run()), _ -> new HashSet<>());
-    if (requests.size() == ConversationTurn.RUN_TURNS_MAX && !requests.contains(call.id())) {
-      throw RequestRefused.invalid(
-          "run", "A run has at most " + ConversationTurn.RUN_TURNS_MAX + " turns.");
-    }
-    requests.add(call.id());
+
     return predecessor;
   }
 
@@ -164,8 +172,13 @@ final class ServedTurns {
     makeRoom(turn.servedMs());
   }
 
-  /** Forgets expired turns, and then each consumer's first ones until the rest fits. */
+  /** Forgets expired turns. Until the rest fits, it forgets extended ones, and then the others. */
   private void makeRoom(long nowMs) {
+    for (Turns turns : byConsumer.values()) {
+      while (bytes > bytesMax && !turns.extended.isEmpty()) {
+        bytes -= turns.removeFirst().bytes();
+      }
+    }
     for (var consumers = byConsumer.values().iterator(); consumers.hasNext(); ) {
       Turns turns = consumers.next();
       while (!turns.isEmpty() && (bytes > bytesMax || isExpired(turns.latest.getLast(), nowMs))) {

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.agent.app.inference.journal.StoredTurn;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.oracle.inference.chat.ChatOutput;
@@ -13,11 +12,9 @@ import network.assay.oracle.inference.conversation.internal.CacheScope;
 import network.assay.oracle.inference.conversation.internal.PrefixChain;
 import network.assay.oracle.inference.conversation.internal.TurnOutput;
 import network.assay.oracle.inference.workload.Answer;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Applies the discount to the answer of one admitted turn. */
 final class TurnBilling {
-  private static final String IMAGE_FIELD = "image_url";
 
   private final ServedTurns turns;
   private final SignedCall call;
@@ -40,14 +37,8 @@ final class TurnBilling {
     this.call = call;
     this.payload = payload;
     this.scope = CacheScope.of(payload.body());
-    this.images = model.readsImages() ? images(payload.body()) : List.of();
+    this.images = PromptHash.images(model.listing(), payload.body());
     this.predecessor = turns.admit(call, scope, images, nowMs);
-  }
-
-  private static List<Bytes32> images(byte[] body) {
-    return JsonMapper.shared().readTree(body).path("messages").findValues(IMAGE_FIELD).stream()
-        .map(image -> Keccak.hashUtf8(image.toString()))
-        .toList();
   }
 
   Billed bill(Answer answer) {

@@ -14,14 +14,15 @@ import network.assay.oracle.inference.conversation.internal.Conversations;
 import network.assay.oracle.inference.workload.RequestRefused;
 
 /**
- * Checks what a turn says that its run has cost. Turns share one draw by that figure, so a consumer
- * that understated it could make one draw forfeit many times the cover. A draw lies within one
- * window, so only the turns that are in no window yet matter. Thread-safe.
+ * Checks a run's length, and what a turn says that its run has cost. Turns share one draw by that
+ * figure, so a consumer that understated it could make one draw forfeit many times the cover. A
+ * draw lies within one window, so only the turns that are in no window yet matter. Thread-safe.
  */
 final class UnclaimedRuns {
   private record Run(Bytes32 session, long number) {}
 
   private final Map<Run, BigInteger> spent = new HashMap<>();
+  private final Map<Run, Integer> turns = new HashMap<>();
   private final Set<Run> running = new HashSet<>();
 
   /**
@@ -35,6 +36,10 @@ final class UnclaimedRuns {
     }
     ConversationTurn turn = request.turn().get();
     Run run = new Run(request.session(), turn.run());
+    if (turns.getOrDefault(run, 0) >= ConversationTurn.RUN_TURNS_MAX) {
+      throw RequestRefused.invalid(
+          "run", "A run has at most " + ConversationTurn.RUN_TURNS_MAX + " turns.");
+    }
     if (turn.runSpent().compareTo(spent.getOrDefault(run, BigInteger.ZERO)) < 0
         || !running.add(run)) {
       throw new RequestRefused(
@@ -54,15 +59,16 @@ final class UnclaimedRuns {
     InferenceRequest request = served.request();
     request
         .turn()
-        .ifPresent(turn ->
-            spent.merge(
-                new Run(request.session(), turn.run()),
-                turn.runSpent().add(served.response().amount()),
-                BigInteger::max));
+        .ifPresent(turn -> {
+          Run run = new Run(request.session(), turn.run());
+          spent.merge(run, turn.runSpent().add(served.response().amount()), BigInteger::max);
+          turns.merge(run, 1, Integer::sum);
+        });
   }
 
   synchronized void replace(List<ServedResponse> unclaimed) {
     spent.clear();
+    turns.clear();
     unclaimed.forEach(this::add);
   }
 }

@@ -1,125 +1,80 @@
 package network.assay.agent.app.inference;
 
-import com.google.protobuf.ByteString;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Gatherers;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import network.assay.agent.execute.PortException;
-import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.internal.PrecisionWarning;
-import network.assay.contracts.protocol.inference.internal.WarningRules;
 import network.assay.contracts.wire.FailedAudits;
-import network.assay.contracts.wire.SignedWarning;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The committee's warnings against this provider. The oracles keep them, so they also reach a
- * restarted agent and the provider's other devices. Thread-safe.
+ * The warnings of oracles of release 0.5.0, after which they penalise every less precise answer.
+ * Such a penalty needs f+1 honest oracles that hold the warning, so the agent believes f+1.
+ * Thread-safe.
  */
 final class Warnings {
   private static final Logger LOG = LoggerFactory.getLogger(Warnings.class);
-
-  /** With a request's skew, this stays within {@link WarningRules#GRACE_S}. */
-  private static final long VALID_MS = 100_000;
-
   private static final int PER_ORACLE_MAX = 256;
 
+  /** An oracle's view of the chain may be behind. */
+  private static final long GRACE_S = 300;
+
   private final Context context;
-  private final Map<Bytes32, PrecisionWarning> byModel = new ConcurrentHashMap<>();
-  private volatile long knownUntilMs = Long.MIN_VALUE;
+  private final OracleCoverage coverage;
+  private final Map<Bytes32, Long> untilS = new ConcurrentHashMap<>();
 
-  Warnings(Context context) {
+  Warnings(Context context, OracleCoverage coverage) {
     this.context = context;
+    this.coverage = coverage;
   }
 
-  /**
-   * Asks every oracle, and returns whether 2f+1 have answered. A penalty needs f+1 honest oracles
-   * that hold the warning, so one of those is then among them.
-   */
-  boolean askOracles() {
-    long startMs = context.monotonicMs();
-    Committee committee = context.market().committee(context.view().epoch());
-    List<FailedAudits> answers =
-        committee.keys().stream()
-            .gather(Gatherers.mapConcurrent(committee.n(), oracle -> ask(committee, oracle)))
-            .flatMap(Optional::stream)
-            .toList();
-    answers.stream()
-        .flatMap(answer -> answer.getWarningsList().stream().limit(PER_ORACLE_MAX))
-        .forEach(this::consider);
-    boolean complete = answers.size() >= committee.quorum();
-    if (complete) {
-      knownUntilMs = startMs + VALID_MS;
-    }
-    return complete;
-  }
-
-  private Optional<FailedAudits> ask(Committee committee, Address oracle) {
-    try {
-      return Optional.of(context.oracles().failures(committee, oracle, context.device()));
-    } catch (PortException e) {
-      LOG.debug("Failed to list an oracle's warnings: {}", e.getMessage());
-      return Optional.of(FailedAudits.getDefaultInstance())
-          .filter(_ -> AuditOracles.isUnimplemented(e));
+  /** Takes one answer of each oracle. */
+  void read(Committee committee, Collection<FailedAudits> answers) {
+    List<Map<Bytes32, Long>> stated = answers.stream().map(this::expiries).toList();
+    for (Bytes32 model :
+        stated.stream().flatMap(each -> each.keySet().stream()).distinct().toList()) {
+      stated.stream()
+          .flatMap(each -> Stream.ofNullable(each.get(model)))
+          .sorted(Comparator.reverseOrder())
+          .skip(committee.f())
+          .findFirst()
+          .ifPresent(expiry -> untilS.merge(model, expiry, Math::max));
     }
   }
 
-  private void consider(SignedWarning signed) {
+  private Map<Bytes32, Long> expiries(FailedAudits answer) {
     try {
-      PrecisionWarning warning = PrecisionWarning.fromWords(signed.getWarning().toByteArray());
-      if (isNews(warning)
-          && hasQuorum(warning, signed)
-          && byModel.put(warning.model(), warning) == null) {
-        LOG.warn("Model {}: {} {}", warning.model(), cause(warning), remedy());
-      }
+      return answer.getWarningsList().stream()
+          .limit(PER_ORACLE_MAX)
+          .map(signed -> PrecisionWarning.fromWords(signed.getWarning().toByteArray()))
+          .filter(warning -> warning.provider().equals(context.market().provider()))
+          .filter(warning ->
+              warning.isCurrent(context.view().timeS() - GRACE_S, context.view().epoch()))
+          .collect(Collectors.toMap(PrecisionWarning::model, PrecisionWarning::untilS, Math::max));
     } catch (ProtocolException e) {
       LOG.debug("An oracle sent a malformed warning: {}", e.getMessage());
+      return Map.of();
     }
   }
 
-  /** Oracles may hold warnings that expire at slightly different times. The last one counts. */
-  private boolean isNews(PrecisionWarning warning) {
-    return warning.provider().equals(context.market().provider())
-        && isCurrent(warning)
-        && find(warning.model()).filter(known -> known.untilS() >= warning.untilS()).isEmpty();
-  }
-
-  private boolean hasQuorum(PrecisionWarning warning, SignedWarning signed) {
-    Committee committee = context.market().committee(warning.epoch());
-    Stream<byte[]> signatures = signed.getSignaturesList().stream().map(ByteString::toByteArray);
-    return warning.signers(committee, context.domain(), signatures).size() >= committee.quorum();
-  }
-
-  /** It is kept a little longer, because an oracle's view of the chain may be behind. */
-  private boolean isCurrent(PrecisionWarning warning) {
-    return warning.isCurrent(context.view().timeS() - WarningRules.GRACE_S, context.view().epoch());
-  }
-
-  Optional<PrecisionWarning> find(Bytes32 model) {
-    return Optional.ofNullable(
-        byModel.computeIfPresent(model, (_, known) -> isCurrent(known) ? known : null));
-  }
-
-  /** Whether enough oracles have answered recently to rule out an unknown warning. */
-  boolean areKnown() {
-    return context.monotonicMs() <= knownUntilMs;
-  }
-
-  static String cause(PrecisionWarning warning) {
-    return ("The oracles have warned this provider, because sampled answers were less precise than the tier \"full\" promises."
-            + " Until %s, further ones at that tier cost the full penalty.")
-        .formatted(Instant.ofEpochSecond(warning.untilS()));
-  }
-
-  static String remedy() {
-    return "Run the engine with BF16 weights and cache on all of the provider's devices.";
+  /** Describes the warning that keeps a model from {@code full}. */
+  Optional<String> find(Bytes32 model) {
+    return Optional.ofNullable(untilS.get(model))
+        .filter(
+            expiry -> context.view().timeS() - GRACE_S < expiry && !coverage.drawsPenalties(model))
+        .map(expiry ->
+            ("The oracles have warned this provider for less precise answers. The tier \"full\" returns at %s,"
+                    + " or once they are updated. Run the engine with BF16 weights and cache.")
+                .formatted(Instant.ofEpochSecond(expiry)));
   }
 }

@@ -39,6 +39,7 @@ final class WindowClaim {
   private final Bytes32 id;
   private final Runnable dissolve;
   private final AuditFailures failures;
+  private final PrecisionGuard guard;
   private volatile @Nullable Openings openings;
   private volatile Optional<String> refusal = Optional.empty();
   private List<Bytes32> demanded = List.of();
@@ -53,8 +54,10 @@ final class WindowClaim {
       Executor executor,
       InferenceWindow window,
       AuditFailures failures,
+      PrecisionGuard guard,
       Runnable dissolve) {
     this.failures = failures;
+    this.guard = guard;
     this.context = context;
     this.certifier = certifier;
     this.executor = executor;
@@ -81,11 +84,6 @@ final class WindowClaim {
   /** Why oracles did not certify this window at the last attempt, if it is for this model. */
   Optional<String> refusalFor(Bytes32 model) {
     return refusal.filter(_ -> window.model().equals(model));
-  }
-
-  /** Empty until the window is committed. */
-  Optional<Openings> openings() {
-    return Optional.ofNullable(openings);
   }
 
   /** Whether the window is committed and every oracle has received what it selected. */
@@ -171,6 +169,7 @@ final class WindowClaim {
     openings(state, !seeds.equals(demanded)).deliver(seeds);
     demanded = seeds;
     explainPay(state);
+    countFailures(state);
     long nowS = context.market().timeS();
     long dueS = nowS > state.holdUntil() ? context.market().releasableAfter(id) : state.holdUntil();
     long leftS = dueS + 1 - nowS;
@@ -202,14 +201,20 @@ final class WindowClaim {
                 "Released the pay of window {}: {} after fees, refunds and debt.",
                 id,
                 Units.dollars(paid)));
+    countFailures(state);
     return finish();
+  }
+
+  private void countFailures(InferenceState.Window state) {
+    Optional.ofNullable(openings)
+        .ifPresent(opened -> guard.count(window.model(), id, state.committedAt(), opened));
   }
 
   /** Reports the window's failures. An endpoint that serves no logs must not hold up the pay. */
   private Optional<Market.Outcome> outcome(InferenceState.Window state) {
     try {
       Market.Outcome outcome = context.market().outcome(id, state.committedAt());
-      outcome.forfeits().forEach(forfeit -> failures.forfeited(window.model(), forfeit));
+      failures.forfeited(window.model(), outcome.forfeits());
       return Optional.of(outcome);
     } catch (RuntimeException e) {
       LOG.warn("The events of window {} cannot be read: {}", id, e.getMessage());

@@ -16,4 +16,18 @@ record AnswerResults(
         .skip(quorum - 1L)
         .findFirst();
   }
+
+  /**
+   * Whether 2f+1 oracles have a result, and the others cannot change whether it is {@code full}.
+   */
+  boolean isDecided() {
+    long against =
+        oracles.stream()
+            .flatMap(result -> result.allowed().stream())
+            .filter(tier -> tier != Allowed.FULL)
+            .count();
+    return allowed()
+        .filter(tier -> tier == Allowed.FULL || against > oracles.size() - quorum)
+        .isPresent();
+  }
 }

@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import network.assay.agent.execute.PortException;
 import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceTier;
@@ -99,18 +101,43 @@ public final class Trial {
   public TrialReport audit(
       List<TrialAnswer> answers, InferenceTier tier, Path folder, Duration timeout)
       throws PortException, IOException, InterruptedException {
-    List<RequestedAudit> audits =
-        answers.stream()
-            .flatMap(answer ->
-                committee.listings().stream()
-                    .map(listing -> new RequestedAudit(committee, listing, answer)))
-            .toList();
+    List<RequestedAudit> audits = auditsOf(answers);
     // Fees may have changed while the answers were generated.
     TrialCost cost = session.quote();
     progress.accept(cost.describe());
-    upload(audits, cost, Files.createDirectories(folder));
-    progress.accept("Waiting for the oracles. A reference server can take minutes for one pass.");
-    pollUntil(audits, RequestedAudit::isFinished, timeout);
+    Path file = Files.createDirectories(folder).resolve(cost.payer().hex() + ".db");
+    try (var journal = SqliteStore.open(file);
+        var sender = session.sender(journal, cost)) {
+      sender.start();
+      upload(audits, cost, sender);
+    }
+    pollUntil(audits, RequestedAudit::isFinished, () -> false, timeout);
+    return report(answers, audits, tier, cost);
+  }
+
+  /** Tries the tier {@code full} with a running sender, and does not wait for a slow minority. */
+  TrialReport auditUntilDecided(
+      List<TrialAnswer> answers, TransactionSender sender, Duration timeout)
+      throws PortException, InterruptedException {
+    List<RequestedAudit> audits = auditsOf(answers);
+    TrialCost cost = session.quote();
+    upload(audits, cost, sender);
+    BooleanSupplier isDecided =
+        () -> answers.stream().allMatch(answer -> resultsOf(answer, audits).isDecided());
+    pollUntil(audits, RequestedAudit::isFinished, isDecided, timeout);
+    return report(answers, audits, InferenceTier.FULL, cost);
+  }
+
+  private List<RequestedAudit> auditsOf(List<TrialAnswer> answers) {
+    return answers.stream()
+        .flatMap(answer ->
+            committee.listings().stream()
+                .map(listing -> new RequestedAudit(committee, listing, answer)))
+        .toList();
+  }
+
+  private TrialReport report(
+      List<TrialAnswer> answers, List<RequestedAudit> audits, InferenceTier tier, TrialCost cost) {
     return new TrialReport(
         model,
         limits(),
@@ -134,24 +161,24 @@ public final class Trial {
   /**
    * The session is open only until the oracles have the answers, so the wait can be interrupted.
    */
-  private void upload(List<RequestedAudit> audits, TrialCost cost, Path folder)
+  private void upload(List<RequestedAudit> audits, TrialCost cost, TransactionSender sender)
       throws PortException, InterruptedException {
-    try (var journal = SqliteStore.open(folder.resolve(cost.payer().hex() + ".db"));
-        var sender = session.sender(journal, cost)) {
-      sender.start();
-      session.open(sender, cost);
-      progress.accept("Sending the answers to the oracles");
-      pollUntil(audits, RequestedAudit::isUploaded, UPLOAD_TIMEOUT);
-      try {
-        session.settle(sender, cost);
-      } catch (PortException e) {
-        progress.accept("The deposit was not returned. " + e.getMessage());
-      }
+    session.open(sender, cost);
+    progress.accept("Sending the answers to the oracles");
+    pollUntil(audits, RequestedAudit::isUploaded, () -> false, UPLOAD_TIMEOUT);
+    try {
+      session.settle(sender, cost);
+    } catch (PortException e) {
+      progress.accept("The deposit was not returned. " + e.getMessage());
     }
+    progress.accept("Waiting for the oracles. A reference server can take minutes for one pass.");
   }
 
   private void pollUntil(
-      List<RequestedAudit> audits, Predicate<RequestedAudit> isDone, Duration timeout)
+      List<RequestedAudit> audits,
+      Predicate<RequestedAudit> isDone,
+      BooleanSupplier isEnough,
+      Duration timeout)
       throws InterruptedException {
     long startNs = System.nanoTime();
     Duration reported = Duration.ZERO;
@@ -159,7 +186,7 @@ public final class Trial {
       pollOnce(audits.stream().filter(isDone.negate()).toList());
       long done = audits.stream().filter(isDone).count();
       Duration waited = Duration.ofNanos(System.nanoTime() - startNs);
-      if (done == audits.size() || waited.compareTo(timeout) >= 0) {
+      if (done == audits.size() || isEnough.getAsBoolean() || waited.compareTo(timeout) >= 0) {
         return;
       }
       if (waited.minus(reported).compareTo(PROGRESS_INTERVAL) >= 0) {

@@ -90,7 +90,7 @@ public final class TrialReport {
             result.note().isEmpty() ? "" : " (" + result.note() + ")");
   }
 
-  private String conclusion() {
+  String conclusion() {
     if (allowed().isEmpty()) {
       return "UNDECIDED: too few oracles gave a result. Try again, or raise --timeout.";
     }

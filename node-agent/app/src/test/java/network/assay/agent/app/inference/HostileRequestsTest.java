@@ -1,10 +1,10 @@
 package network.assay.agent.app.inference;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.math.BigInteger;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.CacheTerms;
 import network.assay.contracts.protocol.inference.ConversationTurn;
@@ -13,7 +13,9 @@ import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.Payload;
+import network.assay.oracle.inference.conversation.internal.TurnOutput;
 import network.assay.oracle.inference.workload.Answer;
+import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.inference.workload.EngineProfile;
 import network.assay.oracle.inference.workload.Sampler;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,10 +31,16 @@ class HostileRequestsTest extends ProviderTestBase {
         Optional.of(new EngineProfile(Sampler.VLLM_CPU, InferenceTier.FULL, 2, 20));
     provider.cache =
         Optional.of(new InferenceConfig.Cache(new CacheTerms(0, 300), Optional.empty()));
+    provider.chat = ChatServing.on(ChatServing.Vllm.at("http://127.0.0.1:1"));
     provider.start();
   }
 
   private FakeCoordinator.Exchange turn(InferenceSession session, int answerBytes, long runSpent) {
+    return turn(session, answerBytes, runSpent, Bytes32.ZERO);
+  }
+
+  private FakeCoordinator.Exchange turn(
+      InferenceSession session, int answerBytes, long runSpent, Bytes32 predecessor) {
     Payload payload = provider.payload(EchoEngine.CHAT + answerBytes);
     var request =
         new InferenceRequest(
@@ -41,7 +49,7 @@ class HostileRequestsTest extends ProviderTestBase {
             BigInteger.valueOf(90),
             InferenceRules.FULL.flags(),
             market.timeS(),
-            Optional.of(new ConversationTurn(0, Bytes32.ZERO, 7, BigInteger.valueOf(runSpent))));
+            Optional.of(new ConversationTurn(0, predecessor, 7, BigInteger.valueOf(runSpent))));
     return coordinator.send(Provider.call(session, request, payload.toBytes()));
   }
 
@@ -79,26 +87,45 @@ class HostileRequestsTest extends ProviderTestBase {
   }
 
   @Test
-  void aCostlyRequestCountsAgainstItsWalletEvenIfTheDeviceThenFails() {
+  void slowRefusalsDoNotLockAWalletOut() {
     InferenceSession session = provider.open(1_000);
     provider.engine.onReading = () -> market.skip(17);
     assertThat(provider.ask(session, "crash").error()).isEqualTo("503 DEVICE_UNAVAILABLE");
-    assertThat(provider.ask(session, "crash").error()).isEqualTo("503 DEVICE_UNAVAILABLE");
-    assertThat(provider.ask(session, "hi").error()).isEqualTo("429 TOO_MANY_REFUSALS");
+    assertThat(provider.ask(session, "invalid").error()).isEqualTo("400 INVALID_REQUEST");
+    assertThat(provider.ask(session, "hi").response().amount()).isEqualTo(20);
   }
 
   @Test
-  void aWalletWhoseRefusedRequestsTakeTooLongMustWait() {
-    InferenceSession session = provider.open(1_000);
-    provider.engine.onReading = () -> market.skip(17);
-    assertThat(provider.ask(session, "invalid").error()).isEqualTo("400 INVALID_REQUEST");
-    assertThat(provider.ask(session, "invalid").error()).isEqualTo("400 INVALID_REQUEST");
-    assertThat(provider.ask(provider.open(1_000), "hi").error()).isEqualTo("429 TOO_MANY_REFUSALS");
+  void anUnknownPredecessorIsRefusedBeforeRendering() {
+    AtomicInteger renderings = new AtomicInteger();
+    provider.engine.onReading = renderings::incrementAndGet;
+    assertThat(turn(provider.open(1_000), SMALL, 0, Provider.MODEL).error())
+        .isEqualTo("409 NOT_CACHED");
+    assertThat(renderings).hasValue(0);
+  }
 
-    market.skip(80);
-    await()
-        .atMost(Provider.TIMEOUT)
-        .untilAsserted(() ->
-            assertThat(provider.ask(session, "invalid").error()).isEqualTo("400 INVALID_REQUEST"));
+  @Test
+  void aRunTakes32AnswersAndRefusalsDoNotCount() {
+    InferenceSession session = provider.open(1_000);
+    assertThat(turn(session, 0, 0).error()).isEqualTo("503 DEVICE_UNAVAILABLE");
+    for (int i = 0; i < 32; i++) {
+      assertThat(turn(session, SMALL, 20L * i).response().amount()).isEqualTo(20);
+    }
+    assertThat(turn(session, SMALL, 640).error()).isEqualTo("400 INVALID_REQUEST");
+  }
+
+  @Test
+  void aConversationOnVllmContinuesInTheSameCacheAfterAKill() {
+    InferenceSession session = provider.open(1_000);
+    byte[] output = turn(session, SMALL, 0).result().getOutput().toByteArray();
+    provider.kill();
+    provider.start();
+
+    var next = turn(session, SMALL, 20, TurnOutput.parse(output).orElseThrow().id());
+
+    assertThat(provider.journal().content(next.response().request()).orElseThrow().getTranscript())
+        .isEqualTo(next.result().getTranscript());
+    assertThat(provider.engine.calls.getLast().serving())
+        .isEqualTo(provider.engine.calls.getFirst().serving());
   }
 }

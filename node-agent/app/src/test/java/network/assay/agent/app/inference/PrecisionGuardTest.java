@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import network.assay.agent.app.cards.OnDemandSettings;
+import network.assay.agent.app.cards.SharedGpus;
+import network.assay.agent.execute.Gpu;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -12,20 +18,22 @@ import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.protocol.inference.Payload;
+import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.contracts.protocol.inference.internal.PrecisionWarning;
-import network.assay.contracts.protocol.inference.internal.WarningRules;
 import network.assay.contracts.wire.FailedAudit;
 import network.assay.contracts.wire.SignedWarning;
 import network.assay.oracle.inference.workload.EngineProfile;
 import network.assay.oracle.inference.workload.Sampler;
 import org.junit.jupiter.api.Test;
 
-/** With the stand-in market's bond, the allowance is four answers. */
+/** An answer costs $0.40. Without a reserve, every certifier samples every answer. */
 class PrecisionGuardTest extends ProviderTestBase {
   private static final int REDUCED =
       new InferenceRules(InferenceRules.RATIOS, InferenceTier.REDUCED).flags();
 
-  private void start(boolean hasReducedTier) {
+  private void configure(boolean hasReducedTier) {
+    provider.prices = new TokenPrices(20_000_000_000L, 40_000_000_000L);
     market.params =
         new InferenceParams(
             FakeMarket.PARAMS.bond(),
@@ -41,24 +49,76 @@ class PrecisionGuardTest extends ProviderTestBase {
     provider.modelName = "test/echo";
     provider.catalog = List.of(Provider.checkpoint(hasReducedTier));
     provider.engine.profile =
-        Optional.of(new EngineProfile(Sampler.VLLM_GPU, InferenceTier.FULL, 1, 20));
+        Optional.of(new EngineProfile(Sampler.VLLM_GPU, InferenceTier.FULL, 64, 20));
     provider.oracles.forEach(oracle -> oracle.modelRules = List.of(InferenceRules.RATIOS));
+  }
+
+  private void start(boolean hasReducedTier) {
+    configure(hasReducedTier);
     provider.start();
   }
 
-  /** One oracle shows a warning with so many signatures. */
-  private void warn(Address warned, int signers) {
+  private String tierAfterRestart() {
+    provider.kill();
+    provider.start();
+    return coordinator.offers.getFirst().getTier();
+  }
+
+  private FakeCoordinator.Exchange ask(String prompt, int flags) {
+    InferenceSession session = provider.open(2_000_000);
+    Payload payload = provider.payload(prompt);
+    return coordinator.send(
+        Provider.call(
+            session, provider.request(session, payload, 2_000_000, flags), payload.toBytes()));
+  }
+
+  private List<Bytes32> sellSix(IntFunction<String> prompt, int flags) {
+    return IntStream.range(0, 6)
+        .mapToObj(i -> ask(prompt.apply(i), flags).response().request())
+        .toList();
+  }
+
+  private void report(int oracle, Bytes32 request) {
+    provider
+        .oracles
+        .get(oracle)
+        .failures
+        .add(
+            FailedAudit.newBuilder()
+                .setRequest(ByteString.copyFrom(request.toArray()))
+                .setReason("LESS_PRECISE")
+                .build());
+  }
+
+  private void fail(List<Bytes32> requests) {
+    for (Bytes32 request : requests) {
+      report(0, request);
+      report(1, request);
+    }
+    Provider.until(
+        "the failures",
+        () -> {
+          market.skip(1);
+          return provider.service().status().failedAudits() == requests.size();
+        });
+  }
+
+  /** Commits, opens and releases the window, so that all its failures have been counted. */
+  private void settleWindow() {
+    market.skip(Provider.WINDOW_S);
+    Provider.until(
+        "an opening", () -> provider.oracles.stream().anyMatch(each -> !each.openings.isEmpty()));
+    market.skip(601);
+    Provider.until("the release", () -> provider.service().status().windows() == 0);
+  }
+
+  /** So many oracles return a warning. */
+  private void warn(Address warned, int oracles) {
     PrecisionWarning warning =
         new PrecisionWarning(warned, Provider.MODEL, market.epoch, market.timeS() + 3_600);
     SignedWarning.Builder signed =
         SignedWarning.newBuilder().setWarning(ByteString.copyFrom(warning.words()));
-    provider
-        .oracles
-        .subList(0, signers)
-        .forEach(oracle ->
-            signed.addSignatures(
-                ByteString.copyFrom(warning.sign(FakeMarket.DOMAIN, oracle.key).toArray())));
-    provider.oracles.getFirst().warnings.add(signed.build());
+    provider.oracles.subList(0, oracles).forEach(oracle -> oracle.warnings.add(signed.build()));
     market.skip(11);
   }
 
@@ -69,23 +129,22 @@ class PrecisionGuardTest extends ProviderTestBase {
   }
 
   @Test
-  void onlyThisProvidersWarningWithAQuorumChangesTheTierUntilItExpires() {
+  void onlyThisProvidersWarningFromEnoughOraclesChangesTheTierUntilItExpires() {
     start(true);
-    warn(FakeMarket.PROVIDER, 2);
+    warn(FakeMarket.PROVIDER, 1);
+    warn(FakeMarket.PROVIDER, 1);
     warn(Address.ZERO, 3);
     provider.kill();
     provider.start();
     assertThat(coordinator.offers.getFirst().getTier()).isEqualTo("full");
 
-    warn(FakeMarket.PROVIDER, 3);
+    warn(FakeMarket.PROVIDER, 2);
     awaitTier("reduced");
     provider.awaitProblem("Run the engine with BF16 weights");
-    InferenceSession session = provider.open(1_000);
-    assertThat(provider.ask(session, "hi").error()).isEqualTo("409 SESSION_ENDED");
-    assertThat(coordinator.send(provider.call(session, "hi", REDUCED)).response().amount())
-        .isEqualTo(20);
+    assertThat(ask("hi", 0).error()).isEqualTo("409 SESSION_ENDED");
+    assertThat(ask("hi", REDUCED).response().amount()).isEqualTo(400_000);
 
-    market.skip(3_600 + WarningRules.GRACE_S);
+    market.skip(3_600 + 300);
     awaitTier("full");
   }
 
@@ -99,71 +158,108 @@ class PrecisionGuardTest extends ProviderTestBase {
   }
 
   @Test
-  void salesAtRiskStayWithinTheAllowanceAlsoAfterARestart() {
-    market.commitsFail = true;
+  void aWarningEndsOnceAQuorumDrawsPenalties() {
     start(true);
-    InferenceSession session = provider.open(1_000);
-    for (int i = 0; i < 4; i++) {
-      Provider.until("a sale", () -> provider.ask(session, "hi").last().hasResult());
-    }
-    assertThat(provider.ask(session, "hi").error()).isEqualTo("503 BUSY");
-    provider.awaitProblem("a warning would excuse no more");
-    provider.kill();
-    provider.start();
-    assertThat(provider.ask(session, "hi").error()).isEqualTo("503 BUSY");
-
-    market.reserve.set(1_000_000); // The cover, with which few answers are sampled.
-    market.commitsFail = false;
-    Provider.until(
-        "a sale after the early commit", () -> provider.ask(session, "hi").last().hasResult());
+    warn(FakeMarket.PROVIDER, 4);
+    awaitTier("reduced");
+    provider.oracles.subList(0, 3).forEach(oracle -> oracle.drawsPenalties = true);
+    market.skip(31);
+    awaitTier("full");
   }
 
   @Test
-  void requestedAuditsTakeRoomToo() {
-    market.commitsFail = true;
+  void sixtyFourDearRequestsRunAtOnce() {
     start(true);
-    InferenceSession session = provider.open(10_000);
-    for (int i = 0; i < 4; i++) {
-      Provider.until(
-          "a sale",
-          () ->
-              coordinator
-                  .send(provider.call(session, "hi", InferenceRequest.AUDIT))
-                  .last()
-                  .hasResult());
-    }
-
-    assertThat(provider.ask(session, "hi").error()).isEqualTo("503 BUSY");
+    provider.engine.paused = true;
+    var all = IntStream.range(0, 64).mapToObj(i -> ask("prompt " + i, 0)).toList();
+    Provider.until("all runs", () -> provider.engine.runs.get() == 64);
+    provider.engine.paused = false;
+    assertThat(all).allMatch(exchange -> exchange.last().hasResult());
   }
 
   @Test
-  void passedAnswersMakeRoomBeforeTheirPayIsReleased() {
-    market.reserve.set(0); // Every certifier samples every answer.
+  void aFailedPromptIsRefusedAtFullByItsTokensAlsoAfterARestart() {
     start(true);
-    InferenceSession session = provider.open(1_000);
-    for (int i = 0; i < 4; i++) {
-      Provider.until("a sale", () -> provider.ask(session, "hi").last().hasResult());
-    }
-    Provider.until(
-        "an opening", () -> provider.oracles.stream().anyMatch(each -> !each.openings.isEmpty()));
-    assertThat(provider.ask(session, "hi").error()).isEqualTo("503 BUSY");
+    report(0, ask("framed", 0).response().request());
+    fail(List.of(ask(EchoEngine.CHAT + 1_000, 0).response().request()));
+    Provider.until("good health", () -> provider.service().health().isUp());
 
-    provider.oracles.forEach(oracle -> oracle.passes = true);
-
-    Provider.until("a sale after the passes", () -> provider.ask(session, "hi").last().hasResult());
+    assertThat(tierAfterRestart()).isEqualTo("full");
+    assertThat(ask(EchoEngine.CHAT + 2_000, 0).error()).isEqualTo("400 PROMPT_REFUSED");
+    assertThat(ask(EchoEngine.CHAT + 2_000, REDUCED).last().hasResult()).isTrue();
+    assertThat(ask("framed", 0).last().hasResult()).isTrue();
   }
 
   @Test
-  void aLessPreciseAnswerIsReportedWithoutAPenalty() {
+  void failuresLowerTheTierUntilATrialPasses() {
     start(true);
-    Bytes32 request = provider.ask(provider.open(1_000), "hi").response().request();
-    FailedAudit failure =
-        FailedAudit.newBuilder()
-            .setRequest(ByteString.copyFrom(request.toArray()))
-            .setReason("LESS_PRECISE")
-            .build();
-    provider.oracles.forEach(oracle -> oracle.failures.add(failure));
-    market.skip(11);
-    provider.awaitProblem("That refunds its price of $0.00002. It costs a penalty only if");
+    fail(sellSix(i -> "prompt " + i, 0));
+    market.skip(Provider.WINDOW_S);
+    awaitTier("reduced");
+    assertThat(tierAfterRestart()).isEqualTo("reduced");
+    provider.awaitProblem("a quarter of the recent sales");
+
+    provider.trials.passes = true;
+    market.skip(600);
+    awaitTier("full");
+    assertThat(tierAfterRestart()).isEqualTo("full");
+  }
+
+  @Test
+  void replaysThatWereSoldBeforeTheFailureDoNotLowerTheTier() {
+    start(true);
+    fail(sellSix(_ -> "unlucky", 0));
+    settleWindow();
+    assertThat(tierAfterRestart()).isEqualTo("full");
+  }
+
+  @Test
+  void requestedAuditsDoNotLowerTheTier() {
+    market.reserve.set(1_000_000_000);
+    start(true);
+    // The chance that all three are also random samples is 1 in 37,000.
+    fail(sellSix(i -> "prompt " + i, InferenceRequest.AUDIT).subList(0, 3));
+    settleWindow();
+    assertThat(tierAfterRestart()).isEqualTo("full");
+  }
+
+  @Test
+  void onlyANewOrChangedEngineNeedsATrial() {
+    provider.trialBeforeFull = true;
+    start(true);
+    provider.awaitProblem("NOT PASSED");
+    assertThat(tierAfterRestart()).isEqualTo("reduced");
+    provider.awaitProblem("The next trial starts at");
+    assertThat(provider.trials.count).hasValue(1);
+
+    provider.trials.passes = true;
+    market.skip(600);
+    awaitTier("full");
+    assertThat(tierAfterRestart()).isEqualTo("full");
+    assertThat(provider.trials.count).hasValue(2);
+
+    provider.engine.hardware = "Another GPU";
+    assertThat(tierAfterRestart()).isEqualTo("reduced");
+  }
+
+  @Test
+  void aModelOnDemandWithoutAReducedTierSellsAfterItsTrial() {
+    configure(false);
+    provider.trialBeforeFull = true;
+    provider.gpus =
+        Optional.of(
+            new SharedGpus(
+                new OnDemandSettings(List.of("0"), 60),
+                List.of(new Gpu.Card("GPU-1", "Test GPU", 1 << 30, 89)),
+                new SharedGpus.Jobs(Set::of, 1_000_000),
+                new SharedGpus.Servers(folder, _ -> false),
+                market));
+    provider.launch();
+    provider.awaitProblem("NOT PASSED");
+    assertThat(coordinator.offers).isEmpty();
+
+    provider.trials.passes = true;
+    market.skip(600);
+    awaitTier("full");
   }
 }

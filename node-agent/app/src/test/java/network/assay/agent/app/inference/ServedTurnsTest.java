@@ -134,14 +134,14 @@ class ServedTurnsTest {
   }
 
   @Test
-  void aRunTakes32RequestsAndTheirRepetitions() {
-    List<SignedCall> calls =
-        Stream.generate(() -> call(ALICE, Bytes32.ZERO, 10)).limit(33).toList();
+  void fullMemoryDropsExtendedTurnsBeforeAnotherConsumersLatest() {
+    ServedTurns.Served bobs = serve(Optional.empty());
+    turns = new ServedTurns(new CacheTerms(10, 300), 250, 2 * bobs.bytes());
+    turns.add(BOB, bobs, Optional.empty());
 
-    assertThat(
-            calls.stream().map(call -> outcome(call, PHOTO, 0)).toList().indexOf("INVALID_REQUEST"))
-        .isEqualTo(32);
-    assertThat(outcome(calls.getFirst(), PHOTO, 0)).isEqualTo("full price");
+    serve(Optional.of(serve(Optional.empty())));
+
+    assertThat(outcome(call(BOB, bobs.id(), 10), PHOTO, 0)).isEqualTo("cached");
   }
 
   @Test

@@ -15,14 +15,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AnswerResultsTest {
   @ParameterizedTest
   @CsvSource({
-    "FULL FULL FULL NONE, FULL",
-    "FULL FULL REDUCED NONE, REDUCED",
-    "FULL FULL NONE NONE, NONE",
-    "FULL FULL FULL -, FULL",
-    "FULL FULL NONE -, NONE",
-    "FULL FULL - -, -"
+    "FULL FULL FULL NONE, FULL, true",
+    "FULL FULL REDUCED NONE, REDUCED, true",
+    "FULL FULL NONE NONE, NONE, true",
+    "FULL FULL FULL -, FULL, true",
+    "FULL REDUCED REDUCED -, REDUCED, true",
+    "FULL FULL NONE -, NONE, false",
+    "FULL FULL - -, -, false"
   })
-  void anAnswerIsAllowedTheBestTierOfAQuorum(String votes, String expected) {
+  void anAnswerIsAllowedTheBestTierOfAQuorum(String votes, String expected, boolean isDecided) {
     var response =
         new InferenceResponse(
             Bytes32.ZERO,
@@ -38,8 +39,9 @@ class AnswerResultsTest {
             .map(vote -> new OracleResult(Address.ZERO, parse(vote), Optional.empty(), ""))
             .toList();
 
-    assertThat(new AnswerResults("prose", response, 3, oracles).allowed())
-        .isEqualTo(parse(expected));
+    var results = new AnswerResults("prose", response, 3, oracles);
+    assertThat(results.allowed()).isEqualTo(parse(expected));
+    assertThat(results.isDecided()).isEqualTo(isDecided);
   }
 
   private static Optional<Allowed> parse(String vote) {

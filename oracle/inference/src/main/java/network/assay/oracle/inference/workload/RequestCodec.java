@@ -35,6 +35,11 @@ public interface RequestCodec extends AutoCloseable {
     return usageMax(requestBody).inputTokens();
   }
 
+  /** The ids that a transcript of this call would state as its prompt, if this codec knows them. */
+  default Optional<int[]> promptTokens(Call call) {
+    return Optional.empty();
+  }
+
   /** Says which inputs of a valid request are cut to the model's limit. Empty if none is. */
   default Optional<String> truncation(byte[] requestBody) {
     return Optional.empty();

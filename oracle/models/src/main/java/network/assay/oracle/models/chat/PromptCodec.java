@@ -1,6 +1,7 @@
 package network.assay.oracle.models.chat;
 
 import java.util.List;
+import java.util.Optional;
 import network.assay.oracle.inference.chat.ChatOutput;
 import network.assay.oracle.inference.chat.Prompt;
 import network.assay.oracle.inference.chat.Transcript;
@@ -31,6 +32,11 @@ public interface PromptCodec extends RequestCodec, AnswerTokens {
 
   /** Parses a call, and applies the limits of its rules version. */
   Prompt prompt(Call call);
+
+  @Override
+  default Optional<int[]> promptTokens(Call call) {
+    return Optional.of(prompt(call).tokens());
+  }
 
   default Delivery delivery(Call call) {
     return new Delivery() {};

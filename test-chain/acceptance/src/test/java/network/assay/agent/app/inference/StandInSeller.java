@@ -117,7 +117,8 @@ public final class StandInSeller implements AutoCloseable {
             new EngineOptions(2, 0),
             Optional.of(1L),
             BigInteger.ZERO,
-            0);
+            0,
+            false);
     InferenceService.Host host =
         new InferenceService.Host(
             Provider.DEVICE,
@@ -140,7 +141,8 @@ public final class StandInSeller implements AutoCloseable {
                     host,
                     contracts,
                     (_, oracle) -> oracles.apply(oracle),
-                    new Source(listing, engine))
+                    new Source(listing, engine),
+                    new FakeTrials())
                 .start());
   }
 

@@ -182,6 +182,16 @@ public final class InferenceJournal {
     return db.list(RESPONSES + "claim IS NULL ORDER BY turn", (row, _) -> served(row));
   }
 
+  /** The latest responses since this time on whose content no other builds, oldest first. */
+  public List<ServedResponse> uncontinued(long sinceMs, int countMax) {
+    return db.list(
+            RESPONSES + "served_ms>=?" + IS_NO_BASE + " ORDER BY turn DESC LIMIT ?",
+            (row, _) -> served(row),
+            sinceMs,
+            countMax)
+        .reversed();
+  }
+
   /** The responses of a window, in its order. */
   public List<ServedResponse> responses(Bytes32 window) {
     return db.list(RESPONSES + "claim=? ORDER BY turn", (row, _) -> served(row), window.hex());

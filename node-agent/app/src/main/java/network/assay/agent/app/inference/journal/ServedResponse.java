@@ -2,7 +2,9 @@ package network.assay.agent.app.inference.journal;
 
 import java.math.BigInteger;
 import java.util.List;
+import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
@@ -26,6 +28,15 @@ public record ServedResponse(WindowEntry entry, long epoch, Bytes32 attestation,
 
   public InferenceSession session() {
     return InferenceSession.fromWords(entry.getSession().toByteArray());
+  }
+
+  /** Equal for the turns of one run, and otherwise unique. */
+  public Bytes32 run() {
+    InferenceRequest request = request();
+    return request
+        .turn()
+        .map(turn -> Keccak.hash(Bytes.start().raw(request.session()).u64(turn.run()).toArray()))
+        .orElseGet(() -> response().request());
   }
 
   /** What these responses earn before fees. Audit fees go to the oracles. */

@@ -22,6 +22,11 @@ public record StoredTurn(Bytes32 request, ByteString payload, ByteString transcr
         base.filter(StoredTurn::canBeBase).map(each -> each.depth + 1).orElse(0));
   }
 
+  /** A turn whose successor is stored whole. */
+  public static StoredTurn withoutContent(Bytes32 request) {
+    return new StoredTurn(request, ByteString.EMPTY, ByteString.EMPTY, CHAIN_MAX);
+  }
+
   boolean canBeBase() {
     return depth + 1 < CHAIN_MAX;
   }

@@ -1,0 +1,74 @@
+package network.assay.agent.app.inference.precision;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import network.assay.agent.app.journal.JdbcStore;
+import network.assay.contracts.client.store.Store;
+import network.assay.contracts.protocol.Bytes32;
+
+/** Stores each model's standing, and the hashes of the prompts that have failed. Thread-safe. */
+public final class PrecisionStore {
+  private static final List<String> SCHEMA =
+      List.of(
+          "CREATE TABLE standing(model TEXT PRIMARY KEY, passed_engine TEXT NOT NULL,"
+              + " lowered INTEGER NOT NULL, since_ms INTEGER NOT NULL) STRICT",
+          "CREATE TABLE failed_prompt(position INTEGER PRIMARY KEY, prompt TEXT NOT NULL UNIQUE,"
+              + " request TEXT NOT NULL UNIQUE) STRICT");
+  private static final int PROMPTS_MAX = 65_536;
+
+  private final JdbcStore db;
+  private final Map<Bytes32, Standing> standings = new ConcurrentHashMap<>();
+
+  public PrecisionStore(Store store) {
+    this.db = new JdbcStore(store);
+    store.migrate("agent_precision", SCHEMA);
+  }
+
+  public Standing standing(Bytes32 model) {
+    return standings.computeIfAbsent(model, this::read);
+  }
+
+  private Standing read(Bytes32 model) {
+    return db.first(
+            "SELECT passed_engine, lowered, since_ms FROM standing WHERE model=?",
+            (row, _) ->
+                new Standing(Bytes32.fromHex(row.getString(1)), row.getBoolean(2), row.getLong(3)),
+            model.hex())
+        .orElse(Standing.NEW);
+  }
+
+  public synchronized void update(Bytes32 model, UnaryOperator<Standing> change) {
+    Standing next = change.apply(standing(model));
+    db.update(
+        "REPLACE INTO standing VALUES(?,?,?,?)",
+        model.hex(),
+        next.passedEngine().hex(),
+        next.isLowered() ? 1 : 0,
+        next.sinceMs());
+    standings.put(model, next);
+  }
+
+  /** Keeps only a prompt's first failure, and only the latest prompts. */
+  public void addFailure(Bytes32 prompt, Bytes32 request) {
+    db.update(
+        "INSERT INTO failed_prompt VALUES(NULL,?,?) ON CONFLICT DO NOTHING",
+        prompt.hex(),
+        request.hex());
+    db.update(
+        "DELETE FROM failed_prompt WHERE position<=(SELECT max(position) FROM failed_prompt)-?",
+        PROMPTS_MAX);
+  }
+
+  public boolean hasFailed(Bytes32 prompt) {
+    return db.first("SELECT 1 FROM failed_prompt WHERE prompt=?", (_, _) -> true, prompt.hex())
+        .isPresent();
+  }
+
+  /** Whether this request failed, and no earlier failure had its prompt. */
+  public boolean isFirstFailure(Bytes32 request) {
+    return db.first("SELECT 1 FROM failed_prompt WHERE request=?", (_, _) -> true, request.hex())
+        .isPresent();
+  }
+}
