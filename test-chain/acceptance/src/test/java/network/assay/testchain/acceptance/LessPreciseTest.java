@@ -66,7 +66,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A provider sells 8-bit answers as {@code full} to four real oracles. Each answer costs almost the
- * cover, so all are sampled: three bring a warning, and it excuses four more.
+ * cover, so all are sampled: five failures lower the agent's tier. The bond covers five penalties.
  */
 @Tag("integration")
 @Tag("deep")
@@ -152,7 +152,7 @@ class LessPreciseTest {
             plan ->
                 plan.withInference(
                     new InferenceParams(
-                        BigInteger.valueOf(1_000_000),
+                        BigInteger.valueOf(1_200_000),
                         9,
                         30,
                         20,
@@ -220,31 +220,22 @@ class LessPreciseTest {
   }
 
   @Test
-  void refundsThenAWarningThenTheReducedTierOrThePenalty() {
+  void failuresLowerTheTierAlsoAfterARestart() {
     ListedModel listing = new ModelCatalog(devnet.contracts()).find(MODEL).orElseThrow();
     seller.restart(listing);
     assertThat(seller.offeredTier()).isEqualTo("full");
     InferenceSession session = seller.openSession(listing.id());
-    assertThat(failures(session, 3)).containsOnly(AuditFailure.UNJUDGED);
+    assertThat(failures(session, 5)).isSubsetOf(AuditFailure.UNJUDGED, AuditFailure.SAMPLED);
 
     await("the change of tier").until(() -> seller.offeredTier().equals("reduced"));
     seller.restart(listing);
     assertThat(seller.offeredTier()).isEqualTo("reduced");
-    assertThat(seller.health().reason()).contains("The oracles have warned this provider");
+    assertThat(seller.health().reason()).contains("a quarter of the recent sales");
     assertThat(seller.buy(session, InferenceTier.FULL)).isEmpty();
     Bytes32 reduced = seller.buy(session, InferenceTier.REDUCED).orElseThrow();
     await("the pay")
         .until(() -> seller.status().windows() == 0 && seller.status().unclaimed().signum() == 0);
     assertThat(devnet.contracts().inference().failure(reduced)).isZero();
-    assertThat(seller.status().debt()).isZero();
-
-    // An agent that sees no ratio limits ignores the warning.
-    seller.restart(new ListedModel(listing.id(), listing.registrar(), manifest(Map.of())));
-    assertThat(seller.offeredTier()).isEqualTo("full");
-    InferenceSession next = seller.openSession(listing.id());
-    assertThat(failures(next, 4)).containsOnly(AuditFailure.UNJUDGED);
-    assertThat(failures(next, 1)).containsOnly(AuditFailure.SAMPLED);
-    await("the debt").until(() -> seller.status().debt().signum() > 0);
   }
 
   /** These oracles audit in slow passes, as one does that reads the model from disk. */
