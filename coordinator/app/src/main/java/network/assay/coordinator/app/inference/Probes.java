@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditResult;
@@ -45,10 +44,21 @@ final class Probes {
   private final LongSupplier clockMs;
   private final SecureRandom random = new SecureRandom();
 
+  private enum Verdict {
+    PASSED,
+    FAILED,
+    /**
+     * A few of an honest engine's answers fail so. A busy one is probed every hour, and would be
+     * paused every few days if one such probe were enough. So a second one follows at once.
+     */
+    FAILED_BY_RATIO
+  }
+
   /** The probes of one offer since it last passed. */
   private static final class Suspicion {
     final AtomicInteger bought = new AtomicInteger();
     final AtomicInteger unanswered = new AtomicInteger();
+    final AtomicInteger failed = new AtomicInteger();
 
     /** The request ids of answered probes without a verdict, by their number. */
     final NavigableMap<Integer, Bytes32> undecided = new ConcurrentSkipListMap<>();
@@ -174,25 +184,29 @@ final class Probes {
               module
                   .receipts()
                   .find(request)
-                  .flatMap(this::outcome)
-                  .ifPresent(outcome -> apply(offer, suspicion, number, outcome)));
+                  .flatMap(this::verdict)
+                  .ifPresent(verdict -> apply(offer, suspicion, number, verdict)));
     } catch (RuntimeException e) {
       LOG.debug("The probes of device {} cannot be read now: {}", offer.device(), e.getMessage());
     }
   }
 
   private synchronized void apply(
-      Router.Target offer, Suspicion suspicion, int number, int outcome) {
+      Router.Target offer, Suspicion suspicion, int number, Verdict verdict) {
     if (!suspicion.undecided.containsKey(number) || !suspicion.equals(suspected.get(offer))) {
       return;
     }
     suspicion.undecided.headMap(number, true).clear();
-    boolean passed = outcome == AuditResult.PASSED;
+    boolean passed = verdict == Verdict.PASSED;
     LOG.info(
         "Device {} {} a probe of model {}.",
         offer.device(),
         passed ? "passed" : "failed",
         offer.model());
+    if (verdict == Verdict.FAILED_BY_RATIO && suspicion.failed.incrementAndGet() == 1) {
+      notBeforeS.remove(offer);
+      return;
+    }
     module.offers().setPaused(offer, !passed);
     if (passed) {
       suspected.remove(offer);
@@ -200,11 +214,15 @@ final class Probes {
   }
 
   /** Empty until f+1 oracles agree that the response failed or passed. */
-  private Optional<Integer> outcome(InferenceReceipt receipt) {
+  private Optional<Verdict> verdict(InferenceReceipt receipt) {
     int f =
         chain.committee(module.sessions().get(receipt.request().message().session()).epoch()).f();
-    return Stream.of(AuditResult.FAILED, AuditResult.PASSED)
-        .filter(outcome -> RequestedAudits.count(receipt.audit().results(), outcome) > f)
-        .findFirst();
+    InferenceReceipt.Audit audit = receipt.audit();
+    if (RequestedAudits.count(audit.results(), AuditResult.FAILED) > f) {
+      return Optional.of(
+          audit.highestRatio().isPresent() ? Verdict.FAILED_BY_RATIO : Verdict.FAILED);
+    }
+    return Optional.of(Verdict.PASSED)
+        .filter(_ -> RequestedAudits.count(audit.results(), AuditResult.PASSED) > f);
   }
 }

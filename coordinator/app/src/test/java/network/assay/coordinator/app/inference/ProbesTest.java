@@ -3,9 +3,11 @@ package network.assay.coordinator.app.inference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigInteger;
+import java.util.List;
 import java.util.stream.Stream;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.AuditRatio;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.SignedMessage;
@@ -13,11 +15,14 @@ import network.assay.oracle.inference.routing.Router;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Probes before oracles that take longer than several pauses. */
 class ProbesTest extends RigTest {
   private FakeDevice device;
   private Probes probes;
+  private boolean measuresRatios;
 
   @Override
   boolean clears() {
@@ -26,6 +31,7 @@ class ProbesTest extends RigTest {
 
   @BeforeEach
   void suspectAnOffer() {
+    measuresRatios = false;
     device = rig.device(false);
     probes =
         new Probes(
@@ -56,9 +62,15 @@ class ProbesTest extends RigTest {
               .map(i ->
                   new SignedMessage<>(result, result.sign(FakeMarket.DOMAIN, FakeOracle.key(i))))
               .toList();
-      rig.module
-          .receipts()
-          .addResults(id, new InferenceReceipt.Audit(InferenceReceipt.AuditState.PENDING, signed));
+      var ratio = new AuditRatio(id, transcript, 1_500, 80);
+      List<SignedMessage<AuditRatio>> ratios =
+          measuresRatios
+              ? List.of(
+                  new SignedMessage<>(ratio, ratio.sign(FakeMarket.DOMAIN, FakeOracle.key(0))))
+              : List.of();
+      var audit =
+          new InferenceReceipt.Audit(InferenceReceipt.AuditState.PENDING, signed, ratios, false);
+      rig.module.receipts().addResults(id, audit);
     }
     probes.startDue(Runnable::run);
   }
@@ -113,5 +125,19 @@ class ProbesTest extends RigTest {
     probes.startDue(Runnable::run);
 
     assertThat(isPaused()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {AuditResult.PASSED, AuditResult.FAILED})
+  void aProbeThatFailsByItsRatioIsRepeatedBeforeAPause(int second) {
+    measuresRatios = true;
+    probes.startDue(Runnable::run);
+
+    decide(AuditResult.FAILED);
+    assertThat(isPaused()).isFalse();
+    assertThat(device.stored).hasSize(2);
+
+    decide(second);
+    assertThat(isPaused()).isEqualTo(second == AuditResult.FAILED);
   }
 }
