@@ -60,8 +60,32 @@ final class SaleCheck {
               .map(cause -> missing(check, name.isPresent(), cause))
               .orElseGet(() -> new CheckResult.Accepted(check, onSale(model))));
       missingSpare(model, committee).ifPresent(results::add);
+      if (model.checkpoint().orElse(false) && !model.auditors().isEmpty()) {
+        results.add(precision(model, committee));
+      }
     }
     return results;
+  }
+
+  /** Counts by the committee on chain, of which a coordinator may know only a part. */
+  private static CheckResult precision(SaleStatus.ModelStatus model, Committee committee) {
+    String check = "precision of " + NetworkDescription.printable(model.name());
+    if (model.drawsPenalties().isEmpty()) {
+      return new CheckResult.Noted(
+          check,
+          "unknown, because the coordinator runs release 0.5.0 or older. Its operator must update it");
+    }
+    List<Address> lacking = others(committee, model.drawsPenalties().get());
+    int drawing = committee.n() - lacking.size();
+    if (drawing >= committee.quorum()) {
+      return new CheckResult.Accepted(
+          check, "enforced by %d of %d oracles".formatted(drawing, committee.n()));
+    }
+    return new CheckResult.Noted(
+        check,
+        ("not enforced: only %d of the %d required oracles penalise less precise answers at the tier full."
+                + " The oracle operators of %s must run a release after 0.5.0, and audit this model with a reference server")
+            .formatted(drawing, committee.quorum(), lacking));
   }
 
   private static String onSale(SaleStatus.ModelStatus model) {

@@ -107,6 +107,7 @@ class InferenceConfiguration {
   PeriodicTask inferenceOfferTask(
       PeriodicTasks tasks, InferenceModule inference, CoordinatorHealth health) {
     health.add("probes", inference::probeHealth);
+    health.add("audits", inference::auditHealth);
     return tasks.background("inference offers", Duration.ofSeconds(10), inference::refreshOffers);
   }
 

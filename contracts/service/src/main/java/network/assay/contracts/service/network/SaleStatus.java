@@ -52,6 +52,9 @@ public record SaleStatus(
    * @param answerers those of the auditors that can answer questions with it; absent up to 0.4.0
    * @param wakeS present if the model is on sale only by sleeping offers, which {@code offer}
    *     leaves out: the shortest of their last starts
+   * @param drawsPenalties those of the auditors that penalise less precise answers; only for a
+   *     checkpoint, and absent up to 0.5.0
+   * @param precisionEnforced whether those are 2f+1
    */
   @JsonIgnoreProperties(ignoreUnknown = true)
   public record ModelStatus(
@@ -61,7 +64,9 @@ public record SaleStatus(
       OfferState offer,
       Optional<Boolean> checkpoint,
       Optional<List<Bytes32>> answerers,
-      Optional<Integer> wakeS) {
+      Optional<Integer> wakeS,
+      Optional<List<Bytes32>> drawsPenalties,
+      Optional<Boolean> precisionEnforced) {
     /** A model that does not sleep. */
     public ModelStatus(
         Bytes32 id,
@@ -70,7 +75,16 @@ public record SaleStatus(
         OfferState offer,
         Optional<Boolean> checkpoint,
         Optional<List<Bytes32>> answerers) {
-      this(id, name, auditors, offer, checkpoint, answerers, Optional.empty());
+      this(
+          id,
+          name,
+          auditors,
+          offer,
+          checkpoint,
+          answerers,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
     }
   }
 }

@@ -128,6 +128,10 @@ public final class InferenceModule implements AutoCloseable {
     return probes.health();
   }
 
+  public HealthReading auditHealth() {
+    return offers.limits().health(chain.terms().params().holdS());
+  }
+
   public void announceReplica() {
     offers.announceReplica();
   }

@@ -53,13 +53,20 @@ public final class OfferBook {
    * An offer that can be bought now.
    *
    * @param contextTokens what the device serves and the oracles can audit
+   * @param precisionEnforced present only for a checkpoint at the tier full
    */
   public record Available(
       DeviceOffer offer,
       ModelDirectory.Loaded model,
       int freeSlots,
       Router.Figures measured,
-      int contextTokens) {
+      int contextTokens,
+      Optional<Boolean> precisionEnforced) {
+    /** Whether the offer promises a precision that too few oracles enforce. */
+    public boolean isUnenforced() {
+      return !precisionEnforced.orElse(true);
+    }
+
     Router.Target target() {
       return new Router.Target(offer.terms().device(), offer.terms().model());
     }
@@ -131,6 +138,11 @@ public final class OfferBook {
         .map(DeviceLink::device)
         .sorted(Comparator.comparing(Address::hex))
         .toList();
+  }
+
+  boolean isOffered(InferenceSession session) {
+    DeviceLink link = links.get(session.device());
+    return link != null && link.offers().containsKey(session.model());
   }
 
   boolean hasFreeSlot(InferenceSession session) {
@@ -248,8 +260,8 @@ public final class OfferBook {
                       link.freeSlots(id),
                       router.figures(new Router.Target(link.device(), id)),
                       Math.min(
-                          limits.contextTokens(id),
-                          offer.contextTokens(model.listed().manifest()))));
+                          limits.contextTokens(id), offer.contextTokens(model.listed().manifest())),
+                      limits.precisionEnforced(model.listed(), offer.rules().tier())));
             }
           });
     }
@@ -344,8 +356,6 @@ public final class OfferBook {
       link.setSelling(chain.sells(link.device()) && !chain.paysOther(link.device()));
       link.offersWithSleeping().keySet().forEach(models::prepare);
     }
-    if (!links.isEmpty()) {
-      limits.refresh();
-    }
+    limits.refresh();
   }
 }

@@ -70,6 +70,12 @@ final class OracleAuditClient {
     return ask(channels.get(), TIMEOUT, stub -> stub.listModels(Accepted.getDefaultInstance()));
   }
 
+  /** An oracle's host and port, or its pin if it is no longer configured. */
+  String name(Bytes32 pin) {
+    Channel channel = channels.get().get(pin);
+    return channel == null ? pin.hex() : channel.authority();
+  }
+
   /** 2f+1 of the configured oracles. */
   int quorum() {
     return 2 * ((channels.get().size() - 1) / 3) + 1;

@@ -49,17 +49,7 @@ public final class SaleDiagnosis {
     return new SaleStatus(
         clockMs.getAsLong() / 1_000,
         List.copyOf(loaded.keySet()),
-        chosen
-            .map(model ->
-                new SaleStatus.ModelStatus(
-                    model.id(),
-                    model.manifest().name(),
-                    auditors(loaded, model.id()),
-                    inference.offers().bestState(model.id(), nowS),
-                    Optional.of(model.manifest().modelKind().needsOwnEngine()),
-                    Optional.of(pins(loaded, oracle -> canAnswer(oracle, model.id()))),
-                    inference.offers().wakeS(model.id(), nowS)))
-            .toList(),
+        chosen.map(model -> status(model, loaded, nowS)).toList(),
         Optional.of(pins(loaded, oracle -> !oracle.getSamplesByBlock())),
         Optional.of(AssayVersion.NUMBER),
         // A node's version is untrusted text, so the status does not repeat it.
@@ -67,6 +57,24 @@ public final class SaleDiagnosis {
         Optional.of(oldDevices.stream().limit(SaleStatus.DEVICES_MAX).toList()),
         Optional.of(oldDevices.size()),
         Optional.of(pins(loaded, AuditedModels::getServesSecondRouter)));
+  }
+
+  private SaleStatus.ModelStatus status(
+      ListedModel model, Map<Bytes32, AuditedModels> loaded, long nowS) {
+    boolean checkpoint = model.manifest().modelKind().needsOwnEngine();
+    Optional<List<Bytes32>> drawing =
+        Optional.of(pins(loaded, oracle -> AuditLimits.drawsPenalties(oracle, model.id())))
+            .filter(_ -> checkpoint);
+    return new SaleStatus.ModelStatus(
+        model.id(),
+        model.manifest().name(),
+        auditors(loaded, model.id()),
+        inference.offers().bestState(model.id(), nowS),
+        Optional.of(checkpoint),
+        Optional.of(pins(loaded, oracle -> canAnswer(oracle, model.id()))),
+        inference.offers().wakeS(model.id(), nowS),
+        drawing,
+        drawing.map(pins -> pins.size() >= oracles.quorum()));
   }
 
   /** Whether 2f+1 oracles say that they can answer this question. */

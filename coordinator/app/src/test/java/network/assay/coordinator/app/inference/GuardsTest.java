@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.answers.AnswerRule;
 import network.assay.contracts.protocol.answers.ModelQuestion;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.service.network.SaleStatus;
 import network.assay.contracts.wire.AuditedModels;
 import network.assay.coordinator.app.flow.TestParties;
+import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.manifest.Manifest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +33,8 @@ class GuardsTest extends RigTest {
   @AfterEach
   void restore() {
     rig.market.unavailable = false;
+    rig.market.listed = List.of(EchoWorkload.MODEL);
+    rig.oracles.forEach(oracle -> oracle.questions = AuditedModels.getDefaultInstance());
     state(List.of(0, 0, 0, 0));
   }
 
@@ -114,5 +121,52 @@ class GuardsTest extends RigTest {
     rig.clockMs.addAndGet(60_000);
     rig.module.refreshOffers();
     assertThat(rig.module.probeHealth().reason()).isEqualTo("on");
+  }
+
+  private AuditLimits announce(int oracles, AuditedModels.Builder answer) {
+    rig.oracles.subList(0, oracles).forEach(oracle -> oracle.questions = answer.build());
+    AuditLimits limits = rig.module.offers().limits();
+    limits.refresh();
+    return limits;
+  }
+
+  @Test
+  void precisionIsEnforcedOnceAQuorumDrawsPenalties() {
+    Manifest.Source source = EchoWorkload.MODEL.manifest().source();
+    var manifest =
+        new Manifest(
+            "acme/big", "checkpoint", "fp8", 128, source, Map.of(), Map.of(), Map.of(), Map.of());
+    var model = new ListedModel(Bytes32.ZERO, Address.ZERO, manifest);
+    ByteString id = ByteString.copyFrom(model.id().toArray());
+    var twice = AuditedModels.newBuilder().addDrawsPenalties(id).addDrawsPenalties(id);
+
+    assertThat(announce(2, twice).precisionEnforced(model, InferenceTier.FULL)).contains(false);
+    AuditLimits limits = announce(3, twice);
+    assertThat(limits.precisionEnforced(model, InferenceTier.FULL)).contains(true);
+    assertThat(limits.precisionEnforced(model, InferenceTier.REDUCED)).isEmpty();
+    assertThat(limits.precisionEnforced(EchoWorkload.MODEL, InferenceTier.FULL)).isEmpty();
+    rig.device(false);
+    assertThat(rig.get(OFFERS).json().at("/offers/0").has("precisionEnforced")).isFalse();
+
+    rig.market.listed = List.of(EchoWorkload.MODEL, model);
+    var _ = rig.module.models().reread();
+    rig.clockMs.addAndGet(5_000);
+    var status = rig.get(SaleStatus.PATH + "?model=" + model.id().hex()).json().at("/models/0");
+    assertThat(status.path("drawsPenalties")).hasSize(3);
+    assertThat(status.path("precisionEnforced").asBoolean()).isTrue();
+  }
+
+  @Test
+  void healthNamesOraclesThatAreBehindAndOneCannotDegradeIt() {
+    announce(4, AuditedModels.newBuilder().setAuditLagS(Math.toIntExact(FakeMarket.HOLD_S)));
+    assertThat(rig.module.auditHealth().reason()).startsWith("none of 4");
+
+    announce(1, AuditedModels.newBuilder().setAuditLagS(90_000));
+    assertThat(rig.module.auditHealth().level()).hasToString("UP");
+    assertThat(rig.module.auditHealth().reason())
+        .endsWith(rig.oracles.getFirst().channel.authority() + " by 90000 s");
+
+    announce(2, AuditedModels.newBuilder().setAuditLagS(90_000));
+    assertThat(rig.module.auditHealth().level()).hasToString("DEGRADED");
   }
 }

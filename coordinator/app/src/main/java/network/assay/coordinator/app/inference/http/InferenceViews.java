@@ -70,6 +70,10 @@ final class InferenceViews {
       int contextTokens,
       @Schema(description = "The newest rules version that a request may name") int rules,
       @Schema(description = "full, reduced, or empty for a model with its own bands") String tier,
+      @Schema(
+              description =
+                  "Whether 2f+1 oracles penalise less precise answers; only for a checkpoint at full")
+          @Nullable Boolean precisionEnforced,
       String sampler,
       @Schema(description = "Token base units per million input tokens") BigInteger inputPrice,
       @Schema(description = "Token base units per million output tokens") BigInteger outputPrice,
@@ -107,6 +111,7 @@ final class InferenceViews {
           available.contextTokens(),
           offer.rules().version(),
           offer.rules().tier().label(),
+          available.precisionEnforced().orElse(null),
           offer.service().sampler(),
           BigInteger.valueOf(terms.inputPrice()),
           BigInteger.valueOf(terms.outputPrice()),

@@ -121,6 +121,7 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
             : id.hex();
     boolean chats = manifest.modelKind().isChat();
     InferenceTier tier = cheapest.rules().tier();
+    String caveat = offers.getFirst().isUnenforced() ? ", not enforced" : "";
     int sleeping = (int) offers.stream().filter(each -> each.offer().isAsleep()).count();
     String request =
         (tier == InferenceTier.REDUCED ? "# Start the proxy with --tier reduced.\n" : "")
@@ -134,7 +135,7 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
         cheapest.cache().map(cache -> dollars(cache.price())).orElse("no discount"),
         chats ? dollars(cheapest.terms().outputPrice()) : NO_OUTPUT,
         offers.stream().mapToInt(OfferBook.Available::contextTokens).max().orElse(0),
-        tier == InferenceTier.NONE ? manifest.precision() : tier.label() + " tier",
+        tier == InferenceTier.NONE ? manifest.precision() : tier.label() + " tier" + caveat,
         offers.size() - sleeping,
         sleeping,
         inference.auditRecords().of(id),

@@ -43,6 +43,7 @@ public class ModelPage {
       Address device,
       String hardware,
       String tier,
+      boolean unenforced,
       int wakeS,
       String inputPrice,
       String cachedPrice,
@@ -84,6 +85,7 @@ public class ModelPage {
     model.addAttribute("offerCount", offers.size());
     model.addAttribute("offers", shown.stream().map(offer -> row(offer, activity)).toList());
     model.addAttribute("hasSleeping", shown.stream().anyMatch(each -> each.offer().isAsleep()));
+    model.addAttribute("hasUnenforced", shown.stream().anyMatch(OfferBook.Available::isUnenforced));
     model.addAttribute("activity", activity);
     model.addAttribute("counts", market.auditRecords().of(id));
     model.addAttribute("rulesOut", rulesOut(listed.manifest()));
@@ -121,6 +123,7 @@ public class ModelPage {
         terms.device(),
         offer.hardware(),
         offer.rules().tier().label(),
+        available.isUnenforced(),
         offer.service().wakeS(),
         price(terms.inputPrice()),
         offer.cache().map(cache -> price(cache.price())).orElse("–"),

@@ -39,7 +39,7 @@ public record TimelineStep(
       return this;
     }
     String refunded =
-        "The response was refunded with %s, because it was less precise than its tier promises. There is no penalty."
+        "The response was refunded with %s, because it was less precise than its tier promises. There is no penalty for this response."
             .formatted(Units.dollars(event.refund()));
     return new TimelineStep(atS, refunded, event, source);
   }

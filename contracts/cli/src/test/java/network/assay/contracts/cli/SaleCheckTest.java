@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-class SleepingSaleTest {
+class SaleCheckTest {
   private static final List<Bytes32> PINS =
       IntStream.rangeClosed(1, 4).mapToObj(i -> Keccak.hashUtf8("pin " + i)).toList();
   private static final Committee COMMITTEE =
@@ -43,7 +43,27 @@ class SleepingSaleTest {
             SaleStatus.OfferState.NONE,
             Optional.empty(),
             Optional.empty(),
-            wakeS);
+            wakeS,
+            Optional.empty(),
+            Optional.empty());
+    return lastCheck(model);
+  }
+
+  private static CheckResult precisionCheck(Optional<List<Bytes32>> drawing) throws IOException {
+    return lastCheck(
+        new SaleStatus.ModelStatus(
+            Bytes32.ZERO,
+            "tiny",
+            PINS,
+            SaleStatus.OfferState.ON_SALE,
+            Optional.of(true),
+            Optional.empty(),
+            Optional.empty(),
+            drawing,
+            Optional.empty()));
+  }
+
+  private static CheckResult lastCheck(SaleStatus.ModelStatus model) throws IOException {
     String status =
         "{\"clockS\":1,\"answering\":%s,\"models\":[%s]}"
             .formatted(Json.write(PINS), Json.write(model));
@@ -69,5 +89,16 @@ class SleepingSaleTest {
     assertThat(asleep).isInstanceOf(CheckResult.Accepted.class);
     assertThat(asleep.toString()).contains("asleep", "assay proxy", "42 s");
     assertThat(modelCheck(Optional.empty())).isInstanceOf(CheckResult.Rejected.class);
+  }
+
+  @Test
+  void unenforcedPrecisionNamesTheOraclesAndTheRemedy() throws IOException {
+    assertThat(precisionCheck(Optional.of(PINS.subList(0, 2))))
+        .isInstanceOf(CheckResult.Noted.class)
+        .asString()
+        .contains("not enforced", COMMITTEE.keys().subList(2, 4).toString(), "reference server");
+    assertThat(precisionCheck(Optional.of(PINS.subList(0, 3))))
+        .isEqualTo(new CheckResult.Accepted("precision of tiny", "enforced by 3 of 4 oracles"));
+    assertThat(precisionCheck(Optional.empty())).asString().contains("unknown");
   }
 }
