@@ -64,9 +64,12 @@ short="-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
 # Smaller objects, and no Netty stack trace for every 128th buffer.
 lean="-XX:+UseCompactObjectHeaders -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled"
 # A service starts with a small heap, which grows with its live data.
-server="-Xms96m -XX:NewSize=32m -Xmx1g -XX:+UseSerialGC $lean"
+growing="-Xms96m -XX:NewSize=32m -XX:+UseSerialGC $lean"
 # glibc keeps the memory that the compiler frees, unless it is asked to return it.
-[ ! -d /proc/sys/vm ] || server="$server -XX:TrimNativeHeapInterval=5000"
+[ ! -d /proc/sys/vm ] || growing="$growing -XX:TrimNativeHeapInterval=5000"
+server="$growing -Xmx1g"
+# A coordinator keeps the prompt of every running request, so its heap follows the machine or the container.
+relay="$growing -XX:MaxRAMPercentage=50"
 network="-Xmx3g -XX:+UseParallelGC"
 # Benchmarks run whole networks in one process. A fixed heap in large pages keeps the collector out of their figures.
 measured="-XX:InitialRAMPercentage=25 -XX:MaxRAMPercentage=40 -XX:NewRatio=1 -XX:-UseAdaptiveSizePolicy"
@@ -80,7 +83,7 @@ select_command() {
     bench) module=test-chain/bench main=network.assay.testchain.bench.BenchCommand archive=bench heap=$measured ;;
     deploy | doctor | seat | governance | wallet | stake) module=contracts/cli main=network.assay.contracts.cli.ContractsCommand archive=contracts heap=$short ;;
     oracle) module=oracle/node main=network.assay.oracle.node.OracleCommand archive=oracle heap=$server ;;
-    coordinator) module=coordinator/app main=network.assay.coordinator.app.CoordinatorCommand archive=coordinator heap=$server ;;
+    coordinator) module=coordinator/app main=network.assay.coordinator.app.CoordinatorCommand archive=coordinator heap=$relay ;;
     agent) module=node-agent/app main=network.assay.agent.app.AgentCommand archive=agent heap=$server ;;
     proxy) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
     # Only the optimising compiler uses the CPU's instructions to hash and encrypt large files.

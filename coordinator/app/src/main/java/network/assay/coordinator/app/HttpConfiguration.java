@@ -42,6 +42,7 @@ import network.assay.coordinator.app.orders.QuoteService;
 import network.assay.coordinator.app.orders.TopUpService;
 import network.assay.coordinator.app.pay.PaidRequests;
 import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.uploads.Payers;
 import network.assay.coordinator.app.web.BuyPage;
 import network.assay.coordinator.app.web.ChatPage;
 import network.assay.coordinator.app.web.FaucetPage;
@@ -57,6 +58,7 @@ import network.assay.coordinator.app.web.UnknownAddress;
 import network.assay.coordinator.app.web.VerifyPage;
 import network.assay.coordinator.app.web.explorer.ExplorerConfiguration;
 import network.assay.coordinator.pay.X402;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.thymeleaf.autoconfigure.ThymeleafAutoConfiguration;
@@ -64,6 +66,7 @@ import org.springframework.boot.tomcat.TomcatConnectorCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.util.function.SingletonSupplier;
 
 /** The HTTP API and the web pages. Spring injects the constructors of the imported classes. */
 @Configuration(proxyBeanMethods = false)
@@ -139,8 +142,11 @@ public class HttpConfiguration {
   }
 
   @Bean
-  LimitFilter limitFilter(CoordinatorConfig config, LongSupplier clockMs) {
-    return new LimitFilter(config.limits(), clockMs);
+  LimitFilter limitFilter(
+      CoordinatorConfig config, ObjectProvider<Payers> payers, LongSupplier clockMs) {
+    // Spring creates filters first, which must not change the order in which the modules start.
+    Supplier<Payers> later = SingletonSupplier.of(() -> payers.getIfAvailable(() -> Payers.NONE));
+    return new LimitFilter(config.limits(), request -> later.get().of(request), clockMs);
   }
 
   @Bean

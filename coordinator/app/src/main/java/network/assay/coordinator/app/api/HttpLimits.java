@@ -27,6 +27,20 @@ public record HttpLimits(
     return connections - connections / 8;
   }
 
+  /** Unfinished uploads in each of the three pools. */
+  int uploads() {
+    return connections / 4;
+  }
+
+  long bufferedBytes() {
+    return bufferedMb * 1_000_000L;
+  }
+
+  /** The rest of the heap is for the answers' transcripts, the other pools and the collector. */
+  long paidBytes(long heapBytes) {
+    return Math.max(bufferedBytes(), heapBytes / 3);
+  }
+
   private static void require(String key, int value, int min, int max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException("'%s' must be from %d to %d.".formatted(key, min, max));

@@ -9,39 +9,54 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import network.assay.contracts.service.limit.ClientAddressResolver;
 import network.assay.contracts.service.limit.RateLimiter;
 import network.assay.coordinator.app.json.ApiJson;
-import network.assay.coordinator.app.json.RequestBodies;
 import network.assay.coordinator.app.problem.ProblemJson;
+import network.assay.coordinator.app.uploads.BodyPool;
+import network.assay.coordinator.app.uploads.Payers;
+import network.assay.coordinator.app.uploads.Upload;
 import network.assay.oracle.inference.workload.RequestRefused;
 import org.springframework.http.MediaType;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
  * Applies the {@link HttpLimits}. Inference has its own share of connections and memory, so it
- * cannot starve orders or health checks.
+ * cannot starve orders or health checks. Paid inference has memory that no other request can take,
+ * and no rate limit.
  */
 public final class LimitFilter extends OncePerRequestFilter {
+  private static final String SIGNED = "/v1/inference/requests";
+  private static final String COUNT = "/v1/inference/count";
   private static final Set<String> INFERENCE =
-      Set.of("/v1/inference/requests", "/v1/chat/completions", "/v1/embeddings", "/v1/rerank");
+      Set.of(SIGNED, "/v1/chat/completions", "/v1/embeddings", "/v1/rerank");
+
+  /** An x402 route keeps the body as it arrived, as it was cleaned, and with its salt. */
+  private static final int X402_COPIES = 3;
+
+  private static final long RETRY_AFTER_S = 2;
 
   /** Tokenising a body of this size costs about as much as a small request. */
   private static final int BYTES_PER_REQUEST = 8 * 1024;
 
   private final Semaphore streams;
-  private final Semaphore inferenceBytes;
-  private final Semaphore otherBytes;
+  private final BodyPool paid;
+  private final BodyPool unpaid;
+  private final BodyPool other;
+  private final Payers payers;
   private final Optional<RateLimiter<String>> rate;
   private final ClientAddressResolver clients;
   private final LongSupplier clockMs;
 
-  public LimitFilter(HttpLimits limits, LongSupplier clockMs) {
+  public LimitFilter(HttpLimits limits, Payers payers, LongSupplier clockMs) {
     this.streams = new Semaphore(limits.streams());
-    this.inferenceBytes = new Semaphore(limits.bufferedMb() * 1_000_000);
-    this.otherBytes = new Semaphore(limits.bufferedMb() * 1_000_000);
+    long paidBytes = limits.paidBytes(Runtime.getRuntime().maxMemory());
+    this.paid = new BodyPool("paid inference", paidBytes, limits.uploads(), clockMs);
+    this.unpaid =
+        new BodyPool("unpaid inference", limits.bufferedBytes(), limits.uploads(), clockMs);
+    this.other = new BodyPool("other requests", limits.bufferedBytes(), limits.uploads(), clockMs);
+    this.payers = payers;
     this.rate =
         Optional.of(limits.perMinute())
             .filter(requests -> requests > 0)
@@ -60,64 +75,67 @@ public final class LimitFilter extends OncePerRequestFilter {
   protected void doFilterInternal(
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws ServletException, IOException {
-    boolean inference = INFERENCE.contains(request.getServletPath());
-    long waitS =
-        rate.map(limit -> limit.retryAfterS(clients.key(request), clockMs.getAsLong())).orElse(0L);
-    if (waitS > 0) {
-      refuse(
-          response,
-          new RequestRefused(
-              429,
-              "RATE_LIMITED",
-              "",
-              "This address sends too many requests. Retry in " + waitS + " s."),
-          waitS);
-    } else if (inference && !streams.tryAcquire()) {
-      refuse(response, overloaded("streams"), 2);
-    } else {
-      serve(request, response, chain, inference);
+    boolean inference = isInference(request);
+    if (inference && !streams.tryAcquire()) {
+      String message =
+          "This coordinator holds too many streams (limits.connections). Retry shortly.";
+      refuse(response, new RequestRefused(503, "OVERLOADED", "", message), RETRY_AFTER_S);
+      return;
+    }
+    int copies = request.getServletPath().equals(SIGNED) ? 1 : X402_COPIES;
+    var pools = new Upload.Pools(inference ? unpaid : other, paid, copies);
+    try (Upload upload = Upload.attach(request, clients.key(request), pools, clockMs)) {
+      if (inference) {
+        payers.of(request).ifPresent(upload::paidBy);
+      }
+      if (upload.isPaid()) {
+        chain.doFilter(new ForwardedRequest(request), response);
+      } else {
+        serveWithinRate(request, response, chain);
+      }
+    } catch (RequestRefused refusal) {
+      refuse(response, refusal, RETRY_AFTER_S);
+    } finally {
+      streams.release(inference ? 1 : 0);
     }
   }
 
-  /**
-   * Paid inference does not count against an address. Memory is charged as the bytes arrive, so
-   * announcing a large body reserves none.
-   */
-  private void serve(
-      HttpServletRequest request,
-      HttpServletResponse response,
-      FilterChain chain,
-      boolean inference)
+  /** Inference is charged only at its end, because its route may still find a payment. */
+  private void serveWithinRate(
+      HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws ServletException, IOException {
-    Semaphore memory = inference ? inferenceBytes : otherBytes;
-    AtomicInteger held = new AtomicInteger();
-    RequestBodies.meter(
-        request,
-        bytes -> {
-          if (!memory.tryAcquire(bytes)) {
-            throw overloaded("request bodies");
-          }
-          held.addAndGet(bytes);
-        });
+    long waitS =
+        rate.map(limit -> limit.retryAfterS(rateKey(request), clockMs.getAsLong())).orElse(0L);
+    if (waitS > 0) {
+      String message = "This address sends too many requests. Retry in " + waitS + " s.";
+      refuse(response, new RequestRefused(429, "RATE_LIMITED", "", message), waitS);
+      return;
+    }
+    boolean inference = isInference(request);
+    Upload upload = Upload.of(request);
     try {
       charge(request, inference ? -1 : 0);
       chain.doFilter(new ForwardedRequest(request), response);
     } finally {
-      memory.release(held.get());
-      streams.release(inference ? 1 : 0);
-      if (!inference || response.getStatus() >= 400) {
-        charge(request, (inference ? 1 : 0) + held.get() / BYTES_PER_REQUEST);
+      if (!inference || (!upload.isPaid() && response.getStatus() >= 400)) {
+        charge(request, (inference ? 1 : 0) + upload.completeBytes() / BYTES_PER_REQUEST);
       }
     }
   }
 
-  private void charge(HttpServletRequest request, int requests) {
-    rate.ifPresent(limit -> limit.charge(clients.key(request), requests, clockMs.getAsLong()));
+  private static boolean isInference(HttpServletRequest request) {
+    return INFERENCE.contains(request.getServletPath());
   }
 
-  private static RequestRefused overloaded(String what) {
-    return new RequestRefused(
-        503, "OVERLOADED", "", "This coordinator holds too many " + what + ". Retry shortly.");
+  /**
+   * A proxy of release 0.5.0 counts every long prompt, and must still reach offers and sessions.
+   */
+  private String rateKey(HttpServletRequest request) {
+    return clients.key(request) + (request.getServletPath().equals(COUNT) ? COUNT : "");
+  }
+
+  private void charge(HttpServletRequest request, int requests) {
+    rate.ifPresent(limit -> limit.charge(rateKey(request), requests, clockMs.getAsLong()));
   }
 
   private static void refuse(HttpServletResponse response, RequestRefused refusal, long waitS)

@@ -1,5 +1,6 @@
 package network.assay.coordinator.app.inference;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
  * this coordinator was killed. The table {@code inference_requests} lists the candidates.
  */
 final class InterruptedRequests {
+  private static final int BATCHES_MAX = 64;
+
   private record Row(
       Bytes32 id, InferenceSession session, SignedMessage<InferenceRequest> request, long epoch) {}
 
@@ -59,17 +62,26 @@ final class InterruptedRequests {
     return rows;
   }
 
-  private void forget(Bytes32 id) {
-    jdbc.sql("DELETE FROM inference_requests WHERE id = ?").param(id.toArray()).update();
+  private void forget(List<Bytes32> ids) {
+    jdbc.sql("DELETE FROM inference_requests WHERE id = ANY (?::bytea[])")
+        .param(ReceiptStore.array(ids))
+        .update();
   }
 
   /** Once a session is closed, any quorum of oracles knows every response that it paid for. */
   void sweep() {
-
-    List<Row> rows = ofClosedSessions();
-    if (rows.isEmpty()) {
-      return;
+    // Each refusal by a full device leaves a row, so one batch a minute would not keep up.
+    for (int batch = 0; batch < BATCHES_MAX; batch++) {
+      List<Row> rows = ofClosedSessions();
+      if (rows.isEmpty() || resolve(rows) < OracleAuditClient.BATCH_MAX) {
+        return;
+      }
     }
+  }
+
+  /** Returns for how many rows a quorum has answered. */
+  private int resolve(List<Row> rows) {
+    List<Bytes32> resolved = new ArrayList<>();
     Map<Bytes32, AuditStates> answers = oracles.audits(rows.stream().map(Row::id).toList());
     Map<Bytes32, List<SignedMessage<InferenceResponse>>> claimed =
         answers.values().stream()
@@ -90,9 +102,11 @@ final class InterruptedRequests {
                   false));
       Committee committee = chain.committee(row.epoch());
       if (committee.pins().stream().filter(answers::containsKey).count() >= committee.quorum()) {
-        forget(row.id());
+        resolved.add(row.id());
       }
     }
+    forget(resolved);
+    return resolved.size();
   }
 
   private List<Row> ofClosedSessions() {

@@ -1,6 +1,7 @@
 package network.assay.coordinator.app.inference;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -115,10 +116,7 @@ public final class RequestRelay {
       SignedMessage<InferenceRequest> signed, byte[] payload, boolean waits, DeltaSink sink) {
     InferenceRequest request = signed.message();
     Eip712Domain domain = chain.terms().domain();
-    StoredSession session = sessions.get(request.session());
-    if (!signed.isSignedBy(domain, session.terms().signer())) {
-      throw Refusals.wrongSignature("The request is not signed by the session's signer.");
-    }
+    StoredSession session = sessions.of(signed);
     if (!request.hasValidFlags()) {
       throw RequestRefused.invalid(
           "request",
@@ -149,14 +147,18 @@ public final class RequestRelay {
    */
   Delivery relay(Submission submission, DeltaSink sink, BooleanSupplier hasStandby) {
     try (Router.Slot slot = awaitSlot(submission, sink, hasStandby)) {
+      boolean wasOffered = book.isOffered(submission.session());
       try {
         Delivery delivery = exchange(submission, sink, slot, hasStandby);
         slot.succeed(delivery.receipt().response().message().outputTokens());
         return delivery;
       } catch (RequestRefused refused) {
-        // A consumer can provoke a refusal of a sealed request, which must not count against the
-        // device.
-        if (refused.status() >= 500 && !submission.request().message().sealed()) {
+        if (refused.code().equals(Refusals.BUSY)) {
+          slot.full();
+        } else if (wasOffered
+            && refused.status() >= 500
+            && !submission.request().message().sealed()) {
+          // A consumer can provoke the refusal of a sealed request, or of a model that is loading.
           slot.fail();
         }
         throw refused;
@@ -222,10 +224,11 @@ public final class RequestRelay {
     Optional<DeviceOffer> offer = Optional.ofNullable(link.offers().get(session.model()));
     offer.ifPresent(terms -> book.limits().requireAuditable(model, terms, submission));
     Optional<Enclave> enclave = offer.flatMap(DeviceOffer::enclave);
+    // Nothing changes the payload, and a copy would stay in memory for the whole answer.
     InferenceCall call =
         InferenceCall.newBuilder()
             .setRequest(WireMessages.write(submission.request()))
-            .setPayload(ByteString.copyFrom(submission.payload()))
+            .setPayload(UnsafeByteOperations.unsafeWrap(submission.payload()))
             .setSession(ByteString.copyFrom(session.words()))
             .build();
     StringBuilder streamed = new StringBuilder();

@@ -10,6 +10,7 @@ import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.SessionClose;
 import network.assay.contracts.protocol.inference.SignedMessage;
@@ -162,6 +163,15 @@ public final class Sessions {
         503,
         "SESSION_OPENING",
         "The session's transaction is not mined yet. Send the same request again.");
+  }
+
+  /** The session of a request, whose signature this checks. */
+  public StoredSession of(SignedMessage<InferenceRequest> request) {
+    StoredSession session = get(request.message().session());
+    if (!request.isSignedBy(market.domain(), session.terms().signer())) {
+      throw Refusals.wrongSignature("The request is not signed by the session's signer.");
+    }
+    return session;
   }
 
   public StoredSession get(Bytes32 id) {

@@ -3,6 +3,7 @@ package network.assay.coordinator.app.inference;
 import java.math.BigInteger;
 import java.util.Optional;
 import network.assay.contracts.client.assay.MarketCalls;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.InferenceSession;
@@ -93,6 +94,12 @@ public record StoredSession(
         Optional.empty(),
         Optional.empty(),
         Optional.of(id));
+  }
+
+  /** The wallet behind the session's requests, until its budget has been refunded. */
+  public Optional<Address> payer() {
+    return Optional.of(terms.consumer())
+        .filter(_ -> state != State.CLOSED && state != State.REFUSED);
   }
 
   /** What an x402 client paid beyond the budget, for a second device. */

@@ -2,14 +2,11 @@ package network.assay.coordinator.app.json;
 
 import com.fasterxml.jackson.annotation.Nulls;
 import jakarta.servlet.http.HttpServletRequest;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.Objects;
-import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.coordinator.app.uploads.Upload;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadConstraints;
@@ -23,12 +20,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Reads untrusted JSON: one bounded object without repeated or unknown fields. */
 public final class RequestBodies {
-  /** The request attribute that holds a body once it has been read. */
-  private static final String BODY = RequestBodies.class.getName();
-
-  private static final String METER = BODY + ".meter";
-  private static final int CHUNK_BYTES = 8 * 1024;
-
   private static final JsonMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
@@ -47,24 +38,6 @@ public final class RequestBodies {
 
   private RequestBodies() {}
 
-  /** Reports the size of each piece of the request's body as it is read. The meter may throw. */
-  public static void meter(HttpServletRequest request, IntConsumer meter) {
-    request.setAttribute(METER, meter);
-  }
-
-  private static byte[] read(HttpServletRequest request, InputStream in, int bytesMax)
-      throws IOException {
-    ByteArrayOutputStream body = new ByteArrayOutputStream();
-    byte[] chunk = new byte[CHUNK_BYTES];
-    for (int count = 0; count >= 0; count = body.size() > bytesMax ? -1 : in.read(chunk)) {
-      if (request.getAttribute(METER) instanceof IntConsumer meter) {
-        meter.accept(count);
-      }
-      body.write(chunk, 0, count);
-    }
-    return body.toByteArray();
-  }
-
   /** The bounded body. It is kept with the request, so that a router can look at it first. */
   public static byte[] bytes(HttpServletRequest request, int bytesMax) {
     long declared = request.getContentLengthLong();
@@ -72,14 +45,7 @@ public final class RequestBodies {
       throw RefusedException.tooLarge(
           "The request body has %s bytes, but the limit is %s.".formatted(declared, bytesMax));
     }
-    if (request.getAttribute(BODY) == null) {
-      try (InputStream in = request.getInputStream()) {
-        request.setAttribute(BODY, read(request, in, bytesMax));
-      } catch (IOException e) {
-        throw RefusedException.malformed("BODY_BROKE_OFF", "The request body ended early.");
-      }
-    }
-    byte[] body = (byte[]) Objects.requireNonNull(request.getAttribute(BODY));
+    byte[] body = Upload.of(request).body(bytesMax);
     if (body.length > bytesMax) {
       throw RefusedException.tooLarge(
           "The request body exceeds the limit of " + bytesMax + " bytes.");
@@ -87,15 +53,13 @@ public final class RequestBodies {
     return body;
   }
 
-  /**
-   * The {@code model} of an OpenAI request, found without building a tree; empty if it has none.
-   */
-  public static String model(byte[] body) {
+  /** A top-level text field, or empty if there is none. Nothing after it is parsed. */
+  public static String field(byte[] body, String wanted) {
     try (JsonParser parser = JsonMapper.shared().createParser(body)) {
       parser.nextToken();
       for (String name = parser.nextName(); name != null; name = parser.nextName()) {
         parser.nextToken();
-        if (name.equals("model")) {
+        if (name.equals(wanted)) {
           return parser.getValueAsString("");
         }
         parser.skipChildren();

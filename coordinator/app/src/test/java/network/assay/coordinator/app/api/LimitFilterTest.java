@@ -1,31 +1,45 @@
 package network.assay.coordinator.app.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.servlet.http.HttpServletRequest;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.spring.ServiceApplication;
+import network.assay.coordinator.app.json.RequestBodies;
+import network.assay.coordinator.app.uploads.Payers;
+import network.assay.coordinator.app.uploads.Upload;
+import network.assay.oracle.inference.workload.RequestRefused;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.ResponseEntity;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
 
 /** The limits on a real web server. */
 @Tag("integration")
 class LimitFilterTest {
   private static final String CHAT = "/v1/chat/completions";
+  private static final Payers PAYERS =
+      request -> Optional.of(Address.ZERO).filter(_ -> "signed".equals(request.getQueryString()));
   private final HttpClient http = HttpClient.newHttpClient();
   private final Routes routes = new Routes();
   private final AtomicLong nowMs = new AtomicLong();
@@ -42,6 +56,21 @@ class LimitFilterTest {
           .header("Caller", request.getRemoteAddr())
           .header("Url", request.getRequestURL().toString())
           .build();
+    }
+
+    /** Reads the body, and refuses it as a full device does. */
+    @PostMapping("/v1/**")
+    ResponseEntity<Void> upload(HttpServletRequest request) {
+      entered.release();
+      try {
+        var _ = RequestBodies.bytes(request, 1_000_000);
+      } catch (RequestRefused refused) {
+        return ResponseEntity.status(refused.status()).build();
+      }
+      if ("x402".equals(request.getQueryString())) {
+        Upload.of(request).paidBy(Address.ZERO);
+      }
+      return ResponseEntity.status(503).build();
     }
 
     @GetMapping("/v1/**")
@@ -101,6 +130,49 @@ class LimitFilterTest {
     }
   }
 
+  @Test
+  void refusalsOfPaidRequestsAndTokenCountsLeaveTheRateForOtherRoutes() {
+    try (var _ = start(6);
+        http) {
+      assertThat(Stream.generate(() -> post(CHAT + "?signed")).limit(5)).containsOnly(503);
+      assertThat(Stream.generate(() -> post(CHAT + "?x402")).limit(5)).containsOnly(503);
+      assertThat(Stream.generate(() -> post("/v1/inference/count")).limit(2)).endsWith(429);
+      assertThat(status("/v1/inference/offers")).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void aPaidRequestPassesAlthoughItsAddressIsRateLimited() {
+    try (var _ = start(6);
+        http) {
+      assertThat(Stream.generate(() -> post(CHAT)).limit(2)).endsWith(429);
+      assertThat(status(CHAT + "?signed")).isEqualTo(200);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"120000, 503", "120001, 408"})
+  void anUploadHasTwoMinutes(long elapsedMs, String status) throws Exception {
+    try (var _ = start(0);
+        var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      socket
+          .getOutputStream()
+          .write("POST /v1/quotes HTTP/1.0\r\nContent-Length: 2\r\n\r\n{".getBytes(UTF_8));
+      routes.entered.acquire();
+      nowMs.addAndGet(elapsedMs);
+      socket.getOutputStream().write('}');
+      assertThat(socket.getInputStream()).asString(UTF_8).startsWith("HTTP/1.1 " + status);
+    }
+  }
+
+  private int post(String path) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+            .POST(HttpRequest.BodyPublishers.ofByteArray(new byte[30_000]))
+            .build();
+    return http.sendAsync(request, HttpResponse.BodyHandlers.discarding()).join().statusCode();
+  }
+
   private HttpHeaders forward(String scheme) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/caller"))
@@ -115,7 +187,8 @@ class LimitFilterTest {
         new ServiceApplication("coordinator")
             .singleton(routes)
             .singleton(
-                new LimitFilter(new HttpLimits(8, 0, 4, perMinute, List.of(proxies)), nowMs::get))
+                new LimitFilter(
+                    new HttpLimits(8, 0, 4, perMinute, List.of(proxies)), PAYERS, nowMs::get))
             .run();
     port = server.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
     return server;

@@ -60,6 +60,7 @@ final class FakeDevice implements StreamObserver<InferenceCommand>, AutoCloseabl
     ENDLESS,
     BUSY_ONCE,
     ALWAYS_BUSY,
+    UNAVAILABLE,
     EXHAUSTED,
     REJECTS,
     DIES_AT_ONCE,
@@ -193,6 +194,7 @@ final class FakeDevice implements StreamObserver<InferenceCommand>, AutoCloseabl
     InferenceError.Builder error = InferenceError.newBuilder();
     switch (now) {
       case ALWAYS_BUSY -> send(event.setError(error.setStatus(503).setCode("BUSY")));
+      case UNAVAILABLE -> send(event.setError(error.setStatus(503).setCode("DEVICE_UNAVAILABLE")));
       case EXHAUSTED -> send(event.setError(error.setStatus(409).setCode("SESSION_EXHAUSTED")));
       case REJECTS -> send(event.setError(error.setStatus(400).setCode("INVALID_REQUEST")));
       case DIES_AT_ONCE -> channel.shutdownNow();

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import network.assay.contracts.client.assay.MarketCalls;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Hex;
@@ -36,6 +37,7 @@ import network.assay.coordinator.app.inference.RequestRelay;
 import network.assay.coordinator.app.inference.StoredSession;
 import network.assay.coordinator.app.json.Decimal;
 import network.assay.coordinator.app.json.JsonBody;
+import network.assay.coordinator.app.uploads.Upload;
 import network.assay.oracle.inference.workload.RequestRefused;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -174,15 +176,15 @@ public class InferenceController {
       content = @Content(mediaType = "text/event-stream"))
   @PostMapping("/v1/inference/requests")
   void request(
-      @JsonBody(bytesMax = REQUEST_BYTES_MAX) SignedRequest body,
+      @JsonBody(bytesMax = REQUEST_BYTES_MAX) Supplier<SignedRequest> body,
       @Parameter(description = "false refuses the request at once if the device is full")
           @RequestParam("wait")
           Optional<String> wait,
       HttpServletRequest request,
       HttpServletResponse response)
       throws IOException {
-    var signed =
-        new SignedMessage<>(InferenceRequest.fromWords(words(body.request())), body.signature());
+    Decoded decoded = decode(body.get(), Upload.of(request));
+    SignedMessage<InferenceRequest> signed = decoded.signed();
     boolean sealed = signed.message().sealed();
     boolean waits = !wait.equals(Optional.of("false"));
     EventStream events = new EventStream(response);
@@ -192,7 +194,7 @@ public class InferenceController {
               .relay()
               .serve(
                   signed,
-                  base64(body.payload(), "payload"),
+                  decoded.payload(),
                   waits,
                   events.flushing(delta ->
                       events.send(
@@ -209,6 +211,20 @@ public class InferenceController {
       }
       events.fail("error", e);
     }
+  }
+
+  private record Decoded(SignedMessage<InferenceRequest> signed, byte[] payload) {}
+
+  /** Only the result stays in memory while the answer runs, and not its JSON or Base64. */
+  private Decoded decode(SignedRequest body, Upload upload) {
+    upload.discardBody();
+    var signed =
+        new SignedMessage<>(InferenceRequest.fromWords(words(body.request())), body.signature());
+    byte[] payload = base64(body.payload(), "payload");
+    if (!upload.isPaid()) {
+      inference.sessions().of(signed).payer().ifPresent(upload::paidBy);
+    }
+    return new Decoded(signed, payload);
   }
 
   public record ReceiptQuery(

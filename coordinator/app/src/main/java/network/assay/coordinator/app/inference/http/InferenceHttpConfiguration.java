@@ -10,7 +10,7 @@ import org.springframework.web.servlet.function.ServerResponse;
 
 /** The HTTP routes of the inference market. */
 @Configuration(proxyBeanMethods = false)
-@Import({InferenceController.class, InferenceRoutes.class, ModelShelf.class})
+@Import({InferenceController.class, InferenceRoutes.class, ModelShelf.class, SessionPayers.class})
 public class InferenceHttpConfiguration {
   /** These routes take payments over HTTP 402, which needs deposit addresses. */
   @Bean

@@ -21,6 +21,7 @@ import network.assay.coordinator.app.inference.StoredSession;
 import network.assay.coordinator.app.json.RequestBodies;
 import network.assay.coordinator.app.pay.PaidRequests;
 import network.assay.coordinator.app.pay.Unpaid;
+import network.assay.coordinator.app.uploads.Upload;
 import network.assay.coordinator.pay.PaymentPayload;
 import network.assay.coordinator.pay.PaymentRequired;
 import network.assay.coordinator.pay.Requirements;
@@ -84,7 +85,7 @@ final class OpenAiRoutes {
       return Optional.empty();
     }
     byte[] body = RequestBodies.bytes(request, Payload.BODY_BYTES_MAX);
-    String name = RequestBodies.model(body);
+    String name = RequestBodies.field(body, "model");
     // Anyone can register any name, so the built-in names are reserved.
     Optional<ListedModel> model =
         ModelNames.find(name).isPresent() ? Optional.empty() : inference.models().find(name);
@@ -255,6 +256,7 @@ final class OpenAiRoutes {
       HttpServletRequest request,
       HttpServletResponse response)
       throws IOException {
+    accepted.payer().ifPresent(Upload.of(request)::paidBy);
     // A client that retried by itself would sign a second payment.
     response.setHeader("X-Should-Retry", "false");
     EventStream events = new EventStream(response);

@@ -1,0 +1,144 @@
+package network.assay.coordinator.app.uploads;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import network.assay.oracle.inference.workload.RequestRefused;
+
+/**
+ * Memory for request bodies, shared between senders: addresses or wallets. Unfinished uploads are
+ * displaced when it runs out. Complete bodies cannot be, so a sender gets no further one while it
+ * holds more than is left for the others. Thread-safe.
+ */
+public final class BodyPool {
+  private final String name;
+  private final long capacityBytes;
+  private final int uploadsMax;
+  private final LongSupplier clockMs;
+
+  /** Oldest first. */
+  private final Set<Lease> unfinished = new LinkedHashSet<>();
+
+  private final Map<String, Long> completeBySender = new HashMap<>();
+  private long completeBytes;
+  private long usedBytes;
+
+  /**
+   * An empty pool.
+   *
+   * @param name tells a refused client which limit it met
+   * @param uploadsMax bounds unfinished uploads, because each holds a connection
+   */
+  public BodyPool(String name, long capacityBytes, int uploadsMax, LongSupplier clockMs) {
+    this.name = name;
+    this.capacityBytes = capacityBytes;
+    this.uploadsMax = uploadsMax;
+    this.clockMs = clockMs;
+  }
+
+  /** Starts an upload. {@code onDisplaced} must free its memory without blocking. */
+  synchronized Lease open(String sender, Runnable onDisplaced) {
+    if (unfinished.size() >= uploadsMax) {
+      displaceOne(_ -> true);
+    }
+    Lease lease = new Lease(sender, onDisplaced);
+    unfinished.add(lease);
+    return lease;
+  }
+
+  /**
+   * Displaces the oldest upload of the sender with the largest sum of size times age. By size
+   * alone, a busy client's burst would lose against stalled uploads from many addresses.
+   */
+  private void displaceOne(Predicate<Lease> isCandidate) {
+    long nowMs = clockMs.getAsLong();
+    Map<String, Long> byteMs = new HashMap<>();
+    unfinished.forEach(lease -> byteMs.merge(lease.sender, lease.byteMs(nowMs), Long::sum));
+    Lease victim =
+        unfinished.stream()
+            .filter(isCandidate)
+            .max(Comparator.comparingLong(lease -> byteMs.getOrDefault(lease.sender, 0L)))
+            .orElseThrow();
+    victim.close();
+    victim.onDisplaced.run();
+  }
+
+  private RequestRefused overloaded() {
+    return new RequestRefused(
+        503,
+        "OVERLOADED",
+        "",
+        "This coordinator has room for %d MB and %d uploads of %s, and your share is in use. Retry shortly."
+            .formatted(capacityBytes / 1_000_000, uploadsMax, name));
+  }
+
+  /** The memory of one body. Its methods throw {@code OVERLOADED} once it is displaced. */
+  final class Lease implements AutoCloseable {
+    private final String sender;
+    private final Runnable onDisplaced;
+    private final long startMs = clockMs.getAsLong();
+    private long bytes;
+
+    private Lease(String sender, Runnable onDisplaced) {
+      this.sender = sender;
+      this.onDisplaced = onDisplaced;
+    }
+
+    private long byteMs(long nowMs) {
+      return (bytes + Upload.CHUNK_BYTES) * Math.max(1, nowMs - startMs);
+    }
+
+    /** Memory is charged as the bytes arrive, so announcing a large body reserves none. */
+    void grow(long moreBytes) {
+      synchronized (BodyPool.this) {
+        while (unfinished.contains(this) && usedBytes + moreBytes > capacityBytes) {
+          displaceOne(lease -> lease.bytes > 0 || lease.equals(this));
+        }
+        requireHeld();
+        bytes += moreBytes;
+        usedBytes += moreBytes;
+      }
+    }
+
+    void requireHeld() {
+      synchronized (BodyPool.this) {
+        if (!unfinished.contains(this)) {
+          throw overloaded();
+        }
+      }
+    }
+
+    /** Keeps the memory until {@link #close}, unless the sender already has its share. */
+    void complete() {
+      synchronized (BodyPool.this) {
+        if (completeBySender.getOrDefault(sender, 0L) > capacityBytes - completeBytes) {
+          close();
+        }
+        requireHeld();
+        unfinished.remove(this);
+        addComplete(bytes);
+      }
+    }
+
+    private void addComplete(long changeBytes) {
+      completeBytes += changeBytes;
+      completeBySender.merge(sender, changeBytes, Long::sum);
+      completeBySender.remove(sender, 0L);
+    }
+
+    @Override
+    public void close() {
+      synchronized (BodyPool.this) {
+        if (!unfinished.remove(this)) {
+          addComplete(-bytes);
+        }
+        usedBytes -= bytes;
+        bytes = 0;
+      }
+    }
+  }
+}

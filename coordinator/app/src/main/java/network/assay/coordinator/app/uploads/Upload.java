@@ -1,0 +1,158 @@
+package network.assay.coordinator.app.uploads;
+
+import com.google.protobuf.ByteString;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.oracle.inference.workload.RequestRefused;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The body of one request. Its memory is charged to the client's address, or to the paying wallet
+ * once that is known. Only the request's thread calls it.
+ */
+public final class Upload implements AutoCloseable {
+  static final int CHUNK_BYTES = 8 * 1024;
+
+  private static final int HEAD_BYTES = 2 * 1024;
+
+  /** A device would refuse an older request anyway. */
+  private static final long TIMEOUT_S = InferenceRequest.CLOCK_SKEW_MAX_S;
+
+  private final HttpServletRequest request;
+  private final String address;
+  private final Pools pools;
+  private final LongSupplier clockMs;
+  private final long deadlineMs;
+
+  /** Another thread replaces it to displace this upload, because a read cannot be interrupted. */
+  private volatile ByteString.Output received = ByteString.newOutput();
+
+  private @Nullable Address payer;
+  private BodyPool.@Nullable Lease lease;
+  private byte @Nullable [] body;
+  private int completeBytes;
+
+  /**
+   * Where a route's bodies are charged.
+   *
+   * @param paidCopies how many copies of a body the route keeps while its answer runs
+   */
+  public record Pools(BodyPool unpaid, BodyPool paid, int paidCopies) {}
+
+  private Upload(HttpServletRequest request, String address, Pools pools, LongSupplier clockMs) {
+    this.request = request;
+    this.address = address;
+    this.pools = pools;
+    this.clockMs = clockMs;
+    this.deadlineMs = clockMs.getAsLong() + TIMEOUT_S * 1_000;
+  }
+
+  /** Starts the deadline, and makes the upload available through {@link #of}. */
+  public static Upload attach(
+      HttpServletRequest request, String address, Pools pools, LongSupplier clockMs) {
+    Upload upload = new Upload(request, address, pools, clockMs);
+    request.setAttribute(Upload.class.getName(), upload);
+    return upload;
+  }
+
+  public static Upload of(HttpServletRequest request) {
+    return (Upload) Objects.requireNonNull(request.getAttribute(Upload.class.getName()));
+  }
+
+  /** The start of the body. It is not charged, so a request can prove its payer to a full pool. */
+  public byte[] head() {
+    try (BodyPool.Lease waiting = pools.unpaid().open(address, () -> {})) {
+      read(HEAD_BYTES, _ -> waiting.requireHeld());
+    }
+    return received.toByteString().toByteArray();
+  }
+
+  /** The body, which is read once. Reading stops as soon as it exceeds {@code bytesMax}. */
+  public byte[] body(int bytesMax) {
+    if (body == null) {
+      BodyPool.Lease held = lease == null ? openLease() : lease;
+      lease = held;
+      long copies = isPaid() ? pools.paidCopies() : 1;
+      held.grow(copies * received.size());
+      read(bytesMax, count -> held.grow(copies * count));
+      held.complete();
+      completeBytes = received.size();
+      body = received.toByteString().toByteArray();
+      received = ByteString.newOutput();
+    }
+    return body;
+  }
+
+  private BodyPool.Lease openLease() {
+    Runnable free = () -> received = ByteString.newOutput();
+    return payer == null
+        ? pools.unpaid().open(address, free)
+        : pools.paid().open(payer.hex(), free);
+  }
+
+  private void read(int bytesMax, IntConsumer charge) {
+    byte[] chunk = new byte[CHUNK_BYTES];
+    try {
+      while (received.size() <= bytesMax) {
+        int count = request.getInputStream().read(chunk);
+        if (count < 0) {
+          return;
+        }
+        if (clockMs.getAsLong() > deadlineMs) {
+          throw new RequestRefused(
+              408,
+              "UPLOAD_TIMEOUT",
+              "",
+              "The request body must arrive within " + TIMEOUT_S + " s.");
+        }
+        charge.accept(count);
+        received.write(chunk, 0, count);
+      }
+    } catch (IOException e) {
+      throw new RequestRefused(400, "BODY_BROKE_OFF", "", "The request body ended early.");
+    }
+  }
+
+  /** Names the verified payer, and moves a body that has been read to that wallet's share. */
+  public void paidBy(Address wallet) {
+    boolean moves = !isPaid() && lease != null;
+    payer = wallet;
+    if (moves) {
+      try {
+        BodyPool.Lease paid = openLease();
+        paid.grow((long) pools.paidCopies() * completeBytes);
+        paid.complete();
+        close();
+        lease = paid;
+      } catch (RequestRefused _) {
+        // An x402 client has paid by now, so its request keeps the memory that it has.
+      }
+    }
+  }
+
+  public boolean isPaid() {
+    return payer != null;
+  }
+
+  /** Zero unless the body was read. */
+  public int completeBytes() {
+    return completeBytes;
+  }
+
+  /** Drops the body after the caller has decoded it. The charge remains, for the decoded copy. */
+  public void discardBody() {
+    body = new byte[0];
+  }
+
+  @Override
+  public void close() {
+    if (lease != null) {
+      lease.close();
+    }
+  }
+}

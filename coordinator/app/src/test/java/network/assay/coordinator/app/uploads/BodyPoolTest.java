@@ -1,0 +1,67 @@
+package network.assay.coordinator.app.uploads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class BodyPoolTest {
+  private static final long MB = 1_000_000;
+  private final AtomicLong nowMs = new AtomicLong();
+  private final BodyPool pool = new BodyPool("tests", 64 * MB, 100, nowMs::get);
+  private final List<String> displaced = new ArrayList<>();
+
+  private BodyPool.Lease upload(String sender, long bytes) {
+    BodyPool.Lease lease = pool.open(sender, () -> displaced.add(sender));
+    lease.grow(bytes);
+    return lease;
+  }
+
+  @Test
+  void aBurstDisplacesStalledUploadsOfManySenders() {
+    IntStream.range(0, 64).forEach(i -> upload("stalled " + i, MB));
+    nowMs.addAndGet(10_000);
+
+    var burst = IntStream.range(0, 64).mapToObj(_ -> upload("team", 534_000)).toList();
+
+    burst.forEach(BodyPool.Lease::requireHeld);
+    assertThat(displaced).hasSize(35);
+  }
+
+  @Test
+  void theSenderThatHoldsMostLosesItsOldestUpload() {
+    upload("small", MB);
+    BodyPool.Lease oldest = upload("large", 3 * MB);
+    upload("large", 60 * MB);
+
+    upload("large", MB).complete();
+
+    assertThat(displaced).containsExactly("large");
+    assertThatThrownBy(oldest::complete).hasMessageContaining("64 MB and 100 uploads of tests");
+  }
+
+  @Test
+  void emptyUploadsAreBoundedToo() {
+    upload("team", 0);
+    IntStream.range(0, 200).forEach(_ -> upload("idle", 0));
+    assertThat(displaced).hasSize(101).containsOnly("idle");
+  }
+
+  @Test
+  void oneSendersRunningRequestsLeaveRoomForOthers() {
+    BodyPool.Lease running = upload("greedy", 33 * MB);
+    running.complete();
+
+    assertThatThrownBy(() -> upload("greedy", MB).complete()).hasMessageContaining("your share");
+    upload("other", 31 * MB).complete();
+    assertThatThrownBy(() -> upload("third", 1)).hasMessageContaining("your share");
+
+    running.close();
+    upload("greedy", 33 * MB).complete();
+    assertThat(displaced).containsExactly("third");
+  }
+}
