@@ -11,6 +11,7 @@ class InitialSaleTest {
   @Test
   void aNewAgentWaitsForOneSpareOracle() {
     assertThat(InitialSale.section(List.of("model"), ONE, ONE, ONE))
-        .containsEntry("spareOracles", 1);
+        .containsEntry("spareOracles", 1)
+        .containsEntry("trialBeforeFull", true);
   }
 }

@@ -107,9 +107,7 @@ public final class InferenceAudits implements AutoCloseable {
   public Servers.LargeServices services() {
     AuditService ingress = new AuditService(markets, questions);
     return new Servers.LargeServices(
-ingress,
-        new PeerService(markets, questions, ingress),
-        Messages.BYTES_MAX);
+        ingress, new PeerService(markets, questions, ingress), Messages.BYTES_MAX);
   }
 
   /** Starts whatever is due. It does not wait, so the chain follower may call it. */

@@ -59,7 +59,13 @@ final class PeerService extends OracleAuditsGrpc.OracleAuditsImplBase {
 
   @Override
   public void warn(SignedWarning warning, StreamObserver<SignedWarning> reply) {
-    AuditService.respond(reply, () -> markets.stream().flatMap(market -> market.warnings.matching(warning)).findFirst().orElseGet(SignedWarning::getDefaultInstance));
+    AuditService.respond(
+        reply,
+        () ->
+            markets.stream()
+                .flatMap(market -> market.warnings.matching(warning))
+                .findFirst()
+                .orElseGet(SignedWarning::getDefaultInstance));
   }
 
   @Override

@@ -43,8 +43,8 @@ final class StoredWarnings {
 
   private Stream<SignedWarning> current() {
     return stored.stream()
-        .filter(each ->
-            terms(each).isCurrent(context.view().nowS(), context.chain().currentEpoch()));
+        .filter(
+            each -> terms(each).isCurrent(context.view().nowS(), context.chain().currentEpoch()));
   }
 
   private static PrecisionWarning terms(SignedWarning signed) {

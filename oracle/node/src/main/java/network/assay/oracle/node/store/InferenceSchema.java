@@ -42,12 +42,12 @@ public final class InferenceSchema {
           "ALTER TABLE inference_opening ADD COLUMN ratio_tokens INTEGER NOT NULL DEFAULT 0",
           "ALTER TABLE inference_request ADD COLUMN ratio BLOB",
           // Only release 0.5.0 writes these two tables.
-"""
-CREATE TABLE inference_strike(
-  request BLOB PRIMARY KEY, market BLOB NOT NULL, provider BLOB NOT NULL, model BLOB NOT NULL,
-  prompt_tag INTEGER NOT NULL, weight TEXT NOT NULL, at_s INTEGER NOT NULL, excused INTEGER NOT NULL
-) STRICT\
-""",
+          """
+          CREATE TABLE inference_strike(
+            request BLOB PRIMARY KEY, market BLOB NOT NULL, provider BLOB NOT NULL, model BLOB NOT NULL,
+            prompt_tag INTEGER NOT NULL, weight TEXT NOT NULL, at_s INTEGER NOT NULL, excused INTEGER NOT NULL
+          ) STRICT\
+          """,
 """
 CREATE TABLE inference_warning(
   market BLOB NOT NULL, provider BLOB NOT NULL, model BLOB NOT NULL, held_since_s INTEGER NOT NULL,

@@ -54,7 +54,8 @@ record CheatsReport(CheatsBench.Results results, long seed, Map<String, String> 
     }
     if (measured.limit().get() == Limit.UNLUCKY_ANSWERS) {
       long loss = Profit.ppm(-measured.profit().low());
-      return Optional.of(BenchReport.Goal.atMost(name + ": its loss", loss, UNLUCKY_LOSS_PPM_MAX, UNIT));
+      return Optional.of(
+          BenchReport.Goal.atMost(name + ": its loss", loss, UNLUCKY_LOSS_PPM_MAX, UNIT));
     }
     return measured
         .limit()

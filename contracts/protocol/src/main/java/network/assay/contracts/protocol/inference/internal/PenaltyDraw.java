@@ -7,8 +7,9 @@ import network.assay.contracts.protocol.Keccak;
 /**
  * Decides which half of the less precise answers count as wrong. The others are only refunded.
  *
- * <p>No seed enters the draw, so that a cheat's own oracle cannot obtain a refund for an answer that
- * another oracle would penalise. The block's hash hides the result until the answer is committed.
+ * <p>No seed enters the draw, so that a cheat's own oracle cannot obtain a refund for an answer
+ * that another oracle would penalise. The block's hash hides the result until the answer is
+ * committed.
  */
 public final class PenaltyDraw {
   private PenaltyDraw() {}

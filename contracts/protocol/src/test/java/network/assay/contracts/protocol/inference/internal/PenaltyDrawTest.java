@@ -12,12 +12,16 @@ class PenaltyDrawTest {
   private static final Bytes32 FIXED = Keccak.hashUtf8("fixed");
 
   private static long drawnOf10000(Predicate<Bytes32> draw) {
-    return IntStream.range(0, 10_000).mapToObj(i -> Keccak.hashUtf8("id " + i)).filter(draw).count();
+    return IntStream.range(0, 10_000)
+        .mapToObj(i -> Keccak.hashUtf8("id " + i))
+        .filter(draw)
+        .count();
   }
 
   @Test
   void aBlockDrawsHalfOfTheRequests() {
-    assertThat(drawnOf10000(request -> PenaltyDraw.isDrawn(request, FIXED))).isBetween(4_850L, 5_150L);
+    assertThat(drawnOf10000(request -> PenaltyDraw.isDrawn(request, FIXED)))
+        .isBetween(4_850L, 5_150L);
   }
 
   @Test

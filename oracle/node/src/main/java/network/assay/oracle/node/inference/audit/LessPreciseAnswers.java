@@ -52,9 +52,9 @@ public final class LessPreciseAnswers {
   }
 
   /**
-   * A penalty gets no quorum if more than f members lack the draw, and the split vote would hold the
-   * pay for hours. A member that is silent or whose engine is down does not count among those, or
-   * its outage would excuse a cheat with f colluders.
+   * A penalty gets no quorum if more than f members lack the draw, and the split vote would hold
+   * the pay for hours. A member that is silent or whose engine is down does not count among those,
+   * or its outage would excuse a cheat with f colluders.
    */
   private synchronized boolean committeeDraws(Claim claim) {
     Committee committee =

@@ -173,9 +173,14 @@ public final class OpeningIntake {
         .map(WindowStore.Request::window);
   }
 
-  /** Samples grow with a provider's sales, and must leave room for its trials and requested audits. */
+  /**
+   * Samples grow with a provider's sales, and must leave room for its trials and requested audits.
+   */
   private boolean isOwnSample(Held held) {
-    return windows.find(held.window()).filter(own -> held.leaf().equals(own.selected().get(held.request()))).isPresent();
+    return windows
+        .find(held.window())
+        .filter(own -> held.leaf().equals(own.selected().get(held.request())))
+        .isPresent();
   }
 
   private void requireRoom(Opening opening) {

@@ -173,7 +173,10 @@ public final class Voter {
     if (failure.isEmpty()) {
       return declined("The response did not fail this oracle's re-run.");
     }
-    return signed(lessPrecise.isOnlyRefunded(window, claim, verdict) ? failures(window, claim).refundOnly() : failure.get());
+    return signed(
+        lessPrecise.isOnlyRefunded(window, claim, verdict)
+            ? failures(window, claim).refundOnly()
+            : failure.get());
   }
 
   private AccusationAnswer awaitRerun(Bytes32 window, Claim claim) {
@@ -182,7 +185,9 @@ public final class Voter {
         List.of(claim),
         each -> RerunQueue.Entry.accused(each.response(), committedAt).inRunOf(each.request()));
     boolean works = context.auditors().findWorking(claim.session().model()).isPresent();
-    return pending(works ? "The re-run is not finished." : NO_ENGINE).toBuilder().setWillRerun(true).build();
+    return pending(works ? "The re-run is not finished." : NO_ENGINE).toBuilder()
+        .setWillRerun(true)
+        .build();
   }
 
   private AccusationAnswer onWithheld(
@@ -221,8 +226,7 @@ public final class Voter {
     boolean objects =
         lessPrecise.isOnlyRefunded(window, claim, own)
             || owesRerun(claim)
-            || (!own.equals(Verdict.PENDING)
-                && own.outcome() != AuditResult.FAILED);
+            || (!own.equals(Verdict.PENDING) && own.outcome() != AuditResult.FAILED);
     boolean refunds =
         objects || splits.isFinal(claim, ownAccusation(claim, accusation, supported), supported);
     return signed(refunds ? failures(window, claim).refundOnly() : supported);

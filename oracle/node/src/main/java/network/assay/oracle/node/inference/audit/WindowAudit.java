@@ -98,9 +98,7 @@ public final class WindowAudit {
     this.seedHashes = sampling.seedHashes();
     this.readySinceS = context.view().nowS();
     this.isOwn = seed.equals(window.seed());
-    this.extraTurns = isOwn
-            ? 0
-            : 1 + seedHashes.indexOf(AuditSampling.seedHash(window.seed()));
+    this.extraTurns = isOwn ? 0 : 1 + seedHashes.indexOf(AuditSampling.seedHash(window.seed()));
   }
 
   void add(Duty duty) {
@@ -187,7 +185,9 @@ public final class WindowAudit {
   }
 
   private AuditFailure lenient(Duty duty, Verdict verdict, AuditFailure failure) {
-    return tools.lessPrecise().isOnlyRefunded(window, duty.claim(), verdict) ? failures(duty).refundOnly() : failure;
+    return tools.lessPrecise().isOnlyRefunded(window, duty.claim(), verdict)
+        ? failures(duty).refundOnly()
+        : failure;
   }
 
   /** Others' passes cover only the transcript, so the counts and the text are still checked. */
@@ -245,8 +245,8 @@ public final class WindowAudit {
   }
 
   /**
-   * A demand keeps this certifier from being skipped, and lets others take over. One that
-   * waits for its own re-runs saves that gas until half the time before a skip has passed.
+   * A demand keeps this certifier from being skipped, and lets others take over. One that waits for
+   * its own re-runs saves that gas until half the time before a skip has passed.
    */
   private boolean needsOthers(InferenceState.Window state) {
     boolean isBusy =
@@ -293,7 +293,9 @@ public final class WindowAudit {
 
   /** Returns whether the committee has rejected the failure. */
   private boolean vote(Bytes32 leaf, Duty duty, Verdict verdict, InferenceState.Window state) {
-    Ballot ballot = ballots.computeIfAbsent(leaf, _ -> new Ballot(context, tools.openings(), tools.voters(), window, duty));
+    Ballot ballot =
+        ballots.computeIfAbsent(
+            leaf, _ -> new Ballot(context, tools.openings(), tools.voters(), window, duty));
     Optional<Ballot.Quorum> quorum = ballot.quorum();
     boolean overdue = context.view().isVoteOverdue(state);
     if (quorum.isPresent()) {

@@ -37,8 +37,8 @@ public final class ClearanceVoter {
    * How far the audits of a window have come.
    *
    * @param usage present if the window may be cleared
-   * @param demanded all seeds that may be taken over, if a demanded sample is unfinished. Faulty certifiers may
-   *     report to some oracles only, and f+1 must take over the same sample.
+   * @param demanded all seeds that may be taken over, if a demanded sample is unfinished. Faulty
+   *     certifiers may report to some oracles only, and f+1 must take over the same sample.
    */
   record Progress(Optional<WindowUsage> usage, List<Bytes32> demanded) {}
 
@@ -100,13 +100,17 @@ public final class ClearanceVoter {
             context.view().nowS(),
             mayBeSkipped),
         rule.unfinished().stream().anyMatch(position -> demanded(id, state, position).isPresent())
-            ? context.view().demands(id).stream().filter(demand -> mayTakeOver(state, demand)).map(InferenceState.Demand::seed).toList()
+            ? context.view().demands(id).stream()
+                .filter(demand -> mayTakeOver(state, demand))
+                .map(InferenceState.Demand::seed)
+                .toList()
             : List.of());
   }
 
   /**
-   * A certifier that cannot audit demands early. One that demands late is busy, and keeps its sample
-   * until votes are overdue, because a takeover multiplies the work of an overloaded committee.
+   * A certifier that cannot audit demands early. One that demands late is busy, and keeps its
+   * sample until votes are overdue, because a takeover multiplies the work of an overloaded
+   * committee.
    */
   private boolean mayTakeOver(InferenceState.Window state, InferenceState.Demand demand) {
     long demandedAtS = demand.answerUntil() - context.market().params().answerS();

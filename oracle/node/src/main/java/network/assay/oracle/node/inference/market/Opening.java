@@ -42,7 +42,8 @@ public record Opening(Claim claim, ResponseOpening message) {
   /** The tokens of prompt and answer. Empty if the transcript is not that of a chat. */
   public Optional<int[]> tokens() {
     return Transcript.decode(message.getTranscript().toByteArray())
-        .map(each -> IntStream.concat(IntStream.of(each.prompt()), IntStream.of(each.answer())).toArray());
+        .map(each ->
+            IntStream.concat(IntStream.of(each.prompt()), IntStream.of(each.answer())).toArray());
   }
 
   /** The exact checks. */

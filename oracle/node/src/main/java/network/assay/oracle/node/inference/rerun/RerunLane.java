@@ -60,7 +60,8 @@ final class RerunLane {
    * The engine evaluates a conversation's earlier turns as part of its longest. The tokens are
    * compared, because a provider could give unrelated prompts one run to exceed its share.
    */
-  private RerunQueue.Turn withPrefixes(RerunQueue.Turn turn, Function<Bytes32, Optional<int[]>> textOf) {
+  private RerunQueue.Turn withPrefixes(
+      RerunQueue.Turn turn, Function<Bytes32, Optional<int[]>> textOf) {
     List<Bytes32> left = queue.leftOf(turn);
     if (left.isEmpty()) {
       return turn;
@@ -74,7 +75,8 @@ final class RerunLane {
   }
 
   private static boolean isPrefix(int[] text, int[] longer) {
-    return text.length <= longer.length && Arrays.equals(text, 0, text.length, longer, 0, text.length);
+    return text.length <= longer.length
+        && Arrays.equals(text, 0, text.length, longer, 0, text.length);
   }
 
   OptionalLong oldestCommitS() {

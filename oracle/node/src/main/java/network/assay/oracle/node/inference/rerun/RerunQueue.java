@@ -25,8 +25,8 @@ import network.assay.contracts.protocol.inference.InferenceResponse;
  * nothing that it sends later can overtake a sample. Within a window, accused responses come first,
  * and then those with the highest price per token. The waiting turns of a run are taken together.
  *
- * <p>Samples that were taken over come after the provider's other committed audits. They do not wait
- * for other providers, or a flood could hold an honest provider's pay for ever.
+ * <p>Samples that were taken over come after the provider's other committed audits. They do not
+ * wait for other providers, or a flood could hold an honest provider's pay for ever.
  *
  * <p>It has at most one entry for each stored opening. Thread-safe.
  */
@@ -56,12 +56,7 @@ public final class RerunQueue {
    * @param run shared by the turns of a conversation that were sampled together
    */
   public record Entry(
-      Bytes32 leaf,
-      long committedAt,
-      Cause cause,
-      double pricePerToken,
-      long tokens,
-      Bytes32 run) {
+      Bytes32 leaf, long committedAt, Cause cause, double pricePerToken, long tokens, Bytes32 run) {
     /** A requested audit that has no window yet. It costs nothing unless it is committed. */
     public static Entry early(InferenceResponse response) {
       return selected(response, Long.MAX_VALUE);
@@ -201,9 +196,7 @@ public final class RerunQueue {
         taken.add(entry);
       }
     }
-    return taken.stream()
-        .map(Entry::leaf)
-        .toList();
+    return taken.stream().map(Entry::leaf).toList();
   }
 
   /** The turns of this one's run that had no room. */
@@ -268,7 +261,10 @@ public final class RerunQueue {
 
   /** The earliest commit among this oracle's own unfinished re-runs. */
   synchronized OptionalLong oldestCommitS() {
-    return unfinished.values().stream().filter(Entry::isOwnDuty).mapToLong(Entry::committedAt).min();
+    return unfinished.values().stream()
+        .filter(Entry::isOwnDuty)
+        .mapToLong(Entry::committedAt)
+        .min();
   }
 
   /** The re-runs that wait or run. */

@@ -60,7 +60,9 @@ class LessPreciseAnswersTest {
   private void sell(String output) throws Exception {
     TestDevice device = committee.openSession(PRICE_SCALE, 10_000_000);
     served =
-        Stream.generate(() -> device.serve(output, InferenceRequest.AUDIT, new byte[1])).limit(ANSWERS).toList();
+        Stream.generate(() -> device.serve(output, InferenceRequest.AUDIT, new byte[1]))
+            .limit(ANSWERS)
+            .toList();
     window =
         committee.commit(
             AuditCommittee.CERTIFIERS,
@@ -81,8 +83,11 @@ class LessPreciseAnswersTest {
   }
 
   private List<Opening> answers(boolean drawn) {
-    Bytes32 block = committee.calls.commitBlock(window, committee.calls.window(window).committedAt());
-    return served.stream().filter(each -> PenaltyDraw.isDrawn(each.claim().id(), block) == drawn).toList();
+    Bytes32 block =
+        committee.calls.commitBlock(window, committee.calls.window(window).committedAt());
+    return served.stream()
+        .filter(each -> PenaltyDraw.isDrawn(each.claim().id(), block) == drawn)
+        .toList();
   }
 
   private static List<Integer> kinds(List<Opening> answers) {
@@ -100,7 +105,9 @@ class LessPreciseAnswersTest {
     sell(FakeAuditor.EIGHT_BITS);
 
     assertThat(awaitKinds(answers(false))).containsOnly(AuditFailure.UNJUDGED);
-    assertThat(awaitKinds(answers(true))).isNotEmpty().isSubsetOf(AuditFailure.REQUESTED, AuditFailure.SAMPLED);
+    assertThat(awaitKinds(answers(true)))
+        .isNotEmpty()
+        .isSubsetOf(AuditFailure.REQUESTED, AuditFailure.SAMPLED);
   }
 
   @Test
@@ -142,7 +149,8 @@ class LessPreciseAnswersTest {
     Bytes32 seed =
         AuditCommittee.CERTIFIERS.stream()
             .map(oracle -> committee.seed(oracle, window))
-            .filter(each -> committee.sampling(window).audits(each, claim.request(), claim.response()))
+            .filter(
+                each -> committee.sampling(window).audits(each, claim.request(), claim.response()))
             .findFirst()
             .orElseThrow();
     var tree = Windows.tree(served.stream().map(each -> each.claim().response()).toList());
@@ -159,7 +167,9 @@ class LessPreciseAnswersTest {
   private static int vote(Accusation accusation) {
     var oracle = committee.fromTheFourth(0);
     AccusationAnswer answer =
-        AuditCommittee.await("a vote").ignoreExceptions().until(() -> oracle.accuse(accusation), AccusationAnswer::hasFailure);
+        AuditCommittee.await("a vote")
+            .ignoreExceptions()
+            .until(() -> oracle.accuse(accusation), AccusationAnswer::hasFailure);
     return AuditFailure.fromWords(answer.getFailure().getWords().toByteArray()).kind();
   }
 }

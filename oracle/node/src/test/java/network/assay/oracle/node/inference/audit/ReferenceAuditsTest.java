@@ -148,7 +148,9 @@ class ReferenceAuditsTest {
 
   @Test
   void aRunWaitsForAllItsOpenings() {
-    Opening[] served = {device.serveTurn(16), device.serve(FakeAuditor.HONEST), device.serveTurn(16)};
+    Opening[] served = {
+      device.serveTurn(16), device.serve(FakeAuditor.HONEST), device.serveTurn(16)
+    };
     AuditCommittee.Committed window = committee.commit(BigInteger.ZERO, served);
 
     committee.openSamples(List.of(0), window, served[0], served[1]);
@@ -168,8 +170,10 @@ class ReferenceAuditsTest {
 
     committee.pass(FakeMarket.PARAMS.holdS() + 1);
 
-    AuditCommittee.await("the lag").until(() -> models(0).getAuditLagS() > FakeMarket.PARAMS.holdS());
-    assertThat(healthReasons()).anyMatch(reason -> reason.matches("audits are 100. min behind.*: 3 responses .*"));
+    AuditCommittee.await("the lag")
+        .until(() -> models(0).getAuditLagS() > FakeMarket.PARAMS.holdS());
+    assertThat(healthReasons())
+        .anyMatch(reason -> reason.matches("audits are 100. min behind.*: 3 responses .*"));
     engine.gate.countDown();
     AuditCommittee.await("no lag").until(() -> models(0).getAuditLagS() == 0);
   }

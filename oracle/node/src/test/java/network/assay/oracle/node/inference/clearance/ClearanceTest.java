@@ -104,7 +104,9 @@ class ClearanceTest {
   void aBusyCertifierKeepsItsSampleUntilVotesAreOverdue() throws Exception {
     TestDevice dear = committee.openSession(1_000, 10_000_000);
     List<Opening> served =
-        Stream.generate(() -> dear.serve(HONEST, InferenceRequest.AUDIT, new byte[1])).limit(24).toList();
+        Stream.generate(() -> dear.serve(HONEST, InferenceRequest.AUDIT, new byte[1]))
+            .limit(24)
+            .toList();
     Bytes32 window = committee.commit(WITH_THE_FOURTH, served);
     committee.openSamples(window, served);
     committee.anvil.pass(params.holdS() + params.voteS() / 2);

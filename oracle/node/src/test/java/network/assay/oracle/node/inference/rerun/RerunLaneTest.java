@@ -53,7 +53,9 @@ class RerunLaneTest {
         leaves.stream()
             .collect(
                 Collectors.toMap(
-                    leaf -> new RerunQueue.Entry(leaf, 1, RerunQueue.Cause.SELECTED, 1, 1, run.orElse(leaf)),
+                    leaf ->
+                        new RerunQueue.Entry(
+                            leaf, 1, RerunQueue.Cause.SELECTED, 1, 1, run.orElse(leaf)),
                     _ -> provider)));
     return leaves;
   }
@@ -107,7 +109,9 @@ class RerunLaneTest {
     for (int i = 0; i < count; i++) {
       Bytes32 leaf = Keccak.hashUtf8(provider + " " + committedAt + " " + i);
       Bytes32 run = Keccak.hashUtf8("run " + i / 10);
-      entries.put(new RerunQueue.Entry(leaf, committedAt, RerunQueue.Cause.SELECTED, 1, tokens, run), provider);
+      entries.put(
+          new RerunQueue.Entry(leaf, committedAt, RerunQueue.Cause.SELECTED, 1, tokens, run),
+          provider);
     }
     lane.addAll(entries);
     return entries.keySet().stream().map(RerunQueue.Entry::leaf).toList();

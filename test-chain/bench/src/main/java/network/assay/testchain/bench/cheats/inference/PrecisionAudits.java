@@ -35,7 +35,17 @@ import network.assay.testchain.bench.cheats.chain.Keys;
 final class PrecisionAudits {
   private static final Verdict FAILED = new Verdict(AuditResult.FAILED, false, 1);
   private static final InferenceSession SESSION =
-      new InferenceSession(Address.ZERO, Address.ZERO, Address.ZERO, Bytes32.ZERO, 1, 1, BigInteger.ONE, PaymentMethods.PRIOR_BALANCE, 0, 0);
+      new InferenceSession(
+          Address.ZERO,
+          Address.ZERO,
+          Address.ZERO,
+          Bytes32.ZERO,
+          1,
+          1,
+          BigInteger.ONE,
+          PaymentMethods.PRIOR_BALANCE,
+          0,
+          0);
 
   /** Who audits, and what gets a quorum. */
   enum Oracles {
@@ -74,15 +84,20 @@ final class PrecisionAudits {
   private final Map<Boolean, InferenceRequest> requests = new HashMap<>();
   private int ration;
 
-  PrecisionAudits(Committee committee, InferenceParams params, Oracles oracles, SplittableRandom random) {
-    List<Bytes32> seeds = Stream.generate(() -> Keys.seed(random)).limit(committee.quorum()).toList();
+  PrecisionAudits(
+      Committee committee, InferenceParams params, Oracles oracles, SplittableRandom random) {
+    List<Bytes32> seeds =
+        Stream.generate(() -> Keys.seed(random)).limit(committee.quorum()).toList();
     boolean collude = oracles == Oracles.COLLUDING;
     this.params = params;
     this.oracles = oracles;
     this.random = random;
     this.sampling =
         new AuditSampling(
-            seeds.stream().map(AuditSampling::seedHash).toList(), params.bond().shiftRight(1), false, Keys.seed(random));
+            seeds.stream().map(AuditSampling::seedHash).toList(),
+            params.bond().shiftRight(1),
+            false,
+            Keys.seed(random));
     this.honestSeeds = seeds.subList(collude ? committee.f() : 0, seeds.size());
     startDay();
   }
@@ -111,11 +126,15 @@ final class PrecisionAudits {
     return new Cost(refunds, penalties, sampled);
   }
 
-  /** Hashing every sale would take minutes, so a request whose run has the right sample is reused. */
+  /**
+   * Hashing every sale would take minutes, so a request whose run has the right sample is reused.
+   */
   private Claim answer(Run run, boolean sampled) {
     while (true) {
       Claim claim = respond(requests.computeIfAbsent(sampled, _ -> request(run)), run);
-      if (sampled == honestSeeds.stream().anyMatch(seed -> sampling.samples(seed, claim.request(), claim.response()))) {
+      if (sampled
+          == honestSeeds.stream()
+              .anyMatch(seed -> sampling.samples(seed, claim.request(), claim.response()))) {
         return claim;
       }
       requests.remove(sampled);
@@ -135,28 +154,37 @@ final class PrecisionAudits {
             .max(Comparator.comparing(failure -> penalty(failure, claim)))
             .orElseThrow();
     boolean forestalled =
-        oracles == Oracles.COLLUDING && claim.request().auditRequested() && dearest.kind() == AuditFailure.SAMPLED;
-    return forestalled ? new AuditFailure(Bytes32.ZERO, claim.id(), AuditFailure.REQUESTED, 0) : dearest;
+        oracles == Oracles.COLLUDING
+            && claim.request().auditRequested()
+            && dearest.kind() == AuditFailure.SAMPLED;
+    return forestalled
+        ? new AuditFailure(Bytes32.ZERO, claim.id(), AuditFailure.REQUESTED, 0)
+        : dearest;
   }
 
   private BigInteger penalty(AuditFailure failure, Claim claim) {
     return switch (failure.kind()) {
       case AuditFailure.UNJUDGED -> BigInteger.ZERO;
       case AuditFailure.ROUNDED_UP -> params.feesOrDefaults().penaltyMin();
-      default -> sampling.penalty(claim.response().amount(), failure.kind() == AuditFailure.SAMPLED);
+      default ->
+          sampling.penalty(claim.response().amount(), failure.kind() == AuditFailure.SAMPLED);
     };
   }
 
   private InferenceRequest request(Run run) {
-    var turn = new ConversationTurn(0, Bytes32.ZERO, random.nextLong(Long.MAX_VALUE), BigInteger.ZERO);
+    var turn =
+        new ConversationTurn(0, Bytes32.ZERO, random.nextLong(Long.MAX_VALUE), BigInteger.ZERO);
     int flags = run.requestsAudits() ? InferenceRequest.AUDIT : 0;
-    return new InferenceRequest(Bytes32.ZERO, Bytes32.ZERO, params.bond(), flags, 0, Optional.of(turn));
+    return new InferenceRequest(
+        Bytes32.ZERO, Bytes32.ZERO, params.bond(), flags, 0, Optional.of(turn));
   }
 
   private Claim respond(InferenceRequest request, Run run) {
     BigInteger price = BigInteger.valueOf(run.price());
     BigInteger fee = run.requestsAudits() ? params.auditFee(price) : BigInteger.ZERO;
-    var response = new InferenceResponse(Keys.seed(random), Bytes32.ZERO, Bytes32.ZERO, Bytes32.ZERO, 1, 1, price, fee);
+    var response =
+        new InferenceResponse(
+            Keys.seed(random), Bytes32.ZERO, Bytes32.ZERO, Bytes32.ZERO, 1, 1, price, fee);
     return new Claim(WindowEntry.getDefaultInstance(), SESSION, request, response);
   }
 }

@@ -39,7 +39,8 @@ final class PrecisionGame {
   /** A coding agent's turn: 100,000 prompt tokens, of which 2,000 are new, and an answer of 500. */
   private static final Run TURN = new Run(4_140, 1, false);
 
-  private static final Run CONVERSATION = new Run(TURN.price(), ConversationTurn.RUN_TURNS_MAX, false);
+  private static final Run CONVERSATION =
+      new Run(TURN.price(), ConversationTurn.RUN_TURNS_MAX, false);
 
   private final Committee committee;
   private final InferenceParams params;
@@ -72,8 +73,10 @@ final class PrecisionGame {
         cheat("f collude; answers of $2", Oracles.COLLUDING, new Run(2 * DOLLAR, 1, false)),
         cheat("f collude; answers of $0.00005", Oracles.COLLUDING, new Run(50, 1, false)),
         cheat("f collude; requested audits of $0.0005", Oracles.COLLUDING, new Run(500, 1, true)),
-        cheat("f+1 oracles are of release 0.5.0", Oracles.REFUNDING, TURN).limitedBy(Limit.LESS_PRECISE),
-        cheat("f+1 oracles judge by the band or collude", Oracles.BLIND, TURN).limitedBy(Limit.LESS_PRECISE));
+        cheat("f+1 oracles are of release 0.5.0", Oracles.REFUNDING, TURN)
+            .limitedBy(Limit.LESS_PRECISE),
+        cheat("f+1 oracles judge by the band or collude", Oracles.BLIND, TURN)
+            .limitedBy(Limit.LESS_PRECISE));
   }
 
   private Measurement cheat(String setting, Oracles oracles, Run run) {
@@ -82,7 +85,8 @@ final class PrecisionGame {
             run.requestsAudits() ? 10 : 100,
             () -> {
               PrecisionAudits audits = new PrecisionAudits(committee, params, oracles, random);
-              long lost = LongStream.generate(() -> audits.audit(run).total()).limit(CHEATED_A_DAY).sum();
+              long lost =
+                  LongStream.generate(() -> audits.audit(run).total()).limit(CHEATED_A_DAY).sum();
               return SAVED - (double) lost / CHEATED_A_DAY / (double) run.total();
             });
     return new Measurement("provider", MARKET, "sells reduced as full; " + setting, profit);
@@ -119,7 +123,8 @@ final class PrecisionGame {
               return -seller.lost / (double) (dollars * DOLLAR);
             });
     String name =
-        "per day's sales of $%d, its engine degrades while audits take %d minutes".formatted(dollars, auditMinutes);
+        "per day's sales of $%d, its engine degrades while audits take %d minutes"
+            .formatted(dollars, auditMinutes);
     return new Measurement("provider", MARKET, name, profit);
   }
 
@@ -131,7 +136,7 @@ final class PrecisionGame {
     DoubleSummaryStatistics losses = new DoubleSummaryStatistics();
     Profit profit =
         estimate(
-run.requestsAudits() ? 10 : 50,
+            run.requestsAudits() ? 10 : 50,
             () -> {
               Seller seller = new Seller(dollars + dollars * percent / 100);
               seller.sellFor(24, run, percent / (100.0 + percent));
@@ -153,7 +158,8 @@ run.requestsAudits() ? 10 : 50,
   private final class Seller {
     private final long hourly;
     private FailureShare share = new FailureShare();
-    private final PrecisionAudits audits = new PrecisionAudits(committee, params, Oracles.HONEST, random);
+    private final PrecisionAudits audits =
+        new PrecisionAudits(committee, params, Oracles.HONEST, random);
     private long hour;
     private double lost;
     private double refunded;
@@ -178,8 +184,8 @@ run.requestsAudits() ? 10 : 50,
     void sellHour(Run run, double lessPrecise) {
       long closedAtS = ++hour * HOUR_S;
       if (hour % 24 == 0) {
-audits.startDay();
-}
+        audits.startDay();
+      }
       share.sold(closedAtS, BigInteger.valueOf(hourly));
       double runs = lessPrecise * (double) hourly / (double) run.total();
       for (double at = random.nextExponential(); at < runs; at += random.nextExponential()) {
@@ -187,7 +193,11 @@ audits.startDay();
         lost += (double) cost.total();
         refunded += (double) cost.refunds();
         if (cost.sampled()) {
-          share.failed(closedAtS, Keys.seed(random), BigInteger.valueOf(run.total()), AuditSampling.BASE_RATE_PPM);
+          share.failed(
+              closedAtS,
+              Keys.seed(random),
+              BigInteger.valueOf(run.total()),
+              AuditSampling.BASE_RATE_PPM);
         }
       }
     }
