@@ -87,10 +87,10 @@ select_command() {
     agent) module=node-agent/app main=network.assay.agent.app.AgentCommand archive=agent heap=$server ;;
     proxy) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -Xmx2g -XX:TieredStopAtLevel=4" ;;
     # Only the optimising compiler uses the CPU's instructions to hash and encrypt large files.
-    job | run | ask | rent | serve | mcp | usage | models | finetune | programs) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -Xmx2g -XX:TieredStopAtLevel=4" ;;
+    job | run | ask | rent | serve | mcp | usage | models | finetune | programs) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
     verify | attest | rewards) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap=$short ;;
     # Recomputing checks millions of signatures, and measured devices hash and encrypt at the speed of their link.
-    stats | device | storage) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap="$short -Xmx2g -XX:TieredStopAtLevel=4" ;;
+    stats | device | storage) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap="$short -XX:TieredStopAtLevel=4" ;;
     *) return 1 ;;
   esac
   if [ "$1" = bench ] && grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then
