@@ -7,6 +7,7 @@ from concurrent.futures import CancelledError, ThreadPoolExecutor
 from pathlib import Path
 
 import torch
+from reference_branches import MODEL_TYPES
 from reference_model import BFLOAT16, FLOAT32, Model
 from reference_passes import Passes, Text
 from reference_weights import Unsupported
@@ -35,6 +36,7 @@ FAMILIES = {
     "qwen3_next": {**EXPERTS, "linear_key_head_dim": 8, "linear_value_head_dim": 8},
     "gemma2": {"sliding_window": 8, "final_logit_softcapping": 1.0},
     "gpt_oss": {"num_local_experts": 4, "num_experts_per_tok": 2, "sliding_window": 8},
+    "glm4_moe": {"n_routed_experts": 4, "num_experts_per_tok": 2, "moe_intermediate_size": 32},
     "deepseek_v3": {
         **LATENT,
         "num_key_value_heads": 4,
@@ -53,7 +55,7 @@ class CheckServer(unittest.TestCase):
     def publish(self, family):
         torch.manual_seed(1)
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        config = AutoConfig.for_model(family, **{**TINY, **FAMILIES[family]})
+        config = AutoConfig.for_model(family, **{**TINY, **FAMILIES.get(family, {})})
         AutoModelForCausalLM.from_config(config, dtype=torch.bfloat16).save_pretrained(folder)
         return folder
 
@@ -174,6 +176,32 @@ class CheckServer(unittest.TestCase):
         with ThreadPoolExecutor(len(turns) + 1) as threads:
             list(threads.map(passes.states, [*turns, Text(TOKENS[1:], 0, FLOAT32)]))
         self.assertEqual(passes.count, 2)
+
+    def test_turns_whose_answers_were_dropped_share_their_prompts(self):
+        for family in (*MODEL_TYPES, "qwen3_next"):
+            with self.subTest(family):
+                folder = self.publish(family)
+                self.check_branches(self.streamed(folder), Model(folder, "cpu", 1 << 30), family in MODEL_TYPES)
+
+    def check_branches(self, model, alone, has_branches):
+        embedded = []
+        embedding = model.networks[FLOAT32].model.get_input_embeddings()
+        embedding.register_forward_pre_hook(lambda _, ids: embedded.append(ids[0].numel()))
+        turns = [
+            Text((*TOKENS[:end], 7, 8, 10), end - 1, precision)
+            for end in (17, 22, 30)
+            for precision in (FLOAT32, BFLOAT16)
+        ]
+        with ThreadPoolExecutor(len(turns)) as threads:
+            found = list(threads.map(Passes(model).states, turns))
+        self.assertEqual(sorted(embedded), [4, 4, 33] if has_branches else [20, 25, 33])
+        passes = Passes(alone)
+        for turn, states in zip(turns, found, strict=True):
+            expected = passes.states(Text(turn.tokens, turn.start, turn.precision))
+            if turn.precision == FLOAT32:
+                torch.testing.assert_close(states, expected, atol=1e-4, rtol=1e-4)
+            else:
+                self.assertLess((states - expected).abs().median(), 0.05)
 
     def test_a_text_whose_caller_has_left_reads_no_weights(self):
         model = self.streamed(self.publish("llama"))

@@ -166,7 +166,12 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
   }
 
   @Override
-  public OptionalInt auditsInOnePass() {
+  public boolean hasBranches() {
+return engine.model().hasBranches();
+}
+
+@Override
+public OptionalInt auditsInOnePass() {
     return isReference() ? OptionalInt.of(AUDITS_IN_ONE_PASS) : OptionalInt.empty();
   }
 

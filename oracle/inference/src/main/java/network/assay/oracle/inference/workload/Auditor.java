@@ -34,6 +34,11 @@ public interface Auditor extends AutoCloseable {
     return OptionalInt.empty();
   }
 
+  /** Whether one pass reads the common start of texts once, even if their ends differ. */
+  default boolean hasBranches() {
+    return false;
+  }
+
   /** False if each token would need a slow pass over the weights, as it does from disk. */
   default boolean answersQuestions() {
     return auditsInOnePass().isEmpty();

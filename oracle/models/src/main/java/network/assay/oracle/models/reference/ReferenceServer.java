@@ -35,6 +35,7 @@ public final class ReferenceServer implements AutoCloseable {
       List.of(
           "reference_server.py",
           "reference_passes.py",
+          "reference_branches.py",
           "reference_model.py",
           "reference_weights.py");
 

@@ -9,8 +9,9 @@ import tools.jackson.databind.JsonNode;
  * The model that a server runs.
  *
  * @param isReference whether the server is Assay's reference server, and not vLLM
+ * @param hasBranches whether it evaluates the common start of two texts once
  */
-public record ServedModel(String name, int contextTokens, boolean isReference) {
+public record ServedModel(String name, int contextTokens, boolean isReference, boolean hasBranches) {
   private static final String REFERENCE_OWNER = "assay-reference";
 
   /** Finds the configured name, the server's only model, or the listed name. */
@@ -26,6 +27,6 @@ public record ServedModel(String name, int contextTokens, boolean isReference) {
     return new ServedModel(
         wanted,
         found.path("max_model_len").asInt(Integer.MAX_VALUE),
-        found.path("owned_by").asString("").equals(REFERENCE_OWNER));
+        found.path("owned_by").asString("").equals(REFERENCE_OWNER), found.path("has_branches").asBoolean(false));
   }
 }

@@ -98,8 +98,10 @@ class Network:
         prefix = next(name for name, module in self.model.named_modules() if module is self.layers)
         return {name: value for name, value in self.model.state_dict().items() if not name.startswith(prefix + ".")}
 
-    def hidden_states(self, tokens: torch.Tensor) -> torch.Tensor:
-        output = self._backbone(input_ids=tokens[None], use_cache=False)
+    def hidden_states(self, tokens: torch.Tensor, cache: Any = None) -> torch.Tensor:
+        # Older versions of Transformers would silently ignore the newer name, `cache`.
+        continued = {} if cache is None else {"past_key_values": cache}
+        output = self._backbone(input_ids=tokens[None], use_cache=cache is not None, **continued)
         self._output_type = type(output)
         return output.last_hidden_state[0]
 

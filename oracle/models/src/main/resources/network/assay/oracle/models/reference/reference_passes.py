@@ -12,6 +12,7 @@ from functools import partial
 from typing import Any
 
 import torch
+from reference_branches import MODEL_TYPES, Trunk, fork_of
 from reference_model import FLOAT32, Model
 
 Tokens = tuple[int, ...]
@@ -40,6 +41,21 @@ class Text:
     def is_prefix_of(self, other: "Text") -> bool:
         return self.precision == other.precision and other.tokens[: len(self.tokens)] == self.tokens
 
+    def kept_room(self) -> int:
+        """The size of its result in tokens. A token's id takes less than a hundredth of its hidden state."""
+        return len(self.tokens) - self.start + len(self.tokens) // 100
+
+
+@dataclass
+class Group:
+    """A conversation's turns, whose common tokens are evaluated once."""
+
+    # The longest first, and then its prefixes.
+    texts: list[Text]
+    # How many tokens each takes from the longest.
+    branches: dict[Text, int]
+    room: int
+
 
 @dataclass
 class LayerCall:
@@ -57,6 +73,7 @@ class Passes:
     def __init__(self, model: Model) -> None:
         self.model = model
         self.count = 0
+        self.has_branches = model.config.model_type in MODEL_TYPES
         self._waiting: deque[Text] = deque()
         self._arrived = threading.Condition()
         self._recent: deque[Text] = deque()
@@ -104,7 +121,7 @@ class Passes:
             self._run(groups)
             self._quiet_s = max(QUIET_MIN_S, QUIET_SHARE * (time.monotonic() - started))
 
-    def _collect(self) -> list[list[Text]]:
+    def _collect(self) -> list[Group]:
         with self._arrived:
             self._arrived.wait_for(lambda: self._waiting)
             deadline = time.monotonic() + COLLECT_MAX_S
@@ -115,27 +132,56 @@ class Passes:
                 pass
             return self._take_groups()
 
-    def _take_groups(self) -> list[list[Text]]:
-        """The oldest groups that fit into one pass. A group takes only the room of its longest text."""
+    def _take_groups(self) -> list[Group]:
+        """The oldest conversations that fit into one pass."""
         texts = awaited(list(self._waiting))
-        groups: list[list[Text]] = []
-        tokens = 0
-        for group in sorted(by_prefix(texts), key=lambda each: min(map(texts.index, each))):
-            tokens += len(group[0].tokens)
-            if groups and tokens > self._tokens_max:
+        groups: list[Group] = []
+        while texts:
+            group = self._group_of(texts)
+            if groups and sum(each.room for each in groups) + group.room > self._tokens_max:
                 break
             groups.append(group)
-        self._waiting = deque(text for text in texts if not any(text in group for group in groups))
+            texts = [text for text in texts if text not in group.texts and text not in group.branches]
+        self._waiting = deque(texts)
         return groups
 
-    def _run(self, groups: list[list[Text]]) -> None:
+    def _group_of(self, texts: list[Text]) -> Group:
+        """The conversation of the first text. Branches without room are left for another group."""
+        later = (each for each in texts if texts[0].is_prefix_of(each) or self._fork(texts[0], each))
+        longest = max(later, key=lambda each: len(each.tokens))
+        group = Group([longest], {}, len(longest.tokens))
+        for text in (each for each in texts if each is not longest):
+            if text.is_prefix_of(longest):
+                group.texts.append(text)
+            elif (fork := self._fork(text, longest)) and group.room + self._room(text, fork) <= self._tokens_max:
+                group.branches[text] = fork
+                group.room += self._room(text, fork)
+        return group
+
+    def _fork(self, text: Text, trunk: Text) -> int:
+        may_branch = self.has_branches and text.precision == trunk.precision and len(text.tokens) <= len(trunk.tokens)
+        return fork_of(text.tokens, text.start, trunk.tokens) if may_branch else 0
+
+    def _room(self, branch: Text, fork: int) -> int:
+        """In tokens. A waiting branch also holds its masks, which have an entry for each token that it can see."""
+        config = self.model.networks[FLOAT32].model.config.get_text_config()
+        masks = 2 if getattr(config, "sliding_window", None) else 1
+        mask_bytes = masks * len(branch.tokens) * (FLOAT_BYTES if config._attn_implementation == "eager" else 1)
+        return int((len(branch.tokens) - fork) * (1 + mask_bytes / (2 * FLOAT_BYTES * config.hidden_size)))
+
+    def _run(self, groups: list[Group]) -> None:
         self.count += 1
         calls: list[LayerCall | None] = []
         for group in groups:
-            threading.Thread(target=self._evaluate, args=(group,), daemon=True).start()
-            calls.append(self._stops.get())
+            trunk = Trunk(self.model.config.num_hidden_layers, len(group.branches)) if group.branches else None
+            calls.append(self._start(group.texts, 0, trunk))
+            calls.extend(self._start([text], fork, trunk) for text, fork in group.branches.items())
         while open_calls := [call for call in calls if call is not None]:
             calls = self._run_layer(open_calls)
+
+    def _start(self, texts: list[Text], fork: int, trunk: Trunk | None) -> LayerCall | None:
+        threading.Thread(target=self._evaluate, args=(texts, fork, trunk), daemon=True).start()
+        return self._stops.get()
 
     def _run_layer(self, calls: list[LayerCall]) -> list[LayerCall | None]:
         """Serves the calls of the earliest layer, and returns those that wait afterwards."""
@@ -168,13 +214,13 @@ class Passes:
         self._stops.put(call)
         return call.result.result()
 
-    def _evaluate(self, group: list[Text]) -> None:
+    def _evaluate(self, group: list[Text], fork: int, trunk: Trunk | None) -> None:
         longest = group[0]
         try:
             with self.model.computing(longest.precision):
-                tokens = torch.tensor(longest.tokens, device=self.model.device)
-                states = self.model.networks[longest.precision].hidden_states(tokens)
-            parts = [states[text.start : len(text.tokens)].to("cpu", copy=True) for text in group]
+                tokens = torch.tensor(longest.tokens[fork:], device=self.model.device)
+                states = self.model.networks[longest.precision].hidden_states(tokens, trunk and trunk.cache(fork))
+            parts = [states[text.start - fork : len(text.tokens) - fork].to("cpu", copy=True) for text in group]
         except Exception as error:
             for text in group:
                 text.states.set_exception(error)
@@ -188,7 +234,7 @@ class Passes:
         """An audit under a grammar asks about up to 16 of its positions again."""
         if text.precision == FLOAT32:
             self._recent.append(text)
-        while len(self._recent) > 1 and sum(len(each.tokens) for each in self._recent) > self._tokens_max // 2:
+        while len(self._recent) > 1 and sum(each.kept_room() for each in self._recent) > self._tokens_max // 2:
             self._recent.popleft()
 
 
@@ -198,15 +244,3 @@ def awaited(texts: list[Text]) -> list[Text]:
         if not text.is_awaited():
             text.states.cancel()
     return [text for text in texts if not text.states.cancelled()]
-
-
-def by_prefix(texts: list[Text]) -> list[list[Text]]:
-    """Groups each text with a longer one that starts with it, such as a conversation's later turn."""
-    groups: list[list[Text]] = []
-    for text in sorted(texts, key=lambda each: -len(each.tokens)):
-        group = next((each for each in groups if text.is_prefix_of(each[0])), None)
-        if group is None:
-            groups.append([text])
-        else:
-            group.append(text)
-    return groups

@@ -52,6 +52,14 @@ class Evaluator:
             },
         }
 
+    def describe_model(self) -> Json:
+        return {
+            "id": "model",
+            "owned_by": OWNER,
+            "max_model_len": self.passes.context_tokens(),
+            "has_branches": self.passes.has_branches,
+        }
+
     def text_of(self, request: Json) -> Text:
         """Raises ValueError unless the request can be evaluated."""
         tokens = tuple(request["token_ids"])
@@ -117,9 +125,7 @@ class Handler(BaseHTTPRequestHandler):
         routes = {
             "/health": {},
             "/version": evaluator.describe(),
-            "/v1/models": {
-                "data": [{"id": "model", "owned_by": OWNER, "max_model_len": evaluator.passes.context_tokens()}]
-            },
+            "/v1/models": {"data": [evaluator.describe_model()]},
         }
         if self.path in routes:
             self._send(200, routes[self.path])

@@ -28,7 +28,7 @@ class ReferenceServerTest {
   }
 
   @Test
-  void sevenFamiliesAndThreeFormatsGiveTheLogitsOfTransformers() throws Exception {
+  void allFamiliesAndFormatsGiveTheLogitsOfTransformers() throws Exception {
     Path log = folder.resolve("log");
     ProcessBuilder python =
         new ProcessBuilder(

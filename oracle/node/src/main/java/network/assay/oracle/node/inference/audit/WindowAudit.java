@@ -245,20 +245,13 @@ public final class WindowAudit {
   }
 
   /**
-   * A demand keeps this certifier from being skipped, and lets others take over. One that waits for
-   * its own re-runs saves that gas until half the time before a skip has passed.
+   * A demand keeps this certifier from being skipped, and an early one lets others take over at once.
+   * That helps only if its engine is down. One that waits for re-runs or votes demands late.
    */
   private boolean needsOthers(InferenceState.Window state) {
-    boolean isBusy =
-        open.values().stream()
-            .anyMatch(duty ->
-                context.auditors().findWorking(duty.claim().session().model()).isPresent()
-                    && tools
-                        .openings()
-                        .find(duty.leaf())
-                        .filter(held -> held.verdict().equals(Verdict.PENDING))
-                        .isPresent());
-    return !isBusy || context.view().nowS() >= context.view().busyDemandAtS(state);
+    boolean isDown =
+        open.values().stream().anyMatch(duty -> context.auditors().findWorking(duty.claim().session().model()).isEmpty());
+    return isDown || context.view().nowS() >= context.view().busyDemandAtS(state);
   }
 
   /** Returns whether the accusation is over. */

@@ -119,7 +119,12 @@ final class RerunWorkers {
     }
 
     @Override
-    public OptionalInt auditsInOnePass() {
+    public boolean hasBranches() {
+return all.getFirst().hasBranches();
+}
+
+@Override
+public OptionalInt auditsInOnePass() {
       return all.getFirst().auditsInOnePass();
     }
 

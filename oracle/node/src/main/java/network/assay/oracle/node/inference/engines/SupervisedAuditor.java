@@ -190,7 +190,12 @@ public final class SupervisedAuditor implements Auditor, NextTokens.Source {
   }
 
   @Override
-  public OptionalInt auditsInOnePass() {
+  public boolean hasBranches() {
+return auditor.hasBranches();
+}
+
+@Override
+public OptionalInt auditsInOnePass() {
     return auditor.auditsInOnePass();
   }
 

@@ -1,10 +1,7 @@
 package network.assay.oracle.node.inference.market;
 
-import java.util.Optional;
-import java.util.stream.IntStream;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.wire.ResponseOpening;
-import network.assay.oracle.inference.chat.Transcript;
 import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.intake.ResponseIntake;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -37,13 +34,6 @@ public record Opening(Claim claim, ResponseOpening message) {
         Payload.parse(message.getPayload().toByteArray()),
         message.getOutput().toByteArray(),
         message.getTranscript().toByteArray());
-  }
-
-  /** The tokens of prompt and answer. Empty if the transcript is not that of a chat. */
-  public Optional<int[]> tokens() {
-    return Transcript.decode(message.getTranscript().toByteArray())
-        .map(each ->
-            IntStream.concat(IntStream.of(each.prompt()), IntStream.of(each.answer())).toArray());
   }
 
   /** The exact checks. */

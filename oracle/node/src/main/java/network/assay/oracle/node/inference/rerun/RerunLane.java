@@ -1,15 +1,11 @@
 package network.assay.oracle.node.inference.rerun;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
@@ -36,14 +32,12 @@ final class RerunLane {
 
   /**
    * Submits up to so many audits at once, for an engine that puts them through one pass.
-   *
-   * @param textOf the tokens of a response's prompt and answer, if known; must not throw
    */
-  void startPasses(int auditsMax, Function<Bytes32, Optional<int[]>> textOf) {
+  void startPasses(int auditsMax, SharedPrefixes prefixes) {
     Semaphore places = new Semaphore(auditsMax);
     repeat(() -> {
       places.acquire(); // The next turn is chosen only when it can start.
-      RerunQueue.Turn turn = withPrefixes(queue.take(TokenLimits.REFERENCE_SERVER), textOf);
+      RerunQueue.Turn turn = takeWholeRun(prefixes);
       int together = Math.min(turn.leaves().size(), auditsMax);
       places.acquire(together - 1);
       threads.execute(() -> {
@@ -56,31 +50,10 @@ final class RerunLane {
     });
   }
 
-  /**
-   * The engine evaluates a conversation's earlier turns as part of its longest. The tokens are
-   * compared, because a provider could give unrelated prompts one run to exceed its share.
-   */
-  private RerunQueue.Turn withPrefixes(
-      RerunQueue.Turn turn, Function<Bytes32, Optional<int[]>> textOf) {
+  private RerunQueue.Turn takeWholeRun(SharedPrefixes prefixes) throws InterruptedException {
+    RerunQueue.Turn turn = queue.take(TokenLimits.REFERENCE_SERVER);
     List<Bytes32> left = queue.leftOf(turn);
-    if (left.isEmpty()) {
-      return turn;
-    }
-    int[] longest = textOf.apply(turn.leaves().getFirst()).orElse(new int[0]);
-    return queue.join(
-        turn,
-        left.stream()
-            .filter(leaf -> textOf.apply(leaf).filter(text -> isPrefix(text, longest)).isPresent())
-            .toList());
-  }
-
-  private static boolean isPrefix(int[] text, int[] longer) {
-    return text.length <= longer.length
-        && Arrays.equals(text, 0, text.length, longer, 0, text.length);
-  }
-
-  OptionalLong oldestCommitS() {
-    return queue.oldestCommitS();
+    return left.isEmpty() ? turn : queue.join(turn, prefixes.tails(turn.leaves().getFirst(), left));
   }
 
   /** Nothing starts before all are queued. */
@@ -90,8 +63,8 @@ final class RerunLane {
     }
   }
 
-  int size() {
-    return queue.size();
+  List<RerunQueue.Entry> unfinished() {
+    return queue.unfinished();
   }
 
   private void run(RerunQueue.Turn turn, int together) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.TreeSet;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes;
@@ -78,8 +78,8 @@ public final class RerunQueue {
       return isCommitted() && cause != Cause.TAKEN_OVER;
     }
 
-    private Entry withoutTokens() {
-      return new Entry(leaf, committedAt, cause, pricePerToken, 0, run);
+    private Entry withTokens(long counted) {
+      return new Entry(leaf, committedAt, cause, pricePerToken, counted, run);
     }
 
     boolean isCommitted() {
@@ -177,7 +177,12 @@ public final class RerunQueue {
   }
 
   private boolean canStart(Backlog backlog, TokenLimits limits) {
-    return !backlog.waiting.isEmpty() && hasRoom(backlog, backlog.waiting.getFirst(), limits);
+    return next(backlog, limits).isPresent();
+  }
+
+  /** Audits without a window have their own room, so a standing backlog does not starve a trial. */
+  private Optional<Entry> next(Backlog backlog, TokenLimits limits) {
+    return backlog.waiting.stream().filter(entry -> hasRoom(backlog, entry, limits)).findFirst();
   }
 
   private boolean hasRoom(Backlog backlog, Entry entry, TokenLimits limits) {
@@ -189,7 +194,7 @@ public final class RerunQueue {
 
   private List<Bytes32> takeRun(Backlog backlog, TokenLimits limits) {
     List<Entry> taken = new ArrayList<>();
-    for (Entry entry : waitingRun(backlog, backlog.waiting.getFirst())) {
+    for (Entry entry : waitingRun(backlog, next(backlog, limits).orElseThrow())) {
       if (hasRoom(backlog, entry, limits)) {
         backlog.waiting.remove(entry);
         count(backlog, entry, entry.tokens());
@@ -207,16 +212,17 @@ public final class RerunQueue {
         .toList();
   }
 
-  /** Adds waiting re-runs that need no room, because the engine reads their tokens anyway. */
-  synchronized Turn join(Turn turn, List<Bytes32> prefixes) {
+  /** Adds waiting re-runs, of which the engine reads only so many further tokens. */
+  synchronized Turn join(Turn turn, Map<Bytes32, Integer> tails) {
     List<Bytes32> leaves = new ArrayList<>(turn.leaves());
-    for (Bytes32 leaf : prefixes) {
+    tails.forEach((leaf, tokens) -> {
       Entry entry = unfinished.get(leaf);
       if (entry != null && backlogOf(turn).waiting.remove(entry)) {
-        unfinished.put(leaf, entry.withoutTokens());
+        unfinished.put(leaf, entry.withTokens(tokens));
+        count(backlogOf(turn), entry, tokens);
         leaves.add(leaf);
       }
-    }
+    });
     return new Turn(turn.provider(), leaves);
   }
 
@@ -259,16 +265,8 @@ public final class RerunQueue {
     notifyAll();
   }
 
-  /** The earliest commit among this oracle's own unfinished re-runs. */
-  synchronized OptionalLong oldestCommitS() {
-    return unfinished.values().stream()
-        .filter(Entry::isOwnDuty)
-        .mapToLong(Entry::committedAt)
-        .min();
-  }
-
   /** The re-runs that wait or run. */
-  synchronized int size() {
-    return unfinished.size();
+  synchronized List<Entry> unfinished() {
+    return List.copyOf(unfinished.values());
   }
 }

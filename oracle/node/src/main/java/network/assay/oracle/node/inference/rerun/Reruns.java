@@ -16,6 +16,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.AuditResult;
+import network.assay.oracle.inference.chat.Transcript;
 import network.assay.oracle.inference.workload.Assessment;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.node.inference.engines.SupervisedAuditor;
@@ -47,8 +48,10 @@ public final class Reruns implements AutoCloseable {
   /** A model whose engine audits in slow passes has its own, so that no other waits for it. */
   private final Map<Bytes32, RerunLane> ownLanes = new ConcurrentHashMap<>();
 
-  /** The model of each response that waits for its engine, by leaf. */
-  private final Map<Bytes32, Bytes32> deferred =
+  private record Deferred(Bytes32 model, RerunQueue.Entry entry) {}
+
+  /** The re-runs that wait for their engine, by leaf. */
+  private final Map<Bytes32, Deferred> deferred =
       Collections.synchronizedMap(BoundedMap.fifo(DEFERRED_MAX));
 
   private volatile boolean closed;
@@ -64,24 +67,23 @@ public final class Reruns implements AutoCloseable {
 
   /** The re-runs that are queued, running or waiting for an engine. */
   public int backlog() {
-    deferred
-        .entrySet()
-        .removeIf(each ->
-            !isPending(each.getKey())
-                || context.auditors().findWorking(each.getValue()).isPresent());
-    return deferred.size() + lanes().mapToInt(RerunLane::size).sum();
+    return (int) unfinished().count();
   }
 
-  /** How long ago the oldest window was committed whose re-runs are queued or running. */
+  /** How long ago the oldest window was committed whose re-runs are unfinished. */
   public int lagS() {
-    OptionalLong oldestS = lanes().flatMapToLong(lane -> lane.oldestCommitS().stream()).min();
+    OptionalLong oldestS = unfinished().filter(RerunQueue.Entry::isOwnDuty).mapToLong(RerunQueue.Entry::committedAt).min();
     return oldestS.isEmpty()
         ? 0
         : Math.clamp(context.view().nowS() - oldestS.getAsLong(), 0, Integer.MAX_VALUE);
   }
 
-  private Stream<RerunLane> lanes() {
-    return Stream.concat(Stream.of(shared), ownLanes.values().stream());
+  private Stream<RerunQueue.Entry> unfinished() {
+    deferred.values().removeIf(each -> !isPending(each.entry().leaf()) || context.auditors().findWorking(each.model()).isPresent());
+    Stream<RerunLane> lanes = Stream.concat(Stream.of(shared), ownLanes.values().stream());
+    return Stream.concat(
+        List.copyOf(deferred.values()).stream().map(Deferred::entry),
+        lanes.flatMap(lane -> lane.unfinished().stream()));
   }
 
   /**
@@ -95,7 +97,7 @@ public final class Reruns implements AutoCloseable {
     Bytes32 model = claims.getFirst().session().model();
     Optional<SupervisedAuditor> auditor = context.auditors().findWorking(model);
     if (auditor.isEmpty()) {
-      claims.forEach(claim -> deferred.put(claim.response().leaf(), model));
+      claims.forEach(claim -> deferred.put(claim.response().leaf(), new Deferred(model, entryOf.apply(claim))));
       return;
     }
     Map<RerunQueue.Entry, Address> providers = new LinkedHashMap<>();
@@ -116,14 +118,14 @@ public final class Reruns implements AutoCloseable {
             model,
             _ -> {
               RerunLane lane = new RerunLane(workers, this::tryRerun);
-              lane.startPasses(together.getAsInt(), this::textOf);
+              lane.startPasses(together.getAsInt(), new SharedPrefixes(this::transcript, auditor.hasBranches()));
               return lane;
             });
   }
 
-  private Optional<int[]> textOf(Bytes32 leaf) {
+  private Optional<Transcript> transcript(Bytes32 leaf) {
     try {
-      return openings.load(leaf).flatMap(Opening::tokens);
+      return openings.load(leaf).flatMap(each -> Transcript.decode(each.message().getTranscript().toByteArray()));
     } catch (RuntimeException _) {
       return Optional.empty(); // The re-run reports the failure.
     }

@@ -189,6 +189,8 @@ class ReferenceAuditsTest {
     AuditCommittee.await("the outage").until(() -> engine.findWorking(FakeAuditor.MODEL).isEmpty());
     committee.passBlocks();
     AuditCommittee.await("a backlog of 3").until(() -> committee.backlog(0) == 3);
+    committee.pass(100);
+    AuditCommittee.await("their lag").until(() -> models(0).getAuditLagS() >= 100);
     engine.down = false;
     AuditCommittee.await("an empty backlog").until(() -> committee.backlog(0) == 0);
   }

@@ -16,6 +16,8 @@ import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.oracle.inference.chat.Transcript;
+import network.assay.oracle.inference.workload.Sampler;
 import network.assay.oracle.node.inference.AuditCommittee;
 import network.assay.oracle.node.inference.TestDevice;
 import org.junit.jupiter.api.AfterEach;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RerunLaneTest {
   private static final Address FLOOD = TestDevice.key("flood").address();
+  private static final SharedPrefixes UNRELATED = new SharedPrefixes(leaf -> Optional.of(transcript(new int[] {leaf.hashCode()})), true);
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Set<Bytes32> running = ConcurrentHashMap.newKeySet();
@@ -62,46 +65,49 @@ class RerunLaneTest {
 
   @Test
   void theTurnsOfAConversationAreSubmittedTogether() {
-    lane.startPasses(8, RerunLaneTest::unrelated);
+    lane.startPasses(8, UNRELATED);
     List<Bytes32> turns = add(FLOOD, 5, Optional.of(Bytes32.ZERO));
     AuditCommittee.await("all turns").until(() -> running.containsAll(turns));
   }
 
-  private static Optional<int[]> unrelated(Bytes32 leaf) {
-    return Optional.of(new int[] {leaf.hashCode()});
+  private static Transcript transcript(int[] prompt, int... answer) {
+    return new Transcript(prompt, answer, List.of(), Sampler.VLLM_CPU);
   }
 
-  @Test
-  void aLongConversationIsOneBatchWithoutTheTurnThatIsNoPrefix() {
-    Map<Bytes32, int[]> texts = new HashMap<>();
+  /** The fourth turn has an unrelated prompt. */
+  @ParameterizedTest
+  @CsvSource({"true, false, 31", "false, true, 31", "false, false, 2"})
+  void aLongConversationIsOneBatch(boolean repeatsAnswers, boolean hasBranches, int together) {
+    Map<Bytes32, Transcript> texts = new HashMap<>();
     for (int turn = 0; turn < 32; turn++) {
       Bytes32 leaf = Keccak.hashUtf8("turn " + turn);
       int tokens = 100_000 + 500 * turn;
-      texts.put(leaf, IntStream.range(0, tokens).toArray());
+      int[] prompt = turn == 3 ? new int[tokens] : IntStream.range(0, tokens).toArray();
+      texts.put(leaf, transcript(prompt, repeatsAnswers ? tokens : 0));
       var entry = new RerunQueue.Entry(leaf, 1, RerunQueue.Cause.SELECTED, 1, tokens, Bytes32.ZERO);
       lane.addAll(Map.of(entry, FLOOD));
     }
-    Bytes32 stray = Keccak.hashUtf8("turn 3");
-    texts.computeIfPresent(stray, (_, text) -> new int[text.length]);
 
-    lane.startPasses(128, leaf -> Optional.ofNullable(texts.get(leaf)));
+    lane.startPasses(128, new SharedPrefixes(leaf -> Optional.ofNullable(texts.get(leaf)), hasBranches));
 
-    AuditCommittee.await("the batch").until(() -> running.size() >= 31);
-    assertThat(running).doesNotContain(stray);
-    ends.release(32);
-    AuditCommittee.await("all audits").until(() -> lane.size() == 0);
+    AuditCommittee.await("the batch").until(() -> running.size() >= together);
+    List<Bytes32> trial = addSized(FLOOD, 1, Long.MAX_VALUE, 100);
+    AuditCommittee.await("a trial beside the backlog").until(() -> running.containsAll(trial));
+    assertThat(running).hasSize(together + 1).doesNotContain(Keccak.hashUtf8("turn 3"));
+    ends.release(33);
+    AuditCommittee.await("all audits").until(() -> lane.unfinished().isEmpty());
   }
 
   @Test
   void aFloodFillsNoMoreThanOnePassAndAnotherProviderIsNext() {
-    lane.startPasses(8, RerunLaneTest::unrelated);
+    lane.startPasses(8, UNRELATED);
     var _ = add(FLOOD, 100, Optional.empty());
     AuditCommittee.await("a full pass").until(() -> running.size() == 8);
     List<Bytes32> other = add(TestDevice.PROVIDER, 1, Optional.empty());
     ends.release();
     AuditCommittee.await("the other provider").until(() -> running.containsAll(other));
     assertThat(running).hasSize(8);
-    assertThat(lane.size()).isEqualTo(100);
+    assertThat(lane.unfinished()).hasSize(100);
   }
 
   private List<Bytes32> addSized(Address provider, int count, long committedAt, long tokens) {
@@ -130,20 +136,20 @@ class RerunLaneTest {
       Address provider = TestDevice.key("flood " + i).address();
       var _ = addSized(provider, 200, committed ? 1 : Long.MAX_VALUE, tokens);
     }
-    lane.startPasses(128, RerunLaneTest::unrelated);
+    lane.startPasses(128, UNRELATED);
     AuditCommittee.await("the flood").until(() -> running.size() >= together);
     List<Bytes32> other = addSized(TestDevice.PROVIDER, 1, 5, 100);
     AuditCommittee.await("the other provider").until(() -> running.containsAll(other));
     assertThat(running).hasSize(together + 1);
 
     ends.release(1_001);
-    AuditCommittee.await("all audits").until(() -> lane.size() == 0);
+    AuditCommittee.await("all audits").until(() -> lane.unfinished().isEmpty());
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, Long.MAX_VALUE})
   void twentyOrdinaryAuditsStartTogether(long committedAt) {
-    lane.startPasses(128, RerunLaneTest::unrelated);
+    lane.startPasses(128, UNRELATED);
     List<Bytes32> audits = addSized(FLOOD, 20, committedAt, 1_500);
     AuditCommittee.await("all audits").until(() -> running.containsAll(audits));
   }

@@ -86,9 +86,9 @@ class RerunQueueTest {
     assertThat(running)
         .extracting(RerunQueue.Turn::provider)
         .containsExactly(FLOODER, TestDevice.PROVIDER, FLOODER);
-    assertThat(queue.size()).isEqualTo(3);
+    assertThat(queue.unfinished()).hasSize(3);
     running.forEach(turn -> queue.finish(turn, 1));
-    assertThat(queue.size()).isZero();
+    assertThat(queue.unfinished()).isEmpty();
   }
 
   @Test
@@ -112,7 +112,7 @@ class RerunQueueTest {
     queue.add(FLOODER, RerunQueue.Entry.takenOver(takenOver, COMMITTED_AT - 1));
     InferenceResponse own = add(FLOODER, 100, 1);
 
-    assertThat(queue.oldestCommitS()).hasValue(COMMITTED_AT);
+    assertThat(queue.unfinished()).filteredOn(RerunQueue.Entry::isOwnDuty).hasSize(1);
     assertThat(List.of(run(1), run(1), run(1)))
         .containsExactly(own.leaf(), takenOver.leaf(), early.leaf());
   }
