@@ -27,7 +27,7 @@ public record HttpLimits(
     return connections - connections / 8;
   }
 
-  /** Unfinished uploads in each of the three pools. */
+  /** One sender's unfinished uploads in each of the three pools. */
   int uploads() {
     return connections / 4;
   }

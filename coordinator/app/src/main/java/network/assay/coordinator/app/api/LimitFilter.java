@@ -43,7 +43,7 @@ public final class LimitFilter extends OncePerRequestFilter {
   private final Semaphore streams;
   private final BodyPool paid;
   private final BodyPool unpaid;
-  private final BodyPool other;
+  private final Upload.Pools otherRoutes;
   private final Payers payers;
   private final Optional<RateLimiter<String>> rate;
   private final ClientAddressResolver clients;
@@ -55,7 +55,8 @@ public final class LimitFilter extends OncePerRequestFilter {
     this.paid = new BodyPool("paid inference", paidBytes, limits.uploads(), clockMs);
     this.unpaid =
         new BodyPool("unpaid inference", limits.bufferedBytes(), limits.uploads(), clockMs);
-    this.other = new BodyPool("other requests", limits.bufferedBytes(), limits.uploads(), clockMs);
+    var other = new BodyPool("other requests", limits.bufferedBytes(), limits.uploads(), clockMs);
+    this.otherRoutes = new Upload.Pools(other, paid, X402_COPIES, new Semaphore(Integer.MAX_VALUE));
     this.payers = payers;
     this.rate =
         Optional.of(limits.perMinute())
@@ -76,14 +77,8 @@ public final class LimitFilter extends OncePerRequestFilter {
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws ServletException, IOException {
     boolean inference = isInference(request);
-    if (inference && !streams.tryAcquire()) {
-      String message =
-          "This coordinator holds too many streams (limits.connections). Retry shortly.";
-      refuse(response, new RequestRefused(503, "OVERLOADED", "", message), RETRY_AFTER_S);
-      return;
-    }
     int copies = request.getServletPath().equals(SIGNED) ? 1 : X402_COPIES;
-    var pools = new Upload.Pools(inference ? unpaid : other, paid, copies);
+    var pools = inference ? new Upload.Pools(unpaid, paid, copies, streams) : otherRoutes;
     try (Upload upload = Upload.attach(request, clients.key(request), pools, clockMs)) {
       if (inference) {
         payers.of(request).ifPresent(upload::paidBy);
@@ -95,8 +90,6 @@ public final class LimitFilter extends OncePerRequestFilter {
       }
     } catch (RequestRefused refusal) {
       refuse(response, refusal, RETRY_AFTER_S);
-    } finally {
-      streams.release(inference ? 1 : 0);
     }
   }
 

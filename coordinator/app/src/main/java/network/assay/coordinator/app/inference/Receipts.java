@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.coordinator.app.chain.Chain.ChainUnavailable;
 import network.assay.coordinator.app.inference.ReceiptStore.Tracked;
@@ -32,6 +33,9 @@ public final class Receipts {
 
   /** A reader gets the stored state if it is younger than this. */
   private static final long STATE_AGE_MAX_MS = 5_000;
+
+  /** A device's limit, and as much again for the difference between its clock and ours. */
+  private static final long REQUEST_AGE_MAX_S = 2 * InferenceRequest.CLOCK_SKEW_MAX_S;
 
   private static final int WINDOWS_CACHED_MAX = 1_024;
 
@@ -84,6 +88,12 @@ public final class Receipts {
       }
     }
     return store.find(id);
+  }
+
+  /** Whether a request can still buy an answer: it is fresh, and has no receipt. */
+  public boolean isAwaited(InferenceRequest request) {
+    return Math.abs(clockMs.getAsLong() / 1_000 - request.issuedAt()) <= REQUEST_AGE_MAX_S
+        && store.find(request.digest(chain.terms().domain())).isEmpty();
   }
 
   /** Stored receipts: the first ones unless they are pending, and the others in any state. */

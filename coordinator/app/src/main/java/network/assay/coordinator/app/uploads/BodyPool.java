@@ -6,7 +6,6 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import network.assay.oracle.inference.workload.RequestRefused;
 
 /**
@@ -20,7 +19,7 @@ public final class BodyPool {
   private final int uploadsMax;
   private final LongSupplier clockMs;
 
-  /** Oldest first. */
+  /** Oldest first. A displaced upload stays, because it holds a thread until its read returns. */
   private final Set<Lease> unfinished = new LinkedHashSet<>();
 
   private final Map<String, Long> completeBySender = new HashMap<>();
@@ -31,7 +30,7 @@ public final class BodyPool {
    * An empty pool.
    *
    * @param name tells a refused client which limit it met
-   * @param uploadsMax bounds unfinished uploads, because each holds a connection
+   * @param uploadsMax bounds a sender's unfinished uploads, because each holds a connection
    */
   public BodyPool(String name, long capacityBytes, int uploadsMax, LongSupplier clockMs) {
     this.name = name;
@@ -42,8 +41,8 @@ public final class BodyPool {
 
   /** Starts an upload. {@code onDisplaced} must free its memory without blocking. */
   synchronized Lease open(String sender, Runnable onDisplaced) {
-    if (unfinished.size() >= uploadsMax) {
-      displaceOne(_ -> true);
+    if (unfinished.stream().filter(lease -> lease.sender.equals(sender)).count() >= uploadsMax) {
+      throw overloaded();
     }
     Lease lease = new Lease(sender, onDisplaced);
     unfinished.add(lease);
@@ -54,16 +53,17 @@ public final class BodyPool {
    * Displaces the oldest upload of the sender with the largest sum of size times age. By size
    * alone, a busy client's burst would lose against stalled uploads from many addresses.
    */
-  private void displaceOne(Predicate<Lease> isCandidate) {
+  private void displaceOneFor(Lease growing) {
     long nowMs = clockMs.getAsLong();
     Map<String, Long> byteMs = new HashMap<>();
     unfinished.forEach(lease -> byteMs.merge(lease.sender, lease.byteMs(nowMs), Long::sum));
     Lease victim =
         unfinished.stream()
-            .filter(isCandidate)
+            .filter(lease -> lease.bytes > 0 || lease.equals(growing))
             .max(Comparator.comparingLong(lease -> byteMs.getOrDefault(lease.sender, 0L)))
             .orElseThrow();
-    victim.close();
+    victim.displaced = true;
+    victim.free();
     victim.onDisplaced.run();
   }
 
@@ -72,8 +72,8 @@ public final class BodyPool {
         503,
         "OVERLOADED",
         "",
-        "This coordinator has room for %d MB and %d uploads of %s, and your share is in use. Retry shortly."
-            .formatted(capacityBytes / 1_000_000, uploadsMax, name));
+        "This coordinator has room for %d MB of %s and %d uploads from each sender, and your share is in use. Retry shortly."
+            .formatted(capacityBytes / 1_000_000, name, uploadsMax));
   }
 
   /** The memory of one body. Its methods throw {@code OVERLOADED} once it is displaced. */
@@ -82,6 +82,7 @@ public final class BodyPool {
     private final Runnable onDisplaced;
     private final long startMs = clockMs.getAsLong();
     private long bytes;
+    private boolean displaced;
 
     private Lease(String sender, Runnable onDisplaced) {
       this.sender = sender;
@@ -89,36 +90,32 @@ public final class BodyPool {
     }
 
     private long byteMs(long nowMs) {
-      return (bytes + Upload.CHUNK_BYTES) * Math.max(1, nowMs - startMs);
+      return bytes * Math.max(1, nowMs - startMs);
     }
 
     /** Memory is charged as the bytes arrive, so announcing a large body reserves none. */
     void grow(long moreBytes) {
       synchronized (BodyPool.this) {
-        while (unfinished.contains(this) && usedBytes + moreBytes > capacityBytes) {
-          displaceOne(lease -> lease.bytes > 0 || lease.equals(this));
+        while (!displaced && usedBytes + moreBytes > capacityBytes) {
+          displaceOneFor(this);
         }
-        requireHeld();
-        bytes += moreBytes;
-        usedBytes += moreBytes;
-      }
-    }
-
-    void requireHeld() {
-      synchronized (BodyPool.this) {
-        if (!unfinished.contains(this)) {
+        if (displaced) {
           throw overloaded();
         }
+        bytes += moreBytes;
+        usedBytes += moreBytes;
       }
     }
 
     /** Keeps the memory until {@link #close}, unless the sender already has its share. */
     void complete() {
       synchronized (BodyPool.this) {
-        if (completeBySender.getOrDefault(sender, 0L) > capacityBytes - completeBytes) {
+        if (displaced
+            || completeBySender.getOrDefault(sender, 0L) > capacityBytes - completeBytes) {
+          displaced = true;
           close();
+          throw overloaded();
         }
-        requireHeld();
         unfinished.remove(this);
         addComplete(bytes);
       }
@@ -136,9 +133,13 @@ public final class BodyPool {
         if (!unfinished.remove(this)) {
           addComplete(-bytes);
         }
-        usedBytes -= bytes;
-        bytes = 0;
+        free();
       }
+    }
+
+    private void free() {
+      usedBytes -= bytes;
+      bytes = 0;
     }
   }
 }

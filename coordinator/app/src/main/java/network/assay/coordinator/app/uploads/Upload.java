@@ -3,7 +3,10 @@ package network.assay.coordinator.app.uploads;
 import com.google.protobuf.ByteString;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.Address;
@@ -16,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * once that is known. Only the request's thread calls it.
  */
 public final class Upload implements AutoCloseable {
-  static final int CHUNK_BYTES = 8 * 1024;
-
+  private static final int CHUNK_BYTES = 8 * 1024;
   private static final int HEAD_BYTES = 2 * 1024;
 
   /** A device would refuse an older request anyway. */
@@ -28,6 +30,7 @@ public final class Upload implements AutoCloseable {
   private final Pools pools;
   private final LongSupplier clockMs;
   private final long deadlineMs;
+  private final List<Runnable> releases = new ArrayList<>();
 
   /** Another thread replaces it to displace this upload, because a read cannot be interrupted. */
   private volatile ByteString.Output received = ByteString.newOutput();
@@ -41,8 +44,9 @@ public final class Upload implements AutoCloseable {
    * Where a route's bodies are charged.
    *
    * @param paidCopies how many copies of a body the route keeps while its answer runs
+   * @param streams only a complete body takes one, so stalled uploads cannot use them up
    */
-  public record Pools(BodyPool unpaid, BodyPool paid, int paidCopies) {}
+  public record Pools(BodyPool unpaid, BodyPool paid, int paidCopies, Semaphore streams) {}
 
   private Upload(HttpServletRequest request, String address, Pools pools, LongSupplier clockMs) {
     this.request = request;
@@ -66,8 +70,8 @@ public final class Upload implements AutoCloseable {
 
   /** The start of the body. It is not charged, so a request can prove its payer to a full pool. */
   public byte[] head() {
-    try (BodyPool.Lease waiting = pools.unpaid().open(address, () -> {})) {
-      read(HEAD_BYTES, _ -> waiting.requireHeld());
+    try (var _ = pools.unpaid().open(address, () -> {})) {
+      read(HEAD_BYTES, _ -> {});
     }
     return received.toByteString().toByteArray();
   }
@@ -80,6 +84,7 @@ public final class Upload implements AutoCloseable {
       long copies = isPaid() ? pools.paidCopies() : 1;
       held.grow(copies * received.size());
       read(bytesMax, count -> held.grow(copies * count));
+      takeStream();
       held.complete();
       completeBytes = received.size();
       body = received.toByteString().toByteArray();
@@ -88,11 +93,21 @@ public final class Upload implements AutoCloseable {
     return body;
   }
 
+  private void takeStream() {
+    if (!pools.streams().tryAcquire()) {
+      String message =
+          "This coordinator holds too many streams (limits.connections). Retry shortly.";
+      throw new RequestRefused(503, "OVERLOADED", "", message);
+    }
+    onClose(pools.streams()::release);
+  }
+
   private BodyPool.Lease openLease() {
     Runnable free = () -> received = ByteString.newOutput();
-    return payer == null
-        ? pools.unpaid().open(address, free)
-        : pools.paid().open(payer.hex(), free);
+    BodyPool.Lease opened =
+        payer == null ? pools.unpaid().open(address, free) : pools.paid().open(payer.hex(), free);
+    onClose(opened::close);
+    return opened;
   }
 
   private void read(int bytesMax, IntConsumer charge) {
@@ -120,15 +135,14 @@ public final class Upload implements AutoCloseable {
 
   /** Names the verified payer, and moves a body that has been read to that wallet's share. */
   public void paidBy(Address wallet) {
-    boolean moves = !isPaid() && lease != null;
+    BodyPool.Lease unpaid = isPaid() ? null : lease;
     payer = wallet;
-    if (moves) {
+    if (unpaid != null) {
       try {
         BodyPool.Lease paid = openLease();
         paid.grow((long) pools.paidCopies() * completeBytes);
         paid.complete();
-        close();
-        lease = paid;
+        unpaid.close();
       } catch (RequestRefused _) {
         // An x402 client has paid by now, so its request keeps the memory that it has.
       }
@@ -149,10 +163,13 @@ public final class Upload implements AutoCloseable {
     body = new byte[0];
   }
 
+  /** Runs {@code release} when the response has ended. */
+  public void onClose(Runnable release) {
+    releases.add(release);
+  }
+
   @Override
   public void close() {
-    if (lease != null) {
-      lease.close();
-    }
+    releases.forEach(Runnable::run);
   }
 }

@@ -11,6 +11,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -73,8 +74,18 @@ class LimitFilterTest {
       return ResponseEntity.status(503).build();
     }
 
+    @GetMapping("/v1/health")
+    ResponseEntity<Void> health() {
+      return ResponseEntity.ok().build();
+    }
+
     @GetMapping("/v1/**")
     ResponseEntity<Void> answer(HttpServletRequest request) throws InterruptedException {
+      try {
+        var _ = RequestBodies.bytes(request, 0);
+      } catch (RequestRefused refused) {
+        return ResponseEntity.status(refused.status()).build();
+      }
       if ("hold".equals(request.getQueryString())) {
         entered.release();
         release.await();
@@ -93,6 +104,26 @@ class LimitFilterTest {
       routes.release.countDown();
       assertThat(statuses).containsExactly(503, 200, 200);
       assertThat(streams).allMatch(stream -> stream.join().statusCode() == 200);
+    }
+  }
+
+  @Test
+  void stalledUploadsOfManyAddressesTakeNoStream() throws Exception {
+    try (var _ = start(600, "127.0.0.1");
+        http) {
+      String headers =
+          "POST %s HTTP/1.0\r\nX-Forwarded-For: 192.0.2.%d\r\nContent-Length: 2\r\n\r\n";
+      List<Socket> stalled = new ArrayList<>();
+      for (int i = 0; i < 7; i++) {
+        stalled.add(new Socket(InetAddress.getLoopbackAddress(), port));
+        stalled.getLast().getOutputStream().write(headers.formatted(CHAT, i).getBytes(UTF_8));
+      }
+      routes.entered.acquire(7);
+      int paid = status(CHAT + "?signed");
+      for (Socket socket : stalled) {
+        socket.close();
+      }
+      assertThat(paid).isEqualTo(200);
     }
   }
 

@@ -29,6 +29,8 @@ class BusyCoordinatorTest extends RigTest {
     URI url = rig.to("/v1/inference/requests").build().uri();
     Socket socket = new Socket(url.getHost(), url.getPort());
     sockets.add(socket);
+    // A large write then returns only once the server has read most of it.
+    socket.setSendBufferSize(128 * 1024);
     String headers =
         "POST %s HTTP/1.0\r\nContent-Length: %d\r\n\r\n"
             .formatted(url.getPath(), body.length() + 1);
@@ -48,18 +50,65 @@ class BusyCoordinatorTest extends RigTest {
         + " ".repeat(2_700_000);
   }
 
-  @Test
-  void unsignedUploadsDisplaceNoPaidOne() throws IOException {
-    InferenceRig.Buyer buyer = rig.buyer(rig.device(false));
+  private Socket stallLarge(Map<String, String> request) throws IOException {
+    return stall(padded(request));
+  }
+
+  private InferenceRig.Buyer punctualBuyer(FakeDevice device) {
+    InferenceRig.Buyer buyer = rig.buyer(device);
+    buyer.issuedAt = rig.clockMs.get() / 1_000;
+    return buyer;
+  }
+
+  private void overfillUnpaidPool(InferenceRig.Buyer buyer) throws IOException {
     Map<String, String> forged = buyer.request("forged", 0);
     forged.put("signature", buyer.request("other", 0).get("signature"));
-    Socket oldest = stall(padded(buyer.request("slow", 0)));
     for (int i = 0; i < 30; i++) {
-      stall(padded(forged));
+      stallLarge(forged);
     }
+  }
 
-    assertThat(finish(stall(padded(buyer.request("fast", 0))))).contains("event: result");
+  @Test
+  void unsignedUploadsDisplaceNoPaidOneNorItsRepeat() throws IOException {
+    FakeDevice device = rig.device(false);
+    InferenceRig.Buyer buyer = punctualBuyer(device);
+    Map<String, String> repeated = buyer.request("slow", 0);
+    device.behaviour = FakeDevice.Behaviour.ALWAYS_BUSY;
+    assertThat(finish(stallLarge(repeated))).contains("BUSY");
+    device.behaviour = FakeDevice.Behaviour.HONEST;
+    Socket oldest = stallLarge(repeated);
+    overfillUnpaidPool(buyer);
+
+    assertThat(finish(stallLarge(buyer.request("fast", 0)))).contains("event: result");
     assertThat(finish(oldest)).contains("event: result");
+  }
+
+  @Test
+  void copiedSignaturesGetNoPaidRoomAndRepeatsAreStillAnswered() throws IOException {
+    InferenceRig.Buyer buyer = punctualBuyer(rig.device(false));
+    Map<String, String> answered = buyer.request("answered", 0);
+    assertThat(finish(stallLarge(answered))).contains("event: result");
+    Map<String, String> running = buyer.request("running", 0);
+    Socket original = stallLarge(running);
+    buyer.issuedAt -= 241;
+    Map<String, String> old = buyer.request("old", 0);
+    List<Socket> copies = List.of(stallLarge(answered), stallLarge(running), stallLarge(old));
+    overfillUnpaidPool(buyer);
+
+    assertThat(copies).allSatisfy(copy -> assertThat(finish(copy)).contains("unpaid inference"));
+    assertThat(finish(stallLarge(running))).contains("event: result");
+    assertThat(finish(original)).contains("event: result");
+    assertThat(finish(stallLarge(answered))).contains("event: result");
+  }
+
+  @Test
+  void tenTeamsCanUploadAtOnceBesideSlowUploads() throws IOException {
+    InferenceRig.Buyer buyer = punctualBuyer(rig.device(false));
+    // An upload counts against its address until its head has arrived.
+    for (int i = 0; i < 24 + 639; i++) {
+      stall("");
+    }
+    assertThat(finish(stallLarge(buyer.request("last", 0)))).contains("event: result");
   }
 
   @Test

@@ -46,6 +46,16 @@ final class EchoWorkload implements Workload, RequestCodec {
               Map.of(),
               Map.of()));
 
+  private final String kind;
+
+  EchoWorkload() {
+    this("echo");
+  }
+
+  EchoWorkload(String kind) {
+    this.kind = kind;
+  }
+
   static byte[] body(String text, boolean stream) {
     return JsonMapper.shared()
         .writeValueAsBytes(new TreeMap<>(Map.of("model", NAME, "text", text, "stream", stream)));
@@ -61,7 +71,7 @@ final class EchoWorkload implements Workload, RequestCodec {
 
   @Override
   public String kind() {
-    return "echo";
+    return kind;
   }
 
   @Override

@@ -3,6 +3,7 @@ package network.assay.coordinator.app.inference;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import java.math.BigInteger;
 import java.net.URLEncoder;
 import java.util.List;
@@ -14,6 +15,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.wire.AuditedModels;
 import network.assay.coordinator.app.figures.History;
 import network.assay.coordinator.app.flow.FakeChain;
 import network.assay.coordinator.app.inference.InferenceRig.Reply;
@@ -23,6 +25,7 @@ import network.assay.oracle.inference.manifest.ModelKind;
 import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.inference.manifest.ReducedSetups;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,13 @@ class ExplorerTest extends RigTest {
   @BeforeAll
   void readTheFirstBlock() {
     new History(rig.database, new FakeChain()).at(1_000);
+  }
+
+  @AfterEach
+  void restoreModelsAndOracles() {
+    rig.market.listed = List.of(EchoWorkload.MODEL);
+    var _ = rig.module.models().reread();
+    rig.oracles.forEach(oracle -> oracle.questions = AuditedModels.getDefaultInstance());
   }
 
   private Reply open(String path) {
@@ -104,6 +114,37 @@ class ExplorerTest extends RigTest {
     String page = open("/explorer/models/" + EchoWorkload.MODEL.id()).raw().body();
 
     assertThat(page).contains("&lt;script&gt;").doesNotContain(MARKUP);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, false", "3, true"})
+  void offersAndPagesSayWhetherPrecisionIsEnforced(int drawingOracles, boolean enforced) {
+    Bytes32 model = offerCheckpointAtFull();
+    var draws = AuditedModels.newBuilder().addDrawsPenalties(ByteString.copyFrom(model.toArray()));
+    rig.oracles.subList(0, drawingOracles).forEach(oracle -> oracle.questions = draws.build());
+    rig.module.refreshOffers();
+
+    assertThat(rig.get("/v1/inference/offers").json().at("/offers/0/precisionEnforced"))
+        .hasToString(Boolean.toString(enforced));
+    String pages = open("/market").raw().body() + open("/explorer/models/" + model).raw().body();
+    assertThat(pages).contains("<small>full tier</small>");
+    assertThat(List.of("full tier, not enforced", "full tier is not enforced", ">not enforced<"))
+        .allMatch(caveat -> pages.contains(caveat) != enforced);
+  }
+
+  private Bytes32 offerCheckpointAtFull() {
+    Manifest.Source source = EchoWorkload.MODEL.manifest().source();
+    var manifest =
+        new Manifest(
+            "acme/full", "checkpoint", "fp8", 128, source, Map.of(), Map.of(), Map.of(), Map.of());
+    Bytes32 id = Keccak.hashUtf8(manifest.name());
+    rig.market.listed = List.of(new ListedModel(id, Address.ZERO, manifest));
+    var _ = rig.module.models().reread();
+    FakeDevice device = rig.connect();
+    var offer = device.offer(id, device.key, false).toBuilder().setRules(1).setTier("full");
+    device.hello(device.key, offer.build());
+    Awaitility.await().atMost(InferenceRig.TIMEOUT).until(() -> rig.isOffered(device));
+    return id;
   }
 
   @Test

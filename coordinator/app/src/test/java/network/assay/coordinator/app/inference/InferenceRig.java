@@ -91,7 +91,7 @@ final class InferenceRig implements AutoCloseable {
             new InferenceModule.Dependencies(
                 market,
                 database.jdbc(),
-                List.of(new EchoWorkload()),
+                List.of(new EchoWorkload(), new EchoWorkload("checkpoint")),
                 manifest -> new LocalModel(manifest, Map.of()),
                 () -> channels,
                 hello ->
@@ -267,6 +267,7 @@ final class InferenceRig implements AutoCloseable {
     final Secp256k1.PrivateKey signer = newKey();
     final InferenceSession session;
     final Bytes32 id;
+    long issuedAt = 7;
     private int requests;
 
     Buyer(FakeDevice device, TokenPrices prices, BigInteger budget, int lane) {
@@ -333,7 +334,7 @@ final class InferenceRig implements AutoCloseable {
       Payload payload =
           new Payload(Keccak.hashUtf8("salt " + requests), EchoWorkload.body(text, true));
       InferenceRequest request =
-          new InferenceRequest(id, payload.hash(), session.budget(), flags, 7);
+          new InferenceRequest(id, payload.hash(), session.budget(), flags, issuedAt);
       return new HashMap<>(
           Map.of(
               "request", Hex.encode(request.words()),

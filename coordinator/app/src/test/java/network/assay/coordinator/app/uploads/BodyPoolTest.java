@@ -26,10 +26,9 @@ class BodyPoolTest {
     IntStream.range(0, 64).forEach(i -> upload("stalled " + i, MB));
     nowMs.addAndGet(10_000);
 
-    var burst = IntStream.range(0, 64).mapToObj(_ -> upload("team", 534_000)).toList();
+    IntStream.range(0, 64).forEach(_ -> upload("team", 534_000));
 
-    burst.forEach(BodyPool.Lease::requireHeld);
-    assertThat(displaced).hasSize(35);
+    assertThat(displaced).hasSize(35).doesNotContain("team");
   }
 
   @Test
@@ -41,14 +40,19 @@ class BodyPoolTest {
     upload("large", MB).complete();
 
     assertThat(displaced).containsExactly("large");
-    assertThatThrownBy(oldest::complete).hasMessageContaining("64 MB and 100 uploads of tests");
+    assertThatThrownBy(oldest::complete).hasMessageContaining("64 MB");
   }
 
   @Test
-  void emptyUploadsAreBoundedToo() {
-    upload("team", 0);
-    IntStream.range(0, 200).forEach(_ -> upload("idle", 0));
-    assertThat(displaced).hasSize(101).containsOnly("idle");
+  void aDisplacedUploadCountsAgainstItsSenderUntilItsThreadReturns() {
+    BodyPool.Lease blocked = upload("idle", 64 * MB);
+    IntStream.range(0, 99).forEach(_ -> upload("idle", 0));
+    upload("team", MB).complete();
+    assertThat(displaced).containsExactly("idle");
+
+    assertThatThrownBy(() -> upload("idle", 0)).hasMessageContaining("100 uploads");
+    blocked.close();
+    upload("idle", 0).complete();
   }
 
   @Test

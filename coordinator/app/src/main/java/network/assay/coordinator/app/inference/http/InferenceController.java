@@ -57,9 +57,11 @@ public class InferenceController {
   private static final int OFFERS_MAX = 500;
 
   private final InferenceModule inference;
+  private final SessionPayers payers;
 
-  public InferenceController(InferenceModule inference) {
+  InferenceController(InferenceModule inference, SessionPayers payers) {
     this.inference = inference;
+    this.payers = payers;
   }
 
   @Operation(summary = "The inference market's terms and offers")
@@ -222,7 +224,7 @@ public class InferenceController {
         new SignedMessage<>(InferenceRequest.fromWords(words(body.request())), body.signature());
     byte[] payload = base64(body.payload(), "payload");
     if (!upload.isPaid()) {
-      inference.sessions().of(signed).payer().ifPresent(upload::paidBy);
+      payers.claim(signed, upload).flatMap(StoredSession::payer).ifPresent(upload::paidBy);
     }
     return new Decoded(signed, payload);
   }

@@ -2,6 +2,8 @@ package network.assay.coordinator.app.inference.http;
 
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Hex;
@@ -20,11 +22,11 @@ import org.springframework.dao.DataAccessException;
 
 /**
  * Finds the session that pays for a request, by a deposit's API key or by the signed request, which
- * proxies send before the payload. Anyone can copy a signature from a receipt, but an upload with
- * it is refused once it is complete, and is displaced before the wallet's newer ones if it stalls.
+ * proxies send before the payload.
  */
 final class SessionPayers implements Payers {
   private final InferenceModule inference;
+  private final Set<InferenceRequest> running = ConcurrentHashMap.newKeySet();
 
   SessionPayers(InferenceModule inference) {
     this.inference = inference;
@@ -33,10 +35,24 @@ final class SessionPayers implements Payers {
   @Override
   public Optional<Address> of(HttpServletRequest request) {
     if (request.getServletPath().equals("/v1/inference/requests")) {
-      byte[] head = Upload.of(request).head();
-      return wallet(() -> Optional.of(inference.sessions().of(signedRequest(head))));
+      Upload upload = Upload.of(request);
+      byte[] head = upload.head();
+      return wallet(() -> claim(signedRequest(head), upload));
     }
     return wallet(() -> inference.purchases().sessionOfKey(request.getHeader("Authorization")));
+  }
+
+  /**
+   * The session that pays for this upload. Signatures can be copied, so one counts only while it
+   * can buy an answer, and for one upload at a time. Other repeats are served as unpaid.
+   */
+  Optional<StoredSession> claim(SignedMessage<InferenceRequest> signed, Upload upload) {
+    StoredSession session = inference.sessions().of(signed);
+    if (!inference.receipts().isAwaited(signed.message()) || !running.add(signed.message())) {
+      return Optional.empty();
+    }
+    upload.onClose(() -> running.remove(signed.message()));
+    return Optional.of(session);
   }
 
   private static SignedMessage<InferenceRequest> signedRequest(byte[] head) {
