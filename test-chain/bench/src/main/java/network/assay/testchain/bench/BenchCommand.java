@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import network.assay.contracts.service.cli.CommandLines;
 import network.assay.testchain.bench.answers.AnswersBenchCommand;
 import network.assay.testchain.bench.attest.AttestBenchCommand;
+import network.assay.testchain.bench.busy.BusyBenchCommand;
 import network.assay.testchain.bench.cheats.CheatsBenchCommand;
 import network.assay.testchain.bench.economics.EconomicsBenchCommand;
 import network.assay.testchain.bench.explorer.ExplorerBenchCommand;
@@ -43,6 +44,7 @@ public final class BenchCommand {
         ExplorerBenchCommand.class,
         FootprintBenchCommand.class,
         AttestBenchCommand.class,
+        BusyBenchCommand.class,
         CheatsBenchCommand.class,
         InferenceBenchCommand.class,
         EnginesBenchCommand.class,

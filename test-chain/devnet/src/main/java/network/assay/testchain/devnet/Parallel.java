@@ -11,10 +11,10 @@ import java.util.concurrent.Future;
 /**
  * Runs tasks side by side and waits for all; the first failure is thrown once every task has ended.
  */
-final class Parallel {
+public final class Parallel {
   private Parallel() {}
 
-  static <T> List<T> all(List<Callable<T>> tasks) {
+  public static <T> List<T> all(List<Callable<T>> tasks) {
     List<T> results = new ArrayList<>();
     // Starting a role is CPU-bound, and virtual threads would not take turns.
     try (ExecutorService pool = Executors.newThreadPerTaskExecutor(Thread::new)) {

@@ -13,13 +13,13 @@ import java.util.stream.Stream;
  * The CPU times of processes in microseconds. They leave out the JIT compiler's, which ends after a
  * service's first hours.
  */
-final class CpuTimes {
+public final class CpuTimes {
   static final String RENDERER = "renderer";
 
   private CpuTimes() {}
 
   /** Of a process and its children. */
-  static long totalUs(ProcessHandle process) {
+  public static long totalUs(ProcessHandle process) {
     return Stream.concat(Stream.of(process), process.descendants())
         .mapToLong(CpuTimes::ownUs)
         .sum();

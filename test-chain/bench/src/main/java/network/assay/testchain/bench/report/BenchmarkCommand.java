@@ -28,6 +28,11 @@ public abstract class BenchmarkCommand implements Callable<Integer> {
   /** The folder is deleted afterwards, unless a network or a model failed and left its logs. */
   protected abstract BenchReport measure(Path folder) throws Exception;
 
+  /** Whether the folder is needed to explain this report. */
+  protected boolean keepsLogs(BenchReport report) {
+    return false;
+  }
+
   protected String text(BenchReport report) {
     return report.toText();
   }
@@ -49,7 +54,12 @@ public abstract class BenchmarkCommand implements Callable<Integer> {
     Path folder = Files.createTempDirectory("assay-bench-" + spec.name());
     boolean keepLogs = false;
     try {
-      return measure(folder);
+      BenchReport report = measure(folder);
+      keepLogs = keepsLogs(report);
+      if (keepLogs) {
+        err().println("The logs are in " + folder + ".");
+      }
+      return report;
     } catch (ModelException | DevnetException e) {
       keepLogs = true;
       throw new DevnetException(e.getMessage() + " The logs are in " + folder + ".", e);

@@ -1,0 +1,142 @@
+package network.assay.testchain.bench.busy.roles;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Executors;
+import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.service.KeyFiles;
+import network.assay.contracts.service.LoopbackPorts;
+import network.assay.testchain.bench.busy.standin.StandInEngine;
+import network.assay.testchain.bench.busy.standin.StandInReference;
+import network.assay.testchain.bench.busy.standin.WordCheckpoint;
+import network.assay.testchain.devnet.DevnetException;
+import network.assay.testchain.devnet.Parallel;
+import network.assay.testchain.devnet.Progress;
+import network.assay.testchain.devnet.TestChain;
+import tools.jackson.databind.JsonNode;
+
+/** A network of separate processes, set up as in docs/operate/testnet.md. */
+public final class Testnet implements AutoCloseable {
+  private static final int ORACLES = 4;
+
+  private final Path folder;
+  private final Deque<Runnable> closers = new ConcurrentLinkedDeque<>();
+  private final List<OracleRole> oracles = new ArrayList<>();
+  private final List<AgentRole> agents = new ArrayList<>();
+  private final List<ProxyRole> proxies = new ArrayList<>();
+  private final CoordinatorRole coordinator;
+  private final ProtocolTeam team;
+
+  /** Returns once every device sells at the tier {@code full}, and every proxy listens. */
+  public Testnet(Path folder, int deviceCount, int proxyCount, Progress progress)
+      throws IOException {
+    this.folder = folder;
+    // Under root, PostgreSQL runs as another user, who must reach its data.
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
+    try {
+      coordinator =
+          new CoordinatorRole(
+              process("coordinator"), LoopbackPorts.reserveRange(CoordinatorRole.PORTS));
+      createRoles(deviceCount, proxyCount);
+      progress.say("Deploying the testnet template in " + folder + ".");
+      team = deploy();
+      closers.push(team::close);
+      team.list(WordCheckpoint.create(folder.resolve("models")));
+      progress.say("Starting the roles, and waiting for offers at the tier full.");
+      startRoles();
+    } catch (IOException | RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  private void createRoles(int deviceCount, int proxyCount) throws IOException {
+    for (int i = 0; i < ORACLES; i++) {
+      StandInReference reference = new StandInReference();
+      closers.push(reference::close);
+      oracles.add(
+          new OracleRole(
+              process("oracle-" + i), reference, LoopbackPorts.reserveRange(OracleRole.PORTS)));
+    }
+    for (int i = 0; i < deviceCount; i++) {
+      StandInEngine engine = new StandInEngine();
+      closers.push(engine::close);
+      agents.add(new AgentRole(process("agent-" + i), engine, LoopbackPorts.reserve()));
+    }
+    for (int i = 0; i < proxyCount; i++) {
+      proxies.add(new ProxyRole(process("proxy-" + i), LoopbackPorts.reserve()));
+    }
+  }
+
+  private RoleProcess process(String name) throws IOException {
+    RoleProcess process = new RoleProcess(folder, name);
+    closers.push(process::close);
+    return process;
+  }
+
+  private ProtocolTeam deploy() throws IOException {
+    Secp256k1.PrivateKey deployer = KeyFiles.random();
+    TestChain chain =
+        TestChain.start(TestChain.Kind.ANVIL, folder.resolve("chain"), deployer.address());
+    closers.addLast(chain::close);
+    List<JsonNode> committee = oracles.stream().map(OracleRole::createKeys).toList();
+    return new ProtocolTeam(process("team"), deployer, chain.rpc(), committee);
+  }
+
+  private void startRoles() {
+    List<Runnable> operators = new ArrayList<>();
+    operators.add(() -> coordinator.start(team));
+    oracles.forEach(oracle -> operators.add(() -> oracle.start(team)));
+    runTogether(operators);
+    List<Runnable> users = new ArrayList<>();
+    agents.forEach(agent -> users.add(() -> agent.start(team, coordinator)));
+    proxies.forEach(proxy -> users.add(() -> proxy.start(team, coordinator)));
+    runTogether(users);
+  }
+
+  public void stopProxies() {
+    runTogether(proxies.stream().<Runnable>map(proxy -> proxy.process()::stop).toList());
+  }
+
+  private static void runTogether(List<Runnable> tasks) {
+    var _ = Parallel.all(tasks.stream().map(task -> Executors.callable(task, true)).toList());
+  }
+
+  /** The first device's, as the coordinator lists it. */
+  public JsonNode offer() {
+    return coordinator
+        .offerAtFull(agents.getFirst().process().account("device.key"))
+        .orElseThrow(() -> new DevnetException("The device has withdrawn its offer."));
+  }
+
+  public ProtocolTeam team() {
+    return team;
+  }
+
+  public CoordinatorRole coordinator() {
+    return coordinator;
+  }
+
+  public List<OracleRole> oracles() {
+    return oracles;
+  }
+
+  public List<AgentRole> agents() {
+    return agents;
+  }
+
+  public List<ProxyRole> proxies() {
+    return proxies;
+  }
+
+  @Override
+  public void close() {
+    closers.forEach(Runnable::run);
+  }
+}
