@@ -18,16 +18,7 @@ import network.assay.oracle.inference.routing.Router;
 final class AbsentOffers {
   private static final int OFFERS_MAX = 4_096;
 
-  private static final class Seen {
-    final Router.Target target;
-    final String name;
-    Optional<Instant> expectedUntil = Optional.empty();
-
-    Seen(ModelOffer offer) {
-      target = offer.target();
-      name = offer.name();
-    }
-  }
+  private record Seen(ModelOffer offer, Optional<Instant> expectedUntil) {}
 
   private final InferenceClient.Builder settings;
   private final Map<Router.Target, Seen> seen = BoundedMap.lru(OFFERS_MAX);
@@ -37,23 +28,22 @@ final class AbsentOffers {
   }
 
   synchronized void accepted(ModelOffer offer) {
-    seen.put(offer.target(), new Seen(offer));
+    seen.put(offer.target(), new Seen(offer, Optional.empty()));
   }
 
   /** Notes which devices offer a model now, on any terms. */
   synchronized void listed(String model, Set<Address> devices) {
     Optional<Instant> until = Optional.of(settings.clock.instant().plus(settings.restartWait));
     for (Seen each : of(model).toList()) {
-      each.expectedUntil =
-          devices.contains(each.target.device())
-              ? Optional.empty()
-              : each.expectedUntil.or(() -> until);
+      boolean isListed = devices.contains(each.offer.device());
+      Optional<Instant> expected = isListed ? Optional.empty() : each.expectedUntil.or(() -> until);
+      seen.put(each.offer.target(), new Seen(each.offer, expected));
     }
   }
 
-  synchronized boolean expects(String model, Predicate<Address> allowed) {
+  synchronized boolean expects(String model, Predicate<ModelOffer> allowed) {
     return of(model)
-        .filter(each -> allowed.test(each.target.device()))
+        .filter(each -> allowed.test(each.offer))
         .flatMap(each -> each.expectedUntil.stream())
         .anyMatch(settings.clock.instant()::isBefore);
   }
@@ -61,6 +51,7 @@ final class AbsentOffers {
   private Stream<Seen> of(String model) {
     return seen.values().stream()
         .filter(each ->
-            model.equalsIgnoreCase(each.name) || model.equalsIgnoreCase(each.target.model().hex()));
+            model.equalsIgnoreCase(each.offer.name())
+                || model.equalsIgnoreCase(each.offer.model().hex()));
   }
 }

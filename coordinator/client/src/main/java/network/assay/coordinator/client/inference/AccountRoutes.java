@@ -61,6 +61,7 @@ record AccountRoutes(InferenceClient client, String key) {
             .put("is_free_tier", false)
             .put("is_provisioning_key", false);
     client.storedText().diskWarning().ifPresent(warning -> data.put("warning", warning));
+    client.balanceNote().ifPresent(note -> data.put("note", note));
     LocalDate today = client.ledger().today();
     named()
         .ifPresent(named ->
@@ -84,6 +85,7 @@ record AccountRoutes(InferenceClient client, String key) {
         .putObject("data")
         .put("total_credits", Units.inDollars(credits))
         .put("total_usage", Units.inDollars(allowance.used()));
+    client.balanceNote().ifPresent(note -> answer.withObjectProperty("data").put("note", note));
     return answer;
   }
 
@@ -102,6 +104,7 @@ record AccountRoutes(InferenceClient client, String key) {
           "The proxy's wallet and budget can pay only " + Amounts.dollars(spendable) + ".");
     }
     client.storedText().diskWarning().ifPresent(reader::addNote);
+    client.balanceNote().ifPresent(reader::addNote);
     try {
       reader.addProxy(client.settings().folder);
       if (key.equals(NamedKey.OWNER)) {

@@ -34,7 +34,7 @@ record Attempt(
   private static final Duration QUEUE_TIME =
       Duration.ofSeconds(InferenceRequest.CLOCK_SKEW_MAX_S / 2);
 
-  Completion run() throws InterruptedException {
+  Completion run() {
     Optional<Exchange> earlier = purchase.retries().signed().unanswered(offer.device());
     if (earlier.isEmpty()) {
       return signAndSend();
@@ -59,7 +59,7 @@ record Attempt(
     return send(exchange);
   }
 
-  private Completion signAndSend() throws InterruptedException {
+  private Completion signAndSend() {
     Optional<RequestCodec> codec = purchase.codec(offer);
     codec.ifPresent(exact -> exact.usageMax(purchase.request().body()));
     BigInteger costMax = purchase.costMax(offer);

@@ -9,11 +9,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.contracts.service.Amounts;
+import network.assay.coordinator.client.keys.internal.Occupied;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestRefused;
 
@@ -44,6 +46,7 @@ final class Budget {
 
   private BigInteger spent = BigInteger.ZERO;
   private Instant refundExpectedUntil = Instant.MIN;
+  private CountDownLatch nextFinish = new CountDownLatch(1);
   private boolean stopped;
 
   Budget(BigInteger total, WalletFunds wallet, InstantSource clock) {
@@ -88,8 +91,8 @@ final class Budget {
   }
 
   /**
-   * Reserves {@code costMax} in a session for the offer, or all that is left if that is less. Waits
-   * while running requests hold what is missing.
+   * Reserves {@code costMax} in a session for the offer, or all that is left if that is less.
+   * Throws {@link Occupied} while running requests hold what is missing.
    *
    * @param devices how many share the budget
    * @param cheapest a dearer offer gets neither the last of the budget nor another session's part
@@ -100,8 +103,7 @@ final class Budget {
       BigInteger costMax,
       int devices,
       boolean cheapest,
-      Function<BigInteger, PaidSession> newSession)
-      throws InterruptedException {
+      Function<BigInteger, PaidSession> newSession) {
     if (total.compareTo(offer.terms().depositMin()) < 0) {
       throw Errors.budgetBelow(offer.terms().depositMin());
     }
@@ -124,7 +126,7 @@ final class Budget {
       // session.
       if ((isShort || free.compareTo(depositMin) < 0)
           && (isShort ? sessions.stream() : of(offer)).anyMatch(session -> session.running > 0)) {
-        wait();
+        throw occupied();
       } else if (room.signum() > 0 && (room.equals(left) || left.compareTo(depositMin) < 0)) {
         return take(roomiest.orElseThrow(), room);
       } else if (free.compareTo(depositMin) >= 0) {
@@ -145,17 +147,18 @@ final class Budget {
     return of(offer).map(session -> session.offer).filter(allowed).reduce((_, newer) -> newer);
   }
 
-  /** Reserves without a new session. Waits while running requests hold what is missing. */
-  synchronized Optional<Reservation> reserveInOpenSession(ModelOffer offer, BigInteger costMax)
-      throws InterruptedException {
-    while (!stopped) {
-      Optional<Reservation> reservation = takeFromOldest(offer, costMax);
-      if (reservation.isPresent() || of(offer).noneMatch(session -> session.running > 0)) {
-        return reservation;
-      }
-      wait();
+  /** Like {@link #reserve}, but without a new session. */
+  synchronized Reservation reserveInOpenSession(ModelOffer offer, BigInteger costMax) {
+    if (stopped) {
+      throw Errors.stopping();
     }
-    throw Errors.stopping();
+    boolean isInUse = of(offer).anyMatch(session -> session.running > 0);
+    return takeFromOldest(offer, costMax)
+        .orElseThrow(() -> isInUse ? occupied() : Errors.earlierPriceIsOver());
+  }
+
+  private Occupied occupied() {
+    return new Occupied("the budget or the wallet's balance", nextFinish);
   }
 
   private Optional<Reservation> takeFromOldest(ModelOffer offer, BigInteger costMax) {
@@ -253,10 +256,10 @@ final class Budget {
   }
 
   /** The same signed request runs again. Returns false if its session takes no more requests. */
-  synchronized boolean resume(Reservation reservation) throws InterruptedException {
+  synchronized boolean resume(Reservation reservation) {
     // Others may have taken its room since the refusal, and the device would end the session.
-    while (!stopped && reservation.lacksRoom() && reservation.session().running > 0) {
-      wait();
+    if (!stopped && reservation.lacksRoom() && reservation.session().running > 0) {
+      throw occupied();
     }
     if (stopped || reservation.session().retired) {
       return false;
@@ -270,7 +273,8 @@ final class Budget {
   synchronized void finish(Reservation reservation) {
     reservation.session().running--;
     reservation.session().lastUsed = clock.instant();
-    notifyAll();
+    nextFinish.countDown();
+    nextFinish = new CountDownLatch(1);
   }
 
   /** The device signed this cost, or the request was never signed and the cost is zero. */
@@ -278,7 +282,6 @@ final class Budget {
     if (reservation.become(Reservation.State.CHARGED)) {
       reservation.session().used = reservation.session().used.add(cost);
       spent = spent.add(cost);
-      notifyAll();
     }
   }
 
@@ -291,7 +294,6 @@ final class Budget {
   /** The coordinator says that the request was not served. */
   synchronized void refuse(Reservation reservation) {
     reservation.become(Reservation.State.REFUSED);
-    notifyAll();
   }
 
   /** No further request uses this session. */
@@ -302,7 +304,6 @@ final class Budget {
         refundExpectedUntil = clock.instant().plus(REFUND_TIME);
       }
       toClose.add(session);
-      notifyAll();
     }
   }
 
@@ -331,7 +332,6 @@ final class Budget {
     if (charge.isFinal() && sessions.remove(session)) {
       settled = settled.add(charge.most());
     }
-    notifyAll();
   }
 
   /** Takes an amount for a job, or returns a negative one. */
@@ -345,13 +345,11 @@ final class Budget {
               .formatted(Amounts.dollars(amount), Amounts.dollars(free())));
     }
     settled = settled.add(amount);
-    notifyAll();
   }
 
   /** Refuses all further reservations. */
   synchronized void stop() {
     stopped = true;
-    notifyAll();
   }
 
   private void retireIf(Predicate<PaidSession> condition) {

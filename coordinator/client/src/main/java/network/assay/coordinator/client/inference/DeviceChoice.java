@@ -99,7 +99,9 @@ final class DeviceChoice {
   Attempt attemptIn(Router.Slot slot) {
     client.newcomers().placed(slot.target(), newcomer);
     newcomer = Optional.empty();
-    ModelOffer offer = Objects.requireNonNull(offers.get(slot.target())).offer();
+    Listed listed = Objects.requireNonNull(offers.get(slot.target()));
+    client.offers().warnIfUnenforced(listed);
+    ModelOffer offer = listed.offer();
     boolean queues = choices == 1 || slot.isContested() || retries.wasFull(offer.device());
     return new Attempt(client, purchase, offer, slot, choices, queues);
   }
@@ -263,7 +265,7 @@ final class DeviceChoice {
     try {
       return limits.select(suitable, shape);
     } catch (RequestRefused none) {
-      throw missed(retries.lastFailure().orElse(none));
+      throw retries.isTemporary(none) ? none : missed(retries.lastFailure().orElse(none));
     }
   }
 

@@ -43,6 +43,7 @@ final class Errors {
   /** Whether the same call should succeed later. */
   static boolean isOverload(RequestRefused refused) {
     return refused.status() == 429
+        || refused.status() == 408
         || Set.of("OVERLOADED", "SESSION_OPENING", "TOO_MANY_REFUSALS").contains(refused.code());
   }
 
@@ -72,6 +73,7 @@ final class Errors {
   /** A device chooses its own codes, so every status that does not blame the request counts. */
   static boolean isDevicesFault(RequestRefused refused) {
     return endsSession(refused)
+        || refused.code().equals("PROMPT_REFUSED")
         || ((refused.status() > 500 || refused.status() == 429)
             && !Set.of(
                     COORDINATOR_UNREACHABLE,

@@ -13,7 +13,7 @@ record Funding(Purchase.Context client, ModelOffer offer, BigInteger costMax, in
   /**
    * See {@link Budget#reserve}. A deposit that the wallet cannot pay is followed by a smaller one.
    */
-  Reservation reserve(boolean cheapest) throws InterruptedException {
+  Reservation reserve(boolean cheapest) {
     BigInteger depositMin = costMax.max(offer.terms().depositMin());
     while (true) {
       if (!client.budget().hasRoom(offer, costMax)) {
@@ -32,12 +32,8 @@ record Funding(Purchase.Context client, ModelOffer offer, BigInteger costMax, in
     }
   }
 
-  Reservation reserveInOpenSession() throws InterruptedException {
-    return opened(
-        client
-            .budget()
-            .reserveInOpenSession(offer, costMax)
-            .orElseThrow(Errors::earlierPriceIsOver));
+  Reservation reserveInOpenSession() {
+    return opened(client.budget().reserveInOpenSession(offer, costMax));
   }
 
   void openNextIfDue() {

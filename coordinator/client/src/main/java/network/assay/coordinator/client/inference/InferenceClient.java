@@ -220,6 +220,13 @@ public final class InferenceClient implements AutoCloseable {
     return parts.budget().spendable();
   }
 
+  /** Present if {@link #spendable} could not count the wallet. */
+  Optional<String> balanceNote() {
+    return parts.wallet().isKnown()
+        ? Optional.empty()
+        : Optional.of("The wallet's balance is unknown without a working --rpc, and may be lower.");
+  }
+
   private void warnOfSmallFunds() {
     BigInteger spendable = spendable();
     if (spendable.compareTo(parts.budget().left()) < 0) {
@@ -412,8 +419,8 @@ public final class InferenceClient implements AutoCloseable {
     }
 
     /**
-     * How long requests wait for the only suitable offer after it has vanished, as it does while
-     * its agent restarts. By default they fail at once.
+     * How long requests wait for an unreachable coordinator, or for the only suitable offer after
+     * it has vanished. By default they wait for no restart.
      */
     public Builder restartWait(Duration time) {
       restartWait = time;

@@ -27,6 +27,7 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.support.PrintableText;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.routing.Router;
@@ -61,7 +62,8 @@ final class OfferSelector {
    *
    * @param hasEarlierPrices those of an open session, at which no new one can be opened
    */
-  record Listed(ModelOffer offer, int takenElsewhere, boolean hasEarlierPrices) {}
+  record Listed(
+      ModelOffer offer, int takenElsewhere, boolean hasEarlierPrices, boolean isUnenforced) {}
 
   /** The model that a name means. Empty if none was found. */
   private record Owner(Optional<Bytes32> id, Instant readAt) {}
@@ -78,6 +80,7 @@ final class OfferSelector {
       Collections.synchronizedMap(BoundedMap.lru(SPELLINGS_MAX));
 
   private final Set<Bytes32> acceptedEnclaves = ConcurrentHashMap.newKeySet();
+  private final Set<Bytes32> warnedOf = Collections.newSetFromMap(BoundedMap.lru(OFFERS_MAX));
   private volatile Instant checkedAt = Instant.EPOCH;
   private final AbsentOffers absent;
   private final Router router;
@@ -170,11 +173,11 @@ final class OfferSelector {
   private boolean isUsable(Listing known, String model, Predicate<Address> allowed) {
     return isYounger(known.readAt, LISTING_AGE_MAX)
         && (known.offers.stream().anyMatch(each -> allowed.test(each.offer.device()))
-            || expects(model, allowed));
+            || expects(model, offer -> allowed.test(offer.device())));
   }
 
   /** Whether an allowed device's offer has vanished so recently that it may return. */
-  boolean expects(String model, Predicate<Address> allowed) {
+  boolean expects(String model, Predicate<ModelOffer> allowed) {
     return absent.expects(model, allowed);
   }
 
@@ -237,7 +240,9 @@ final class OfferSelector {
     }
     return budget
         .ofOpenSession(listed.offer, withinLimit)
-        .map(earlier -> new Listed(listed.offer.atPricesOf(earlier), listed.takenElsewhere, true))
+        .map(earlier ->
+            new Listed(
+                listed.offer.atPricesOf(earlier), listed.takenElsewhere, true, listed.isUnenforced))
         .orElse(listed);
   }
 
@@ -343,10 +348,7 @@ final class OfferSelector {
           .path("offers")
           .valueStream()
           .limit(OFFERS_MAX)
-          .map(offer ->
-              withLoad(
-                  ModelOffer.parse(offer, listing),
-                  offer.path("freeSlots").asInt(Integer.MAX_VALUE)))
+          .map(offer -> withLoad(ModelOffer.parse(offer, listing), offer))
           .sorted(Comparator.comparing(Listed::offer, CHEAPEST_FIRST))
           .toList();
     } catch (ProtocolException | JacksonException | IllegalArgumentException e) {
@@ -354,14 +356,20 @@ final class OfferSelector {
     }
   }
 
-  private Listed withLoad(ModelOffer offer, int freeSlots) {
-    return new Listed(
-        offer,
-        Math.clamp(
-            (long) offer.slots() - freeSlots - router.figures(offer.target()).running(),
-            0,
-            offer.slots()),
-        false);
+  private Listed withLoad(ModelOffer offer, JsonNode entry) {
+    long freeSlots = entry.path("freeSlots").asInt(Integer.MAX_VALUE);
+    long taken = offer.slots() - freeSlots - router.figures(offer.target()).running();
+    boolean isUnenforced = !entry.path("precisionEnforced").asBoolean(true);
+    return new Listed(offer, Math.clamp(taken, 0, offer.slots()), false, isUnenforced);
+  }
+
+  /** Warns once for each model. */
+  synchronized void warnIfUnenforced(Listed listed) {
+    if (listed.isUnenforced && warnedOf.add(listed.offer.model())) {
+      settings.warnings.accept(
+          "The oracles do not enforce the precision of %s: a provider may sell less than the tier \"full\" without a penalty."
+              .formatted(PrintableText.of(listed.offer.name(), "?")));
+    }
   }
 
   private void requireOurNetwork(JsonNode listing) {

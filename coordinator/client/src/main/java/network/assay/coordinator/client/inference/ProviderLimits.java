@@ -92,21 +92,33 @@ final class ProviderLimits {
     if (provider.isAbsent()) {
       return offers;
     }
-    List<Listed> left =
-        keep(
-            offers, "only", offer -> provider.get("only").isAbsent() || only.contains(name(offer)));
-    left = keep(left, "ignore", offer -> !ignore.contains(name(offer)));
-    left = keep(left, "max_price", this::allowsPriceOf);
-    left =
-        keep(left, "order", offer -> fallsBack || order.isEmpty() || order.contains(name(offer)));
+    List<Listed> left = offers;
+    for (Filter filter : filters()) {
+      left = keep(left, filter.field, filter.allows);
+    }
     left = lowest(left, this::rank);
     if (!fallsBack && order.isEmpty()) {
-      pinned = pinned.isEmpty() ? name(left.getFirst().offer()) : pinned;
-      return keep(left, "allow_fallbacks", offer -> name(offer).equals(pinned));
+      pinned = name(left.getFirst().offer());
+      return List.of(left.getFirst());
     }
     return provider.get("sort").isAbsent()
         ? left
         : lowest(left, offer -> shape.costAt(offer.prices()));
+  }
+
+  private record Filter(String field, Predicate<ModelOffer> allows) {}
+
+  private List<Filter> filters() {
+    return List.of(
+        new Filter("only", offer -> provider.get("only").isAbsent() || only.contains(name(offer))),
+        new Filter("ignore", offer -> !ignore.contains(name(offer))),
+        new Filter("max_price", this::allowsPriceOf),
+        new Filter("order", offer -> fallsBack || order.isEmpty() || order.contains(name(offer))),
+        new Filter("allow_fallbacks", offer -> pinned.isEmpty() || name(offer).equals(pinned)));
+  }
+
+  boolean allows(ModelOffer offer) {
+    return filters().stream().allMatch(filter -> filter.allows.test(offer));
   }
 
   boolean allowsPriceOf(ModelOffer offer) {

@@ -112,6 +112,11 @@ final class ProxyCall implements ApiCall {
     reply.json(200, response);
   }
 
+  @Override
+  public void onSilence(Runnable sendEvent) {
+    reply.onSilence(sendEvent);
+  }
+
   void page(String html) {
     reply.page(html);
   }

@@ -9,7 +9,6 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRules;
-import network.assay.coordinator.client.keys.internal.KeyLedger;
 import network.assay.coordinator.client.keys.internal.NamedKey;
 import network.assay.oracle.inference.chat.request.internal.ThinkingBudget;
 import network.assay.oracle.inference.conversation.internal.Conversations;
@@ -98,7 +97,7 @@ final class Purchase {
     this.guidedChoice = GuidedChoice.translate(tree);
     boolean changed = tree.remove(ProviderLimits.FIELD) != null || guidedChoice.isPresent();
     this.model = tree.path("model").stringValue();
-    this.retries = new Retries(client, caller, model, given.device(), hasFallback);
+    this.retries = new Retries(client, caller, model, given.device(), limits, hasFallback);
     ApiRequest plain = changed ? given.withBody(tree) : given;
     PreparedRequest prepared =
         retries.run(() -> PreparedRequest.of(client, plain, tree, key(), this::ignore));
@@ -125,7 +124,7 @@ final class Purchase {
     this.shape = first.shape;
     this.pieces = first.pieces;
     this.thinkingBudget = Optional.empty();
-    this.retries = new Retries(client, caller, model, request.device(), false);
+    this.retries = new Retries(client, caller, model, request.device(), limits, false);
     this.choice = new DeviceChoice(client, this, limits, shape, pieces);
     choice.skipNewcomers();
   }
@@ -228,14 +227,11 @@ final class Purchase {
         return attempt(choice.attemptIn(slot));
       } catch (DeviceChoice.OnlyAsleep asleep) {
         choice.wake(asleep.offer);
-      } catch (KeyLedger.Occupied occupied) {
-        // The slot is closed by now, so a key that waits delays no other.
-        retries.awaitKey(occupied.amount());
       }
     }
   }
 
-  private Completion attempt(Attempt attempt) throws InterruptedException {
+  private Completion attempt(Attempt attempt) {
     try {
       Completion completion = attempt.run();
       client.sleepers().sold(attempt.offer());

@@ -17,12 +17,17 @@ final class Reply {
 
   private static final int HEADER_CHARS_MAX = 9_000;
 
+  /** Four minutes. Codex ignores comments, and disconnects after five minutes without an event. */
+  private static final int COMMENTS_PER_EVENT = 24;
+
   private final HttpServerResponse response;
   private final AtomicLong unread = new AtomicLong();
   private volatile boolean gone;
   private volatile boolean wantsEvents;
   private boolean streaming;
   private boolean sentRecently;
+  private int comments;
+  private volatile Runnable onSilence = () -> {};
 
   Reply(HttpServerResponse response) {
     this.response = response;
@@ -82,14 +87,28 @@ final class Reply {
   synchronized void event(String name, String data) {
     write((name.isEmpty() ? "" : "event: " + name + "\n") + "data: " + data + "\n\n");
     sentRecently = true;
+    comments = 0;
   }
 
-  /** Sends a comment if a stream has had no event since the last call. */
-  synchronized void keepAlive() {
-    if (wantsEvents && !sentRecently && !response.ended()) {
+  void onSilence(Runnable sendEvent) {
+    onSilence = sendEvent;
+  }
+
+  /** The event is sent outside this lock, because its writer takes its own lock first. */
+  void keepAlive() {
+    if (commentIfSilent() == COMMENTS_PER_EVENT) {
+      onSilence.run();
+    }
+  }
+
+  /** Returns the number of comments since the last event. */
+  private synchronized int commentIfSilent() {
+    if (wantsEvents && !sentRecently) {
       write(": keep-alive\n\n");
+      comments++;
     }
     sentRecently = false;
+    return comments;
   }
 
   synchronized void error(int status, ObjectNode body) {
@@ -110,6 +129,9 @@ final class Reply {
   }
 
   private void write(String text) {
+    if (response.ended()) {
+      return;
+    }
     if (!streaming) {
       streaming = true;
       response

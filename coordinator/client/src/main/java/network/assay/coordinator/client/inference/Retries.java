@@ -1,11 +1,12 @@
 package network.assay.coordinator.client.inference;
 
-import java.math.BigInteger;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.contracts.protocol.Address;
+import network.assay.coordinator.client.keys.internal.Occupied;
 import network.assay.oracle.inference.conversation.internal.Conversations;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestRefused;
@@ -35,13 +36,15 @@ final class Retries {
     CONTINUE,
     /** The next attempt may upload the prompt again, so the pauses grow. */
     BACK_OFF,
-    AWAIT_OFFER
+    AWAIT_OFFER,
+    RECONNECT
   }
 
   private final Purchase.Context client;
   private final Purchase.Caller caller;
   private final String model;
   private final Optional<Address> pinned;
+  private final ProviderLimits limits;
 
   /** A request with a further model to try waits for no device that has refused or vanished. */
   private final boolean hasFallback;
@@ -56,6 +59,8 @@ final class Retries {
   /** Empty if the step failed before it had chosen a device. */
   private Optional<Next> learned = Optional.empty();
 
+  private Instant outageStart = Instant.MIN;
+  private int reconnects;
   private int failures;
   private int unavailableRepeats;
   private int tooShort;
@@ -67,11 +72,13 @@ final class Retries {
       Purchase.Caller caller,
       String model,
       Optional<Address> pinned,
+      ProviderLimits limits,
       boolean hasFallback) {
     this.client = client;
     this.caller = caller;
     this.model = model;
     this.pinned = pinned;
+    this.limits = limits;
     this.hasFallback = hasFallback;
     this.backoff = new Backoff(client.settings(), WAIT_MAX);
     this.signed = new SignedRequests(client.settings().clock);
@@ -85,6 +92,10 @@ final class Retries {
         return step.run();
       } catch (RequestRefused refused) {
         prepareRetry(refused);
+      } catch (Occupied occupied) {
+        requireTime(
+            new RequestRefused(503, Router.BUSY, "", String.valueOf(occupied.getMessage())));
+        occupied.await();
       }
     }
   }
@@ -99,51 +110,62 @@ final class Retries {
     // earlier failure.
     boolean saysLess = refused.status() == 402 || refused.code().equals(Errors.REQUEST_EXPIRED);
     RequestRefused cause = lastFailure.filter(_ -> saysLess).orElse(refused);
-    if (backoff.isOver()) {
-      throw Errors.afterWaiting(cause, WAIT_MAX);
-    }
+    requireTime(cause);
     if (learned.isPresent()) {
       lastFailure = Optional.of(cause);
     }
-    if (next == Next.BACK_OFF) {
-      backoff.pause(client.api().retryAfter());
-    } else if (next == Next.AWAIT_OFFER) {
-      client.settings().sleep.sleep(POLL);
-    } else if (refused.code().equals(Errors.COORDINATOR_UNREACHABLE)) {
-      // A load balancer needs a moment to drop a replica that has died.
-      client.settings().sleep.sleep(RECONNECT_PAUSE.multipliedBy(1L << (failures - 1)));
+    reconnects = next == Next.RECONNECT ? reconnects + 1 : 0;
+    switch (next) {
+      case BACK_OFF -> backoff.pause(client.api().retryAfter());
+      case AWAIT_OFFER -> client.settings().sleep.sleep(POLL);
+      case RECONNECT -> awaitCoordinator(refused);
+      default -> {}
+    }
+  }
+
+  private void requireTime(RequestRefused cause) {
+    if (backoff.isOver()) {
+      throw Errors.afterWaiting(cause, WAIT_MAX);
+    }
+  }
+
+  /** The first pauses are short, because a load balancer soon drops a replica that has died. */
+  private void awaitCoordinator(RequestRefused refused) throws InterruptedException {
+    Instant now = client.settings().clock.instant();
+    Duration limit = client.settings().restartWait;
+    outageStart = reconnects == 1 ? now : outageStart;
+    if (reconnects < FAILURES_MAX) {
+      client.settings().sleep.sleep(RECONNECT_PAUSE.multipliedBy(1L << (reconnects - 1)));
+    } else if (now.isBefore(outageStart.plus(limit))) {
+      backoff.pause(Duration.ZERO);
+    } else {
+      throw limit.isZero() ? refused : Errors.afterWaiting(refused, limit);
     }
   }
 
   /** The search for an offer repeats the last failure once no offer is left. */
   private Next afterSearch(RequestRefused refused) {
-    if (lastFailure.equals(Optional.of(refused)) || !isTemporary(refused)) {
+    if (lastFailure.equals(Optional.of(refused))) {
       return Next.FAIL;
+    } else if (refused.code().equals(Errors.COORDINATOR_UNREACHABLE)) {
+      return Next.RECONNECT;
+    } else if (Errors.isOverload(refused)) {
+      return Next.BACK_OFF;
     }
-    return switch (refused.code()) {
-      case Errors.COORDINATOR_UNREACHABLE -> Next.RETRY;
-      case Errors.NO_OFFER -> Next.AWAIT_OFFER;
-      default -> Next.BACK_OFF;
-    };
+    boolean lacksOffer =
+        refused.code().equals(Errors.NO_OFFER) || refused.param().startsWith(ProviderLimits.FIELD);
+    return lacksOffer && !hasFallback && client.offers().expects(model, this::suits)
+        ? Next.AWAIT_OFFER
+        : Next.FAIL;
+  }
+
+  private boolean suits(ModelOffer offer) {
+    return allows(offer.device()) && limits.allows(offer);
   }
 
   /** Whether a failed search for an offer is worth repeating. */
   boolean isTemporary(RequestRefused refused) {
-    return refused.code().equals(Errors.NO_OFFER)
-        ? !hasFallback && client.offers().expects(model, this::allows)
-        : refused.code().equals(Errors.COORDINATOR_UNREACHABLE) || Errors.isOverload(refused);
-  }
-
-  /** Waits while the key's running requests hold what is missing of this amount. */
-  void awaitKey(BigInteger amount) throws InterruptedException {
-    while (!client.receipts().ledger().awaitRoom(caller.key(), amount, POLL)) {
-      caller.require();
-      if (backoff.isOver()) {
-        throw Errors.afterWaiting(
-            new RequestRefused(503, Router.BUSY, "", "The key's running requests hold its limit."),
-            WAIT_MAX);
-      }
-    }
+    return afterSearch(refused) != Next.FAIL;
   }
 
   /** Like {@link #learn}. A purchase wakes each device at most twice. */
@@ -216,7 +238,7 @@ final class Retries {
     Address device = attempt.offer().device();
     String code = refused.code();
     if (code.equals(Errors.REQUEST_EXPIRED) && lastFailure.isPresent()) {
-      return Next.CONTINUE;
+      return signed.unanswered(device).isEmpty() ? Next.CONTINUE : afterFull(attempt, refused);
     } else if (code.equals(Errors.INSUFFICIENT_FUNDS)
         && signed.unanswered(device).isEmpty()
         && client.budget().expectsFunds()) {
@@ -238,10 +260,18 @@ final class Retries {
       excluded.add(device);
       client.offers().forget(model);
       attempt.slot().fail();
-    } else if (!code.equals(Errors.COORDINATOR_UNREACHABLE)) {
-      return Next.FAIL;
+    } else {
+      return code.equals(Errors.COORDINATOR_UNREACHABLE) ? afterOutage(attempt) : Next.FAIL;
     }
     return Next.RETRY;
+  }
+
+  /** In a real outage, the listing would have failed by now. A device can imitate the code. */
+  private Next afterOutage(Attempt attempt) {
+    if (reconnects >= FAILURES_MAX) {
+      attempt.slot().fail();
+    }
+    return Next.RECONNECT;
   }
 
   boolean allows(Address device) {

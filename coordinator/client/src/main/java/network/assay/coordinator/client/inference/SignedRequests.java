@@ -3,8 +3,11 @@ package network.assay.coordinator.client.inference;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,14 +21,15 @@ import network.assay.oracle.inference.workload.RequestRefused;
  * it has refused. So a retry repeats the request that the device already has.
  */
 final class SignedRequests {
-  static final int MAX = 6;
+  private static final int MAX = 6;
+  private static final int RENEWALS_MAX = 4;
 
   private final Map<Address, Exchange> unanswered = new HashMap<>();
   private final InstantSource clock;
   private final Instant start;
   private final Set<Address> interrupted = new HashSet<>();
+  private final List<Address> recipients = new ArrayList<>();
   private boolean replaced;
-  private int count;
 
   SignedRequests(InstantSource clock) {
     this.clock = clock;
@@ -38,7 +42,7 @@ final class SignedRequests {
 
   void add(Address device, Exchange exchange) {
     unanswered.put(device, exchange);
-    count++;
+    recipients.add(device);
   }
 
   /**
@@ -64,7 +68,10 @@ final class SignedRequests {
     if (code.equals(Errors.COORDINATOR_UNREACHABLE)) {
       interrupted(device);
     }
-    if (code.equals(Errors.REQUEST_EXPIRED)
+    // A device could claim an expiry to collect signatures, so only this clock counts.
+    long nowS = clock.instant().getEpochSecond();
+    boolean isExpired = unanswered(device).filter(sent -> sent.isExpired(nowS)).isPresent();
+    if ((code.equals(Errors.REQUEST_EXPIRED) && isExpired)
         || code.equals(Conversations.NOT_CACHED)
         || Errors.TOO_EXPENSIVE.contains(code)
         || Errors.endsSession(refused)) {
@@ -74,11 +81,12 @@ final class SignedRequests {
 
   /**
    * Whether the device can be asked again without exceeding {@link #MAX}. Requests expire during a
-   * long wait, so each lifetime that passes allows one more.
+   * long wait, so each lifetime that passes allows one more in all, but none more for one device.
    */
   boolean allows(Address device) {
     long waitedS = Duration.between(start, clock.instant()).toSeconds();
+    long renewals = Math.min(waitedS / InferenceRequest.CLOCK_SKEW_MAX_S, RENEWALS_MAX);
     return unanswered.containsKey(device)
-        || count < MAX + waitedS / InferenceRequest.CLOCK_SKEW_MAX_S;
+        || (recipients.size() < MAX + renewals && Collections.frequency(recipients, device) < MAX);
   }
 }

@@ -30,7 +30,9 @@ final class StoredText {
   private final InferenceClient.Builder settings;
 
   /** Oldest first. Empty without a limit. */
-  private final SequencedMap<Path, Long> sizes = new LinkedHashMap<>();
+  private final SequencedMap<Path, Long> receipts = new LinkedHashMap<>();
+
+  private final SequencedMap<Path, Long> responses = new LinkedHashMap<>();
 
   private long bytes;
   private long growthBytes;
@@ -76,9 +78,13 @@ final class StoredText {
     return file.getFileName().toString().startsWith("resp_");
   }
 
+  private SequencedMap<Path, Long> sizes(Path file) {
+    return isResponse(file) ? responses : receipts;
+  }
+
   private synchronized void addEarlier(Found found) {
-    if (!sizes.containsKey(found.file)) {
-      sizes.putFirst(found.file, found.bytes);
+    if (!sizes(found.file).containsKey(found.file)) {
+      sizes(found.file).putFirst(found.file, found.bytes);
       bytes += found.bytes;
     }
   }
@@ -89,17 +95,17 @@ final class StoredText {
     growthBytes += Math.max(size, BLOCK_BYTES);
     if (settings.textBytesMax.isPresent()
         && size > BLOCK_BYTES
-        && sizes.putIfAbsent(file, size) == null) {
+        && sizes(file).putIfAbsent(file, size) == null) {
       bytes += size;
     }
   }
 
-  /** The oldest file, while the limit is exceeded. The caller removes its text. */
+  /** The next file to lose its text. Responses go last, because conversations need them. */
   synchronized Optional<Path> takeExcess() {
     if (bytes <= settings.textBytesMax.orElse(Long.MAX_VALUE)) {
       return Optional.empty();
     }
-    Map.Entry<Path, Long> oldest = sizes.pollFirstEntry();
+    Map.Entry<Path, Long> oldest = (receipts.isEmpty() ? responses : receipts).pollFirstEntry();
     bytes -= oldest.getValue();
     growthBytes -= oldest.getValue() - BLOCK_BYTES;
     return Optional.of(oldest.getKey());

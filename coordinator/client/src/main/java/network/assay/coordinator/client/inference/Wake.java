@@ -64,13 +64,11 @@ record Wake(Purchase.Context client, String model, ModelOffer offer, BigInteger 
         }
       } catch (RequestRefused _) {
         client.sleepers().pause(offer);
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
       }
     });
   }
 
-  private Reservation reserve(boolean isNeeded) throws InterruptedException {
+  private Reservation reserve(boolean isNeeded) {
     return new Funding(client, offer, costMax, 1).reserve(isNeeded);
   }
 

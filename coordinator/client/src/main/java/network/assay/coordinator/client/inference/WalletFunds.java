@@ -47,6 +47,10 @@ final class WalletFunds {
     return found;
   }
 
+  synchronized boolean isKnown() {
+    return balance.isPresent();
+  }
+
   synchronized void pay(PaidSession session) {
     paidSince.add(session);
     var _ = session.opened.thenRun(this::raiseDepositMax);

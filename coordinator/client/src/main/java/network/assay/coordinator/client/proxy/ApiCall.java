@@ -32,6 +32,9 @@ public interface ApiCall {
   /** Sends a server-sent event. The name may be empty. */
   void event(String name, String data);
 
+  /** Sets what another thread runs whenever the stream has had no event for minutes. */
+  default void onSilence(Runnable sendEvent) {}
+
   /** Sends the whole response. */
   void json(JsonNode body);
 

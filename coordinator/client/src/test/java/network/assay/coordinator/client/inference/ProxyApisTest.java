@@ -8,10 +8,14 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.contracts.service.Amounts;
@@ -496,5 +500,50 @@ class ProxyApisTest {
             "You spent <b>" + Amounts.dollars(client.spent()) + "</b>",
             "<th>acme/echo</th><td data-label=\"purchases\">2</td>",
             "height:100%");
+  }
+
+  /** Holds the answer back until two events of this name have arrived. */
+  private List<JsonNode> eventsAfterWaiting(String path, String fields, String name)
+      throws Exception {
+    var gate = new CompletableFuture<Boolean>().completeOnTimeout(false, 30, TimeUnit.SECONDS);
+    client.settings().keepAlivePeriod = Duration.ofMillis(5);
+    market.onRequest = _ -> gate.join();
+    String body = ("{'model':'acme/echo','stream':true," + fields + "}").replace('\'', '"');
+    HttpRequest request =
+        HttpRequest.newBuilder(proxy.baseUrl().resolve(path))
+            .POST(HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    List<JsonNode> events = new ArrayList<>();
+    try (Stream<String> lines = http.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+      lines
+          .filter(line -> line.startsWith("data: {"))
+          .forEach(line -> {
+            events.add(MarketApi.JSON.readTree(line.substring(6)));
+            if (joined(events, "/type").endsWith(name + name)) {
+              gate.complete(true);
+            }
+          });
+    }
+    assertThat(gate).isCompletedWithValue(true);
+    return events;
+  }
+
+  @Test
+  void aWaitingMessageSendsPings() throws Exception {
+    List<JsonNode> events = eventsAfterWaiting("/v1/messages", "'max_tokens':99," + HELLO, "ping");
+    assertThat(joined(events, "/delta/text")).isEqualTo("Hello.");
+  }
+
+  @Test
+  void aWaitingResponseStartsOnceAndKeepsItsId() throws Exception {
+    List<JsonNode> events =
+        eventsAfterWaiting("/v1/responses", "'input':'Go.'", "response.in_progress");
+    assertThat(joined(events, "/type")).startsWith("response.created").containsOnlyOnce("created");
+    JsonNode id = events.getFirst().at("/response/id");
+    assertThat(events.getLast().at("/response/id")).isEqualTo(id);
+    String receipt = events.getLast().at("/response/receipt").asString();
+    assertThat(client.receiptFolder().resolve(receipt + ".json")).exists();
+    assertThat(post("/responses", "'input':'More.','previous_response_id':" + id).statusCode())
+        .isEqualTo(200);
   }
 }

@@ -83,4 +83,13 @@ class SmallWalletTest {
       assertThat(client.complete(REQUEST).receipt().cost()).isEqualTo(100);
     }
   }
+
+  @Test
+  void withoutAChainTheBalanceIsReportedAsUnknown() throws IOException {
+    try (InferenceClient client = settings.open()) {
+      var account = new AccountRoutes(client, NamedKey.OWNER);
+      assertThat(List.of(account.describeKey(), account.credits(), account.usagePage()))
+          .allMatch(answer -> answer.toString().contains("balance is unknown"));
+    }
+  }
 }

@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceReceiptCheck;
 import network.assay.coordinator.client.keys.internal.NamedKey;
+import network.assay.coordinator.client.usage.internal.UsageReader;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +58,10 @@ class StoredTextTest {
       assertThat(InferenceReceiptCheck.problems(read(oldest))).isEmpty();
       assertThat(read(second).content()).isPresent();
       assertThat(read(third).content()).isPresent();
-      assertThat(response).doesNotExist();
+      assertThat(response).exists();
+    }
+    try (InferenceClient _ = settings.textMax(5_000).open()) {
+      await().until(() -> Files.notExists(response));
     }
   }
 
@@ -73,5 +78,16 @@ class StoredTextTest {
       assertThat(account.describeKey().at("/data/warning").asString()).contains("1000 MB free");
       assertThat(account.usagePage()).contains("1000 MB free");
     }
+  }
+
+  @Test
+  void usageDoesNotReadTheText() throws IOException {
+    try (InferenceClient client = settings.textMax(100_000).open()) {
+      Path file = buy(client);
+      Files.writeString(file, Files.readString(file).substring(0, 20_000));
+    }
+    var reader = new UsageReader(LocalDate.EPOCH);
+    reader.addProxy(settings.folder);
+    assertThat(reader.report().rows()).map(row -> row.totals().purchases()).containsExactly(1L);
   }
 }

@@ -49,6 +49,7 @@ class WaitingTest {
     "requests, 503, OVERLOADED",
     "requests, 429, TOO_MANY_REFUSALS",
     "requests, 429, RATE_LIMITED",
+    "requests, 408, UPLOAD_TIMEOUT",
     "offers, 429, HTTP_429",
     "sessions, 429, RATE_LIMITED",
     "sessions, 503, SESSION_OPENING"
@@ -72,15 +73,22 @@ class WaitingTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"BUSY", "OVERLOADED", "SESSION_OPENING", "INSUFFICIENT_FUNDS"})
-  void aFalseRefusalDoesNotKeepARequestFromAnotherOffer(String code) throws IOException {
+  @CsvSource({
+    "503, BUSY",
+    "503, OVERLOADED",
+    "503, SESSION_OPENING",
+    "503, INSUFFICIENT_FUNDS",
+    "400, PROMPT_REFUSED",
+    "502, COORDINATOR_UNREACHABLE"
+  })
+  void aRefusalDoesNotKeepARequestFromAnotherOffer(int status, String code) throws IOException {
     market.devices.add(market.dear);
     market.onRequest =
         _ -> {
           InferenceSession session =
               Objects.requireNonNull(market.sessions.get(market.requests.getLast().session()));
           if (session.device().equals(market.cheap.key.address())) {
-            throw new RequestRefused(503, code, "", "It is full.");
+            throw new RequestRefused(status, code, "", "It is full.");
           }
         };
     try (InferenceClient client = settings.open()) {
@@ -146,6 +154,86 @@ class WaitingTest {
 
       assertThat(answers).map(CompletableFuture::join).hasSize(8);
       assertThatThrownBy(start(client, "alice")::join).hasMessageContaining("has $0.0002 left");
+    }
+  }
+
+  @Test
+  void aCoordinatorIsWaitedForWithinTheRestartWait() throws IOException {
+    try (InferenceClient client = settings.open()) {
+      client.complete(REQUEST);
+      market.onRoute =
+          _ -> {
+            if (isWithinS(300)) {
+              throw new RequestRefused(502, Errors.COORDINATOR_UNREACHABLE, "", "It is down.");
+            }
+          };
+      assertThatThrownBy(() -> client.complete(REQUEST)).hasMessageContaining("3 minutes");
+      assertThat(client.complete(REQUEST).receipt().cost()).isEqualTo(100);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"only\":[\"%s\"]", "\"order\":[\"%s\"],\"allow_fallbacks\":false"})
+  void aRequestWaitsForTheOnlyDeviceThatItAllows(String limit) throws IOException {
+    market.devices.add(market.dear);
+    String device = market.cheap.key.address().hex();
+    String body = "{\"model\":\"acme/echo\",\"provider\":{" + limit.formatted(device) + "}}";
+    try (InferenceClient client = settings.open()) {
+      assertThat(client.offers()).hasSize(2);
+      market.devices.remove(market.cheap);
+      settings.sleep =
+          _ -> {
+            market.now = market.now.plusSeconds(100);
+            market.devices.add(market.cheap);
+          };
+      assertThat(client.complete(ApiRequest.of(EchoWorkload.ROUTE, body)).receipt().cost())
+          .isEqualTo(100);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"REQUEST_EXPIRED, 5", "NOT_CACHED, 6"})
+  void falseRefusalsGainFewSignatures(String code, int most) throws IOException {
+    market.onRequest =
+        _ -> {
+          boolean lies = market.requests.size() > 1 && market.requests.size() < 6;
+          throw new RequestRefused(lies ? 400 : 503, lies ? code : "BUSY", "", "Not now.");
+        };
+    try (InferenceClient client = settings.open()) {
+      assertThatThrownBy(() -> client.complete(REQUEST)).isInstanceOf(RequestRefused.class);
+      assertThat(Set.copyOf(market.requests).size()).isLessThanOrEqualTo(most);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"disconnected", "10 minutes"})
+  void aWaitForTheBudgetEnds(String reason) throws IOException {
+    var gate = new CompletableFuture<Void>();
+    market.pause = gate::join;
+    var checks = new AtomicInteger();
+    var caller =
+        new Purchase.Caller(
+            _ -> {},
+            () -> {},
+            () -> checks.incrementAndGet() > 3 && reason.equals("disconnected"),
+            _ -> {},
+            _ -> {},
+            _ -> {},
+            NamedKey.OWNER);
+    try (InferenceClient client = settings.budget(BigInteger.valueOf(400)).open()) {
+      CompletableFuture<Completion> first = start(client, NamedKey.OWNER);
+      await().until(() -> market.requests.size() == 1);
+      var second =
+          CompletableFuture.supplyAsync(
+              () -> client.buy(REQUEST, caller), Thread::startVirtualThread);
+      await().until(() -> checks.get() > 3);
+      market.now = market.now.plusSeconds(601);
+
+      assertThatThrownBy(second::join).hasMessageContaining(reason);
+      gate.complete(null);
+      first.join();
+    } finally {
+      gate.complete(null);
     }
   }
 

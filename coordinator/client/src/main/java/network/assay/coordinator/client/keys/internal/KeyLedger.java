@@ -3,14 +3,13 @@ package network.assay.coordinator.client.keys.internal;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Predicate;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
@@ -30,21 +29,6 @@ public final class KeyLedger {
     }
   }
 
-  /** The key's running requests hold what is missing of an amount. */
-  public static final class Occupied extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    private final BigInteger amount;
-
-    private Occupied(BigInteger amount) {
-      this.amount = amount;
-    }
-
-    public BigInteger amount() {
-      return amount;
-    }
-  }
-
   private record KeyDay(String key, LocalDate day) {}
 
   private final NamedKeys keys;
@@ -56,6 +40,8 @@ public final class KeyLedger {
 
   /** The key of each request that this process has sent and still waits for. */
   private final Map<Bytes32, String> running = new HashMap<>();
+
+  private CountDownLatch nextFinish = new CountDownLatch(1);
 
   public KeyLedger(Path proxyFolder, InstantSource clock) throws IOException {
     this.keys = new NamedKeys(proxyFolder);
@@ -140,25 +126,10 @@ public final class KeyLedger {
   }
 
   /** Throws {@link Occupied} or refuses, unless the amount fits now. */
-  public void requireRoom(String key, BigInteger amount) {
+  public synchronized void requireRoom(String key, BigInteger amount) {
     if (!key.equals(NamedKey.OWNER) && !hasRoom(active(key), amount)) {
-      throw new Occupied(amount);
+      throw new Occupied("the key's limit", nextFinish);
     }
-  }
-
-  /** Returns whether the amount came to fit within the timeout. */
-  public synchronized boolean awaitRoom(String name, BigInteger amount, Duration timeout)
-      throws InterruptedException {
-    NamedKey key = active(name);
-    long deadlineNs = System.nanoTime() + timeout.toNanos();
-    while (!hasRoom(key, amount)) {
-      long leftNs = deadlineNs - System.nanoTime();
-      if (leftNs <= 0) {
-        return false;
-      }
-      TimeUnit.NANOSECONDS.timedWait(this, leftNs);
-    }
-    return true;
   }
 
   /** Holds the maximum again for a repeat, unless it is still held or its cost is known. */
@@ -176,7 +147,8 @@ public final class KeyLedger {
   /** The request no longer runs. What it still holds is not worth waiting for. */
   public synchronized void finish(Bytes32 request) {
     running.remove(request);
-    notifyAll();
+    nextFinish.countDown();
+    nextFinish = new CountDownLatch(1);
   }
 
   /**

@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.YearMonth;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -77,6 +79,24 @@ public final class LedgerLog {
         }
       }
     }
+  }
+
+  /** Reads the last line of each request from this day on. Only unsettled ones stay in memory. */
+  public void readLatest(LocalDate from, Consumer<Line> reader) throws IOException {
+    Map<String, Line> unsettled = new HashMap<>();
+    read(
+        from,
+        line -> {
+          if (line.day().isBefore(from)) {
+            return;
+          }
+          unsettled.put(line.request(), line);
+          if (line.settled()) {
+            unsettled.remove(line.request());
+            reader.accept(line);
+          }
+        });
+    unsettled.values().forEach(reader);
   }
 
   /** A torn line is skipped: its request was never sent, or its earlier line still holds. */

@@ -26,6 +26,7 @@ public enum MessagesApi implements Api {
     }
     chat.put("max_tokens", call.request().get("max_tokens").integer(1, Integer.MAX_VALUE));
     MessageWriter writer = new MessageWriter(call, chat);
+    call.onSilence(() -> call.event("ping", "{\"type\":\"ping\"}"));
     writer.finish(Blocks.buy(call, chat, writer));
   }
 

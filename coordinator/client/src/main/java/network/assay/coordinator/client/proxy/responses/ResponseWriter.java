@@ -3,6 +3,7 @@ package network.assay.coordinator.client.proxy.responses;
 import java.time.Instant;
 import java.util.UUID;
 import java.util.stream.Stream;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.coordinator.client.proxy.Api;
 import network.assay.coordinator.client.proxy.ApiCall;
 import network.assay.coordinator.client.proxy.Blocks;
@@ -33,15 +34,37 @@ final class ResponseWriter implements Blocks.Writer {
   private final ArrayNode output = response.putArray("output");
   private String id = "";
   private int sequence;
+  private boolean waiting = true;
 
   ResponseWriter(ApiCall call, ResponsesRequest request) {
     this.call = call;
     this.request = request;
   }
 
+  /**
+   * OpenAI's libraries accept no event before "response.created", and some reject unknown types.
+   * During the answer, "response.in_progress" would replace what they have accumulated.
+   */
+  synchronized void keepAlive() {
+    if (id.isEmpty()) {
+      create(Keccak.hashUtf8(UUID.randomUUID().toString()).hex().substring(2));
+    } else if (waiting) {
+      send(typed("response.in_progress").set("response", response));
+    }
+  }
+
   @Override
-  public void start(String requestId) {
-    id = requestId;
+  public synchronized void start(String requestId) {
+    waiting = false;
+    if (id.isEmpty()) {
+      create(requestId);
+    } else {
+      response.put("receipt", "0x" + requestId);
+    }
+  }
+
+  private void create(String responseId) {
+    id = responseId;
     response
         .put("id", "resp_" + id)
         .put("created_at", Instant.now().getEpochSecond())
@@ -98,7 +121,7 @@ final class ResponseWriter implements Blocks.Writer {
   }
 
   @Override
-  public void answeredBy(String model, String provider) {
+  public synchronized void answeredBy(String model, String provider) {
     response.put("model", model).put("provider", provider);
   }
 
@@ -139,7 +162,8 @@ final class ResponseWriter implements Blocks.Writer {
    * OpenAI documents the error's fields at the top of the event, and its libraries read them under
    * "error".
    */
-  void fail(RequestRefused refused) {
+  synchronized void fail(RequestRefused refused) {
+    waiting = false;
     if (id.isEmpty()) {
       start(UUID.randomUUID().toString());
     }

@@ -18,6 +18,7 @@ public final class ResponsesApi implements Api {
   public void serve(ApiCall call) {
     ResponsesRequest request = new ResponsesRequest(call, store);
     ResponseWriter writer = new ResponseWriter(call, request);
+    call.onSilence(writer::keepAlive);
     boolean stores = call.request().get("store").flag(true);
     try {
       ObjectNode response = writer.complete(Blocks.buy(call, request.toChat(), writer));

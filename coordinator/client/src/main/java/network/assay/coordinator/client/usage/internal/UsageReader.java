@@ -1,8 +1,8 @@
 package network.assay.coordinator.client.usage.internal;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -17,9 +18,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.service.Amounts;
@@ -30,6 +35,7 @@ import network.assay.coordinator.client.KnownModels;
 import network.assay.coordinator.client.keys.internal.Allowance;
 import network.assay.coordinator.client.keys.internal.LedgerLog;
 import network.assay.coordinator.client.keys.internal.NamedKey;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.MappingIterator;
 import tools.jackson.dataformat.csv.CsvMapper;
 import tools.jackson.dataformat.csv.CsvSchema;
@@ -50,13 +56,13 @@ public final class UsageReader {
   private final int requestsMax;
   private final Queue<Bought> newest = new PriorityQueue<>(Comparator.comparing(Bought::time));
   private final List<Allowance> limits = new ArrayList<>();
-  private final Map<String, LedgerLog.Line> ledger = new HashMap<>();
   private final Map<Key, UsageTotals> sums = new HashMap<>();
 
   /** By model id. The receipt of an interrupted request has no text, and so no name. */
   private final Map<String, String> names = new HashMap<>();
 
   private final List<String> notes = new ArrayList<>();
+  private long unreadable;
 
   /** Counts the purchases from this day on, in UTC. */
   public UsageReader(LocalDate firstDay) {
@@ -72,9 +78,27 @@ public final class UsageReader {
 
   /** Adds a proxy's receipts, each under the key that its ledger names. */
   public void addProxy(Path folder) throws IOException {
-    new LedgerLog(folder).read(firstDay, line -> ledger.put(line.request(), line));
-    addReceipts(folder.resolve("receipts"));
-    ledger.clear();
+    Path receipts = folder.resolve("receipts");
+    LongStream.Builder inLedger = LongStream.builder();
+    Consumer<LedgerLog.Line> count =
+        line -> {
+          Path file = receipts.resolve(line.request() + ".json");
+          inLedger.add(fingerprint(file));
+          if (includes(line.key()) && Files.exists(file)) {
+            addReceipt(file, Optional.of(line));
+          }
+        };
+    new LedgerLog(folder).readLatest(firstDay, count);
+    long[] counted = inLedger.build().toArray();
+    Arrays.sort(counted);
+    addReceipts(
+        receipts,
+        file -> includes(NamedKey.OWNER) && Arrays.binarySearch(counted, fingerprint(file)) < 0);
+  }
+
+  /** A month can have millions of requests, so only eight bytes of each stay in memory. */
+  private static long fingerprint(Path file) {
+    return ByteBuffer.wrap(Keccak.hashUtf8(file.getFileName().toString()).toArray()).getLong();
   }
 
   public void addNote(String note) {
@@ -92,18 +116,16 @@ public final class UsageReader {
   }
 
   /** Reads one receipt at a time. A proxy may be writing to the folder. */
-  public void addReceipts(Path folder) throws IOException {
+  void addReceipts(Path folder, Predicate<Path> wanted) throws IOException {
     if (!Files.isDirectory(folder)) {
       notes.add("There are no inference receipts in " + folder + ".");
       return;
     }
-    long unreadable = 0;
+    long fromMs = firstDay.atStartOfDay().toInstant(ZoneOffset.UTC).toEpochMilli();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "0x*.json")) {
       for (Path file : files) {
-        try (InputStream in = Files.newInputStream(file)) {
-          add(InferenceReceipt.parse(in.readNBytes(InferenceReceipt.BYTES_MAX + 1)));
-        } catch (IOException | ProtocolException _) {
-          unreadable++;
+        if (wanted.test(file) && file.toFile().lastModified() >= fromMs) {
+          addReceipt(file, Optional.empty());
         }
       }
     }
@@ -113,23 +135,30 @@ public final class UsageReader {
     }
   }
 
-  private void add(InferenceReceipt receipt) {
-    Optional<LedgerLog.Line> line = Optional.ofNullable(ledger.get(receipt.id().hex()));
+  private void addReceipt(Path file, Optional<LedgerLog.Line> line) {
+    try {
+      add(ReceiptHead.read(file), line);
+    } catch (IOException | JacksonException | ProtocolException _) {
+      unreadable++;
+    }
+  }
+
+  private void add(ReceiptHead head, Optional<LedgerLog.Line> line) throws IOException {
+    InferenceReceipt receipt = head.receipt();
     String apiKey = line.map(LedgerLog.Line::key).orElse(NamedKey.OWNER);
     String model = receipt.session().model().hex();
+    line.ifPresent(known -> names.putIfAbsent(model, known.model()));
     if (!names.containsKey(model)) {
-      line.map(LedgerLog.Line::model)
-          .or(receipt::modelName)
-          .ifPresent(name -> names.put(model, name));
+      head.modelName().ifPresent(name -> names.put(model, name));
     }
     Instant time = Instant.ofEpochSecond(receipt.request().message().issuedAt());
     Key key =
         new Key(
             LocalDate.ofInstant(time, ZoneOffset.UTC), UsageReport.Kind.INFERENCE, model, apiKey);
-    if (key.day().isBefore(firstDay) || !includes(apiKey)) {
+    if (key.day().isBefore(firstDay)) {
       return;
     }
-    long cached = receipt.cachedTokens().orElse(line.map(LedgerLog.Line::cachedTokens).orElse(0L));
+    long cached = head.cachedTokens().orElse(line.map(LedgerLog.Line::cachedTokens).orElse(0L));
     if (cached == 0 && receipt.discount().signum() > 0 && !notes.contains(CACHED_UNKNOWN)) {
       notes.add(CACHED_UNKNOWN);
     }

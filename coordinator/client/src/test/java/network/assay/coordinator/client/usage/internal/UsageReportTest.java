@@ -95,7 +95,7 @@ class UsageReportTest {
     save(DAY, InferenceReceipt.AuditState.FAILED, Optional.of("acme/chat"));
     save(DAY.plusDays(1), InferenceReceipt.AuditState.UNCLAIMED, Optional.empty());
     Files.writeString(folder.resolve("0xtorn.json"), "{");
-    reader.addReceipts(folder);
+    reader.addReceipts(folder, _ -> true);
     reader.addJobs(
         """
         order,ordered_at,what,paid,refunded
@@ -120,7 +120,7 @@ class UsageReportTest {
   @Test
   void aNameStaysTextInEveryFormat() throws IOException {
     save(DAY, InferenceReceipt.AuditState.PENDING, Optional.of("=1,<img src=x>\u001b[2J"));
-    reader.addReceipts(folder);
+    reader.addReceipts(folder, _ -> true);
     UsageReport report = reader.report();
 
     assertThat(new UsageFormats(report).csv()).contains("\"'=1,<img src=x>?[2J\"");
@@ -130,7 +130,7 @@ class UsageReportTest {
 
   @Test
   void withoutPurchasesOrACoordinatorItSaysSo() throws IOException {
-    reader.addReceipts(folder.resolve("absent"));
+    reader.addReceipts(folder.resolve("absent"), _ -> true);
     reader.addJobs(URI.create("http://127.0.0.1:1"), Address.ZERO);
 
     assertThat(new UsageFormats(reader.report()).text())
