@@ -160,12 +160,7 @@ public final class InferenceClient implements AutoCloseable {
   }
 
   long inputTokens(ApiRequest request, String key) {
-    try {
-      return new ModelFallbacks(parts, request, caller(_ -> {}, key)).run(Purchase::count);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw Errors.stopping();
-    }
+    return new ModelFallbacks(parts, request, caller(_ -> {}, key)).run(Purchase::count);
   }
 
   Purchase.Caller caller(Consumer<ObjectNode> listener, String key) {
@@ -247,12 +242,7 @@ public final class InferenceClient implements AutoCloseable {
   }
 
   Completion buy(ApiRequest request, Purchase.Caller caller) {
-    try {
-      return new ModelFallbacks(parts, request, caller).run(Purchase::run);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw Errors.stopping();
-    }
+    return new ModelFallbacks(parts, request, caller).run(Purchase::run);
   }
 
   /** The receipt of a request, with the audit state that the coordinator reports now. */

@@ -34,12 +34,15 @@ final class ModelFallbacks {
     this.tree = (ObjectNode) PreparedRequest.parse(given.body());
   }
 
-  <T> T run(Action<T> action) throws InterruptedException {
+  <T> T run(Action<T> action) {
     Deque<String> names = new ArrayDeque<>(names());
     while (true) {
       try {
         String name = names.removeFirst();
         return attempt(name, !names.isEmpty(), action);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        throw Errors.stopping();
       } catch (RequestRefused refused) {
         if (names.isEmpty() || eventSent || !anotherModelCouldServe(refused)) {
           throw refused;

@@ -1,10 +1,10 @@
 package network.assay.coordinator.client.inference;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.client.keys.internal.Occupied;
 import network.assay.oracle.inference.conversation.internal.Conversations;
@@ -14,7 +14,6 @@ import network.assay.oracle.inference.workload.RequestRefused;
 /** Decides what follows each failure of one purchase: another attempt, a wait, or the error. */
 final class Retries {
   private static final int FAILURES_MAX = 6;
-  private static final Duration RECONNECT_PAUSE = Duration.ofMillis(100);
   private static final Duration POLL = Duration.ofSeconds(1);
 
   /** The timeout of OpenAI's clients. */
@@ -59,7 +58,6 @@ final class Retries {
   /** Empty if the step failed before it had chosen a device. */
   private Optional<Next> learned = Optional.empty();
 
-  private Instant outageStart = Instant.MIN;
   private int reconnects;
   private int failures;
   private int unavailableRepeats;
@@ -93,7 +91,7 @@ final class Retries {
       } catch (RequestRefused refused) {
         prepareRetry(refused);
       } catch (Occupied occupied) {
-        requireTime(
+        backoff.requireTime(
             new RequestRefused(503, Router.BUSY, "", String.valueOf(occupied.getMessage())));
         occupied.await();
       }
@@ -110,7 +108,7 @@ final class Retries {
     // earlier failure.
     boolean saysLess = refused.status() == 402 || refused.code().equals(Errors.REQUEST_EXPIRED);
     RequestRefused cause = lastFailure.filter(_ -> saysLess).orElse(refused);
-    requireTime(cause);
+    backoff.requireTime(cause);
     if (learned.isPresent()) {
       lastFailure = Optional.of(cause);
     }
@@ -118,28 +116,8 @@ final class Retries {
     switch (next) {
       case BACK_OFF -> backoff.pause(client.api().retryAfter());
       case AWAIT_OFFER -> client.settings().sleep.sleep(POLL);
-      case RECONNECT -> awaitCoordinator(refused);
+      case RECONNECT -> backoff.awaitCoordinator(reconnects, refused);
       default -> {}
-    }
-  }
-
-  private void requireTime(RequestRefused cause) {
-    if (backoff.isOver()) {
-      throw Errors.afterWaiting(cause, WAIT_MAX);
-    }
-  }
-
-  /** The first pauses are short, because a load balancer soon drops a replica that has died. */
-  private void awaitCoordinator(RequestRefused refused) throws InterruptedException {
-    Instant now = client.settings().clock.instant();
-    Duration limit = client.settings().restartWait;
-    outageStart = reconnects == 1 ? now : outageStart;
-    if (reconnects < FAILURES_MAX) {
-      client.settings().sleep.sleep(RECONNECT_PAUSE.multipliedBy(1L << (reconnects - 1)));
-    } else if (now.isBefore(outageStart.plus(limit))) {
-      backoff.pause(Duration.ZERO);
-    } else {
-      throw limit.isZero() ? refused : Errors.afterWaiting(refused, limit);
     }
   }
 
@@ -152,15 +130,12 @@ final class Retries {
     } else if (Errors.isOverload(refused)) {
       return Next.BACK_OFF;
     }
+    Predicate<ModelOffer> suits = offer -> allows(offer.device()) && limits.allows(offer);
     boolean lacksOffer =
         refused.code().equals(Errors.NO_OFFER) || refused.param().startsWith(ProviderLimits.FIELD);
-    return lacksOffer && !hasFallback && client.offers().expects(model, this::suits)
+    return lacksOffer && !hasFallback && client.offers().expects(model, suits)
         ? Next.AWAIT_OFFER
         : Next.FAIL;
-  }
-
-  private boolean suits(ModelOffer offer) {
-    return allows(offer.device()) && limits.allows(offer);
   }
 
   /** Whether a failed search for an offer is worth repeating. */
@@ -174,12 +149,12 @@ final class Retries {
   }
 
   private Next afterWake(ModelOffer offer, RequestRefused refused) {
+    client.offers().forget(model);
     if (Wake.isWorthRepeating(refused) && failedOnce.add(offer.device())) {
       return Next.RETRY;
     }
     if (Wake.isWorthRepeating(refused) || Errors.isDevicesFault(refused)) {
       client.sleepers().pause(offer);
-      client.offers().forget(model);
     } else if (!Errors.NO_MONEY.contains(refused.code())) {
       return Errors.isOverload(refused) ? Next.BACK_OFF : Next.FAIL;
     }
@@ -268,7 +243,7 @@ final class Retries {
 
   /** In a real outage, the listing would have failed by now. A device can imitate the code. */
   private Next afterOutage(Attempt attempt) {
-    if (reconnects >= FAILURES_MAX) {
+    if (reconnects > Backoff.QUICK_RECONNECTS) {
       attempt.slot().fail();
     }
     return Next.RECONNECT;

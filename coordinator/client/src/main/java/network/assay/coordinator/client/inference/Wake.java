@@ -35,7 +35,7 @@ record Wake(Purchase.Context client, String model, ModelOffer offer, BigInteger 
    * @param timeLeft of the request's whole wait
    */
   void await(Runnable requireCaller, Duration timeLeft) throws InterruptedException {
-    Reservation reservation = reserve(true);
+    Reservation reservation = new Funding(client, offer, costMax, 1).reserve(true);
     try {
       Instant sentAt = send(reservation.session());
       Instant deadline = client.sleepers().beginWait(offer, sentAt, waitLimit());
@@ -56,7 +56,7 @@ record Wake(Purchase.Context client, String model, ModelOffer offer, BigInteger 
   void startInBackground() {
     Thread.startVirtualThread(() -> {
       try {
-        Reservation reservation = reserve(false);
+        Reservation reservation = new Funding(client, offer, costMax, 1).reserve(false);
         try {
           Instant _ = send(reservation.session());
         } finally {
@@ -66,10 +66,6 @@ record Wake(Purchase.Context client, String model, ModelOffer offer, BigInteger 
         client.sleepers().pause(offer);
       }
     });
-  }
-
-  private Reservation reserve(boolean isNeeded) {
-    return new Funding(client, offer, costMax, 1).reserve(isNeeded);
   }
 
   /** Returns the time from which the device has kept the request waiting. */

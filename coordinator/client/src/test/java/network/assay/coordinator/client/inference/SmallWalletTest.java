@@ -7,9 +7,11 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Address;
@@ -90,6 +92,26 @@ class SmallWalletTest {
       var account = new AccountRoutes(client, NamedKey.OWNER);
       assertThat(List.of(account.describeKey(), account.credits(), account.usagePage()))
           .allMatch(answer -> answer.toString().contains("balance is unknown"));
+    }
+  }
+
+  @Test
+  void aWaitingRequestNoticesARefill() throws IOException {
+    var gate = new CompletableFuture<Void>();
+    market.pause = gate::join;
+    market.funds = 400;
+    settings.chain = Optional.of(new Chain());
+    try (InferenceClient client = settings.open()) {
+      Thread first = Thread.startVirtualThread(() -> client.complete(REQUEST));
+      await().until(() -> market.requests.size() == 1);
+      Thread second = Thread.startVirtualThread(() -> client.complete(REQUEST));
+      await().until(() -> Arrays.toString(second.getStackTrace()).contains("Occupied.await"));
+      market.funds = 2_000;
+      await().until(() -> market.requests.size() == 2);
+      gate.complete(null);
+      await().until(() -> !first.isAlive() && !second.isAlive());
+    } finally {
+      gate.complete(null);
     }
   }
 }
