@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("integration")
 class BusyBenchTest {
-  /** In so few turns, the restart costs a third of the discounts, and the sample can be empty. */
+  /** In so few turns, the sample can be empty, and cut answers cost many of the discounts. */
   private static final Set<String> GOALS_OF_LONG_RUNS =
       Set.of(TurnFigures.DISCOUNTED, Settlement.AUDITED);
 

@@ -11,13 +11,15 @@ import java.util.StringJoiner;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Answers as an oracle's reference server, which puts all waiting texts through one slow pass. */
 public final class StandInReference implements AutoCloseable {
-  // These two are the real server's values.
+  // These three are the real server's values.
   private static final int PASS_TOKENS_MAX = 1 << 19;
-  private static final Duration COLLECTING_TIME = Duration.ofSeconds(1);
+  private static final long QUIET_MIN_MS = 1_000;
+  private static final int TOKENS_PER_QUIET_MS = 20;
 
   private static final Duration WEIGHTS_TIME = Duration.ofSeconds(2);
   private static final Duration TOKEN_TIME = Duration.ofSeconds(1).dividedBy(20_000);
@@ -25,6 +27,7 @@ public final class StandInReference implements AutoCloseable {
   private final LoopbackServer server = new LoopbackServer();
   private final StandInRenderer renderer = new StandInRenderer();
   private final BlockingQueue<Text> waiting = new LinkedBlockingQueue<>();
+  private final List<Text> arrived = new ArrayList<>();
   private final AtomicLong passes = new AtomicLong();
   private final AtomicLong busyMs = new AtomicLong();
   private final Thread worker;
@@ -33,6 +36,10 @@ public final class StandInReference implements AutoCloseable {
     int length() {
       return request.tokens().length;
     }
+
+boolean isContinuedBy(Text other) {
+return request.isContinuedBy(other.request);
+}
   }
 
   public StandInReference() {
@@ -72,7 +79,8 @@ public final class StandInReference implements AutoCloseable {
     try {
       while (true) {
         List<Text> texts = collect();
-        Duration time = passTime(texts.stream().map(Text::request).toList());
+        long tokens = longestTurns(texts).stream().mapToLong(Text::length).sum();
+Duration time = WEIGHTS_TIME.plus(TOKEN_TIME.multipliedBy(tokens));
         Thread.sleep(time);
         passes.incrementAndGet();
         busyMs.addAndGet(time.toMillis());
@@ -83,25 +91,30 @@ public final class StandInReference implements AutoCloseable {
     }
   }
 
+  /** Like the real server, waits until no text arrives, and takes whole conversations. */
   private List<Text> collect() throws InterruptedException {
-    List<Text> texts = new ArrayList<>(List.of(waiting.take()));
-    Thread.sleep(COLLECTING_TIME);
-    int tokens = texts.getFirst().length();
-    while (!waiting.isEmpty() && tokens + waiting.element().length() <= PASS_TOKENS_MAX) {
-      texts.add(waiting.remove());
-      tokens += texts.getLast().length();
+    if (arrived.isEmpty()) {
+      arrived.add(waiting.take());
     }
+    long quietMs = QUIET_MIN_MS + arrived.getFirst().length() / TOKENS_PER_QUIET_MS;
+    for (Text next; (next = waiting.poll(quietMs, TimeUnit.MILLISECONDS)) != null; ) {
+      arrived.add(next);
+    }
+    List<Text> texts = new ArrayList<>();
+    long tokens = 0;
+    for (Text longest : longestTurns(arrived)) {
+      tokens += longest.length();
+      if (texts.isEmpty() || tokens <= PASS_TOKENS_MAX) {
+        arrived.stream().filter(text -> text.equals(longest) || text.isContinuedBy(longest)).forEach(texts::add);
+      }
+    }
+    arrived.removeAll(texts);
     return texts;
   }
 
   /** A text costs nothing if a longer one in the same pass starts with it. */
-  private static Duration passTime(List<TokenRequest> texts) {
-    long tokens =
-        texts.stream()
-            .filter(text -> texts.stream().noneMatch(text::isContinuedBy))
-            .mapToLong(text -> text.tokens().length)
-            .sum();
-    return WEIGHTS_TIME.plus(TOKEN_TIME.multipliedBy(tokens));
+  private static List<Text> longestTurns(List<Text> texts) {
+    return texts.stream().filter(text -> texts.stream().noneMatch(text::isContinuedBy)).toList();
   }
 
   public long passes() {
