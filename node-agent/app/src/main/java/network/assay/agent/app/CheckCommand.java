@@ -1,6 +1,7 @@
 package network.assay.agent.app;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import network.assay.agent.app.check.EngineChecks;
 import network.assay.agent.app.check.MachineReport;
 import network.assay.agent.app.check.OfferChecks;
 import network.assay.agent.app.check.Secrets;
+import network.assay.agent.app.check.TrialFunds;
 import network.assay.agent.app.host.LocalServer;
 import network.assay.agent.app.inference.InferenceConfig;
 import network.assay.agent.app.inference.ModelSelection;
@@ -172,8 +174,12 @@ final class CheckCommand implements Callable<Integer> {
 
   private Optional<ModelSelection> checkChain(LoadedAgent agent) {
     say("Checking the RPC endpoints.");
+    TrialFunds funds =
+        agent.providerKey().isPresent()
+            ? new TrialFunds(agent.provider(), agent.settings().stake())
+            : new TrialFunds(agent.deviceKey().address(), BigInteger.ZERO);
     ChainChecks chain =
-        ChainChecks.run(agent.settings().rpc(), agent.deployment(), agent.inference());
+        ChainChecks.run(agent.settings().rpc(), agent.deployment(), agent.inference(), funds);
     add(chain.findings());
     return chain.models();
   }

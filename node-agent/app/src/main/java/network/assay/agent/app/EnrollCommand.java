@@ -10,9 +10,11 @@ import java.util.concurrent.Callable;
 import network.assay.agent.app.chain.ChainTransactions;
 import network.assay.agent.app.chain.Onboarding;
 import network.assay.agent.app.inference.ContractMarket;
+import network.assay.agent.app.trial.TrialCost;
 import network.assay.agent.execute.PortException;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayErrors;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.SenderConfig;
@@ -118,8 +120,8 @@ final class EnrollCommand implements Callable<Integer> {
     String text =
         leave
             ? "Provider " + config.provider() + " has left the inference market."
-            : "Device %s is enrolled. Without the provider's key it pays the agent's gas, so send it some ETH."
-                .formatted(device);
+            : "Device %s is enrolled. Without the provider's key it pays the agent's gas, so send it some ETH, and %s for the deposit of trials."
+                .formatted(device, Units.dollars(TrialCost.ADVISED_BALANCE));
     spec.commandLine()
         .getOut()
         .println(

@@ -19,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import network.assay.agent.app.AgentSettings.OracleAt;
+import network.assay.agent.app.trial.TrialCost;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.chains.internal.RpcNeeds;
@@ -265,6 +266,7 @@ final class InitCommand implements Callable<Integer> {
             + " this machine with: assay agent check --config "
             + file);
     out.println(
-        "Fund the provider key with dollars and ETH, then run: assay agent up --config " + file);
+        "Fund the provider key with ETH and at least %s (the stake, and a cent for trials), then run: assay agent up --config %s"
+            .formatted(Amounts.dollars(stake.add(TrialCost.ADVISED_BALANCE)), file));
   }
 }

@@ -169,7 +169,7 @@ public final class TrialCommand implements Callable<Integer> {
     LocalModel local = ModelStore.standard().load(model.manifest(), this::say);
     say("Starting the engine");
     try (Engine started = engines.open(local, options)) {
-      return trial.answer(started, options.chat().tierOf(model.manifest()));
+      return trial.answer(started, options.chat().tierOf(model.manifest()), /* failedTokens= */ 0);
     }
   }
 

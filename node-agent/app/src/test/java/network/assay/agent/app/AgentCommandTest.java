@@ -53,7 +53,7 @@ class AgentCommandTest {
     LoadedAgent config = AgentSettings.load(file, Map.of());
     assertThat(config.deviceKey().address()).isNotEqualTo(config.provider());
     assertThat(out.toString())
-        .contains(config.deviceKey().address().hex(), config.provider().hex());
+        .contains(config.deviceKey().address().hex(), config.provider().hex(), "at least $10.01");
     assertThat(config.offer().deviceClass()).isEqualTo(Keccak.hashUtf8("cpu/x86-64"));
     assertThat(config.settings().dataFolder())
         .isEqualTo(file.toAbsolutePath().getParent().resolve("data"));

@@ -79,7 +79,7 @@ class InitialSizingTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"420000, 100, 64", "None, 3000, 11", "None, 10, 4", "None, None, 64"})
+  @CsvSource({"420000, 100, 64", "48000, 100, 11", "160, 10, 4", "None, 3000, 64"})
   void slotsFollowTheKvCache(String tokens, String blocks, int slots) {
     serve(
         "/metrics",

@@ -29,7 +29,7 @@ import network.assay.oracle.inference.manifest.ModelException;
 public record ChainChecks(List<Finding> findings, Optional<ModelSelection> models) {
   /** Stops at the first problem that hides the rest. */
   public static ChainChecks run(
-      List<URI> urls, Deployment at, Optional<InferenceConfig> inference) {
+      List<URI> urls, Deployment at, Optional<InferenceConfig> inference, TrialFunds funds) {
     List<Finding> found = new ArrayList<>();
     Optional<ModelSelection> models = Optional.empty();
     try {
@@ -42,7 +42,9 @@ public record ChainChecks(List<Finding> findings, Optional<ModelSelection> model
         found.addAll(RpcChecks.plan(rpc, RpcNeeds.Role.AGENT));
         found.add(contracts(rpc, at));
         if (inference.isPresent() && found.stream().noneMatch(Finding::stops)) {
-          ModelCatalog catalog = new ModelCatalog(new AssayContracts(rpc, at));
+          var contracts = new AssayContracts(rpc, at);
+          found.add(funds.check(contracts));
+          ModelCatalog catalog = new ModelCatalog(contracts);
           models =
               Optional.of(
                   ModelSelection.of(inference.get(), name -> catalog.select(List.of(name))));

@@ -36,6 +36,7 @@ final class EngineIdentity {
     VllmHttp http = new VllmHttp(server);
     return List.of(
         server.model().orElse(""),
+        http.cacheSetting("cache_dtype").orElse(""),
         http.get("/version").path("version").asString(""),
         http.get("/v1/models").findValuesAsString("root").toString());
   }

@@ -27,10 +27,7 @@ final class EngineTrials {
   private static final Duration WAKE_POLL = Duration.ofSeconds(10);
   private static final Duration RETRY_MAX = Duration.ofSeconds(30);
 
-  /**
-   * Each trial doubles the pause before the next, up to 21 hours. A passed one does too, because an
-   * engine may pass trials and still fail longer prompts.
-   */
+  /** Doubles with each further trial in a row that the oracles reject, up to 21 hours. */
   private static final Duration PAUSE_MIN = Duration.ofMinutes(10);
 
   private static final int DOUBLINGS_MAX = 7;
@@ -82,7 +79,7 @@ final class EngineTrials {
     private final InferenceConfig.Model entry;
     private Bytes32 engine = Bytes32.ZERO;
     private boolean wasReady;
-    private final AtomicInteger attempts = new AtomicInteger();
+    private final AtomicInteger rejections = new AtomicInteger();
     private volatile boolean running;
     private volatile Optional<String> failure = Optional.empty();
 
@@ -117,7 +114,7 @@ final class EngineTrials {
         Bytes32 found = EngineIdentity.of(entry, model.engine());
         if (!found.equals(engine)) {
           engine = found;
-          attempts.set(0);
+          rejections.set(0);
           guard.identify(id, found);
         }
       }
@@ -132,16 +129,16 @@ final class EngineTrials {
 
     /** The start is stored, so an agent that keeps crashing still pauses between trials. */
     private long dueMs() {
-      int doublings = Math.clamp(attempts.get() - 1L, 0, DOUBLINGS_MAX);
+      int doublings = Math.clamp(rejections.get() - 1L, 0, DOUBLINGS_MAX);
       return store.standing(id).sinceMs() + (PAUSE_MIN.toMillis() << doublings);
     }
 
     private void run(HostedModel model, Trials.Attempt attempt) throws InterruptedException {
       store.update(id, standing -> standing.tried(context.clock().wallMs()));
-      attempts.incrementAndGet();
       running = true;
       try {
         failure = attempt.audit(answer(model, attempt));
+        rejections.set(failure.isPresent() ? rejections.get() + 1 : 0);
       } catch (PortException | RuntimeException e) {
         failure = Optional.of(String.valueOf(e.getMessage()));
       } finally {
@@ -157,7 +154,7 @@ final class EngineTrials {
     private List<TrialAnswer> answer(HostedModel model, Trials.Attempt attempt) {
       try (Place _ = model.enter();
           Place _ = onDemand.beginAnswer(id)) {
-        return attempt.answer(model.engine());
+        return attempt.answer(model.engine(), store.failedTokens(id));
       }
     }
 

@@ -347,7 +347,11 @@ public final class InferenceService implements AutoCloseable {
       Bytes32 id = wanted.listing().id();
       Optional<String> obstacle = offers.obstacle(id).filter(_ -> !awaitsFirstTurn(id));
       Optional<HostedModel> model = models.find(id);
-      Stream.of(model.flatMap(guard::problem), model.flatMap(trials::progress), obstacle)
+      Stream.of(
+              model.flatMap(guard::problem),
+              model.flatMap(trials::progress),
+              guard.losses(id),
+              obstacle)
           .flatMap(Optional::stream)
           .forEach(why -> problems.add(wanted.listing().manifest().name() + ": " + why));
     }

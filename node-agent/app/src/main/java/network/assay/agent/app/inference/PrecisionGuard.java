@@ -32,6 +32,9 @@ final class PrecisionGuard {
   private static final String LOWERED =
       "Audits show that at least a quarter of the recent sales at \"full\" fail."
           + " That tier returns after a passed trial. Run the engine with the published weights and a 16-bit cache.";
+  private static final String COSTLY =
+      "Audits show that at least 5 % of the recent sales at \"full\" fail, which costs more than that share of the pay."
+          + " Check the engine's weights and cache, or set \"tier\" to \"reduced\".";
 
   private final Context context;
   private final HostedModels models;
@@ -94,6 +97,11 @@ final class PrecisionGuard {
     return causeOfTrial(model).or(() -> warnings.find(model.id()).filter(_ -> applies(model)));
   }
 
+  /** Reports failures that cost pay, but are too few to lower the tier. */
+  synchronized Optional<String> losses(Bytes32 model) {
+    return Optional.ofNullable(shares.get(model)).filter(FailureShare::isCostly).map(_ -> COSTLY);
+  }
+
   /** Why the model must not be sold at all. */
   Optional<String> obstacle(HostedModel model) {
     if (trialBeforeFull && applies(model) && !engines.containsKey(model.id())) {
@@ -113,7 +121,7 @@ final class PrecisionGuard {
     if (standing.isLowered()) {
       return Optional.of(LOWERED);
     }
-    boolean hasPassed = standing.passedEngine().equals(engines.get(model.id()));
+    boolean hasPassed = standing.engine().equals(engines.get(model.id()));
     return trialBeforeFull && !hasPassed ? Optional.of(UNTRIED) : Optional.empty();
   }
 
@@ -122,9 +130,12 @@ final class PrecisionGuard {
     engines.put(model, engine);
   }
 
-  /** Restores the tier. Failures of earlier sales no longer count. */
+  /** Restores the tier. Failures of earlier sales no longer count, nor do another engine's. */
   synchronized void passed(Bytes32 model, Bytes32 engine) {
     shares.remove(model);
+    if (!store.standing(model).engine().equals(engine)) {
+      store.forgetFailures(model);
+    }
     store.update(model, _ -> new Standing(engine, false, context.clock().wallMs()));
   }
 
@@ -142,14 +153,20 @@ final class PrecisionGuard {
     }
   }
 
-  /** Remembers the prompt of a response that f+1 oracles or the chain report as failed. */
-  void failed(ServedResponse served) {
+  /**
+   * Remembers the prompt of a response that f+1 oracles or the chain report as failed, unless a
+   * trial has passed since its sale.
+   */
+  synchronized void failed(ServedResponse served) {
+    Bytes32 id = served.session().model();
     Bytes32 request = served.response().request();
-    listing(served.session().model())
+    Standing standing = store.standing(id);
+    listing(id)
+        .filter(_ -> standing.isLowered() || served.servedMs() >= standing.sinceMs())
         .filter(model -> isAuditedAtFull(model, served.request()))
         .flatMap(model ->
             context.journal().content(request).map(content -> PromptHash.of(model, content)))
-        .ifPresent(prompt -> store.addFailure(prompt, request));
+        .ifPresent(prompt -> store.addFailure(id, prompt, served.response()));
   }
 
   /**
@@ -180,8 +197,16 @@ final class PrecisionGuard {
       }
     }
     if (share.isTooHigh()) {
-      store.update(model, known -> known.lowered(context.clock().wallMs()));
-      LOG.warn("{}: {}", listing.get().manifest().name(), LOWERED);
+      lower(listing.get(), standing);
     }
+  }
+
+  private void lower(ListedModel model, Standing standing) {
+    // With trialBeforeFull, only the engine that passed can have made the sales.
+    Bytes32 engine =
+        trialBeforeFull ? standing.engine() : engines.getOrDefault(model.id(), Bytes32.ZERO);
+    store.update(model.id(), _ -> new Standing(engine, true, context.clock().wallMs()));
+    shares.remove(model.id());
+    LOG.warn("{}: {}", model.manifest().name(), LOWERED);
   }
 }

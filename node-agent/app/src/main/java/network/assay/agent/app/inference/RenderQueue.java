@@ -1,7 +1,12 @@
 package network.assay.agent.app.inference;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.SequencedMap;
 import java.util.concurrent.CountDownLatch;
@@ -9,21 +14,24 @@ import java.util.concurrent.TimeUnit;
 import network.assay.contracts.protocol.Address;
 
 /**
- * Lets wallets take turns at a model's renderer or tokenizer. A wallet's next request waits for at
- * most one waiting request of each other wallet. {@link HostedModel#enter} bounds the queue.
+ * Shares a model's renderer or tokenizer. A free worker goes to the waiting wallet that holds the
+ * fewest, so slow requests win no larger share. {@link HostedModel#enter} bounds the queue.
  * Thread-safe.
  */
 final class RenderQueue {
   /** Above the minute after which a renderer gives up on the requests that hold its workers. */
   private static final long WAIT_MAX_S = 90;
 
-  /** The first wallet is next. */
+  /** Of wallets that hold equally many workers, the first is next. */
   private final SequencedMap<Address, Queue<CountDownLatch>> waiting = new LinkedHashMap<>();
 
-  private int freeWorkers;
+  /** The wallet of each busy worker. */
+  private final List<Address> holders = new ArrayList<>();
+
+  private final int workers;
 
   RenderQueue(int workers) {
-    this.freeWorkers = workers;
+    this.workers = workers;
   }
 
   /**
@@ -57,7 +65,7 @@ final class RenderQueue {
   private synchronized void leave(Address wallet, CountDownLatch turn) {
     Queue<CountDownLatch> turns = waiting.get(wallet);
     if (turns == null || !turns.remove(turn)) {
-      freeWorkers++;
+      holders.remove(wallet);
       startNext();
     } else if (turns.isEmpty()) {
       waiting.remove(wallet);
@@ -65,12 +73,16 @@ final class RenderQueue {
   }
 
   private void startNext() {
-    if (freeWorkers > 0 && !waiting.isEmpty()) {
-      freeWorkers--;
-      var next = waiting.pollFirstEntry();
-      next.getValue().remove().countDown();
-      if (!next.getValue().isEmpty()) {
-        waiting.putLast(next.getKey(), next.getValue());
+    if (holders.size() < workers && !waiting.isEmpty()) {
+      Address next =
+          Collections.min(
+              waiting.keySet(),
+              Comparator.comparingInt(wallet -> Collections.frequency(holders, wallet)));
+      holders.add(next);
+      Queue<CountDownLatch> turns = Objects.requireNonNull(waiting.remove(next));
+      turns.remove().countDown();
+      if (!turns.isEmpty()) {
+        waiting.putLast(next, turns);
       }
     }
   }

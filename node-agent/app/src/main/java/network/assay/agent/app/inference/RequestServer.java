@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RequestServer {
   private static final Logger LOG = LoggerFactory.getLogger(RequestServer.class);
+  private static final Usage ONE_TOKEN = new Usage(1, 0);
 
   private final Context context;
   private final Offers offers;
@@ -170,6 +171,9 @@ final class RequestServer {
         call.request()
             .turn()
             .map(_ -> new TurnBilling(model, call, payload, context.monotonicMs()));
+    budgets
+        .reserve(call.request().session(), call.session().budget(), costMax(call, ONE_TOKEN))
+        .close();
     Usage usageMax =
         confidential(call, () -> model.usageMax(work, call.session().consumer(), cancelled));
     guard.requireUnfailed(model, call.request(), work);

@@ -72,13 +72,16 @@ final class ServedTurns {
     }
   }
 
+  /** A conversation's last turn. */
+  private record Latest(Served turn, boolean isFirst) {}
+
   /** One consumer's turns, each kind with its oldest first. */
-  private static final class Turns {
+  private final class Turns {
     final Deque<Served> extended = new ArrayDeque<>();
-    final Deque<Served> latest = new ArrayDeque<>();
+    final Deque<Latest> latest = new ArrayDeque<>();
 
     Stream<Served> stream() {
-      return Stream.concat(extended.stream(), latest.stream());
+      return Stream.concat(extended.stream(), latest.stream().map(Latest::turn));
     }
 
     /** The latest turns go last, so no others outlive them. */
@@ -86,8 +89,21 @@ final class ServedTurns {
       return latest.isEmpty();
     }
 
-    Served removeFirst() {
-      return extended.isEmpty() ? latest.removeFirst() : extended.removeFirst();
+    /**
+     * The oldest conversation is usually due next, so it stays until it has been idle for half the
+     * lifetime. The newest goes instead, if possible one that has not been continued.
+     */
+    Served evict(long nowMs) {
+      if (!extended.isEmpty()) {
+        return extended.removeFirst();
+      }
+      if (nowMs - latest.getFirst().turn().servedMs() > 1_000L * terms.lifetimeS() / 2) {
+        return latest.removeFirst().turn();
+      }
+      Latest newest =
+          latest.reversed().stream().filter(Latest::isFirst).findFirst().orElse(latest.getLast());
+      latest.removeLastOccurrence(newest);
+      return newest.turn();
     }
   }
 
@@ -162,12 +178,14 @@ final class ServedTurns {
   synchronized void add(Address consumer, Served turn, Optional<Served> extended) {
     Turns turns = Objects.requireNonNullElseGet(byConsumer.remove(consumer), Turns::new);
     byConsumer.put(consumer, turns);
-    extended.filter(turns.latest::remove).ifPresent(turns.extended::addLast);
-    turns.latest.addLast(turn);
+    extended
+        .filter(earlier -> turns.latest.removeIf(each -> each.turn().equals(earlier)))
+        .ifPresent(turns.extended::addLast);
+    turns.latest.addLast(new Latest(turn, extended.isEmpty()));
     bytes += turn.bytes();
     while (turns.stream().count() > TURNS_PER_CONSUMER_MAX
         || turns.stream().mapToLong(each -> each.chain().tokens().length).sum() > tokensMax) {
-      bytes -= turns.removeFirst().bytes();
+      bytes -= turns.evict(turn.servedMs()).bytes();
     }
     makeRoom(turn.servedMs());
   }
@@ -176,13 +194,14 @@ final class ServedTurns {
   private void makeRoom(long nowMs) {
     for (Turns turns : byConsumer.values()) {
       while (bytes > bytesMax && !turns.extended.isEmpty()) {
-        bytes -= turns.removeFirst().bytes();
+        bytes -= turns.evict(nowMs).bytes();
       }
     }
     for (var consumers = byConsumer.values().iterator(); consumers.hasNext(); ) {
       Turns turns = consumers.next();
-      while (!turns.isEmpty() && (bytes > bytesMax || isExpired(turns.latest.getLast(), nowMs))) {
-        bytes -= turns.removeFirst().bytes();
+      while (!turns.isEmpty()
+          && (bytes > bytesMax || isExpired(turns.latest.getLast().turn(), nowMs))) {
+        bytes -= turns.evict(nowMs).bytes();
       }
       if (!turns.isEmpty()) {
         return;

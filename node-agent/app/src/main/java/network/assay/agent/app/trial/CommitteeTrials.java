@@ -44,8 +44,8 @@ public record CommitteeTrials(
             line -> LOG.info("Trial of {}: {}", model.manifest().name(), line));
     return new Attempt() {
       @Override
-      public List<TrialAnswer> answer(Engine engine) {
-        return trial.answer(engine, InferenceTier.FULL);
+      public List<TrialAnswer> answer(Engine engine, int failedTokens) {
+        return trial.answer(engine, InferenceTier.FULL, failedTokens);
       }
 
       @Override

@@ -64,7 +64,7 @@ public final class Trial {
   }
 
   /** Generates and signs one answer to each prompt. */
-  public List<TrialAnswer> answer(Engine engine, InferenceTier tier) {
+  public List<TrialAnswer> answer(Engine engine, InferenceTier tier, int failedTokens) {
     int contextTokens =
         Math.min(
             committee.contextTokens(),
@@ -73,14 +73,18 @@ public final class Trial {
                 .map(EngineProfile::contextTokens)
                 .orElse(model.manifest().contextTokens()));
     return Stream.of(TrialPrompt.values())
-        .map(prompt -> answer(engine, prompt, rules(tier), contextTokens))
+        .map(prompt -> answer(engine, prompt, rules(tier), contextTokens, failedTokens))
         .toList();
   }
 
   private TrialAnswer answer(
-      Engine engine, TrialPrompt prompt, InferenceRules rules, int contextTokens) {
+      Engine engine,
+      TrialPrompt prompt,
+      InferenceRules rules,
+      int contextTokens,
+      int failedTokens) {
     progress.accept("Generating an answer: " + prompt.label);
-    byte[] body = prompt.body(model.manifest().name(), engine.codec(), contextTokens);
+    byte[] body = prompt.body(model.manifest().name(), engine.codec(), contextTokens, failedTokens);
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       TrialSession.Draft draft = session.draft(engine, body, rules, contextTokens);
       if (draft.answer().usage().outputTokens() >= RatioReading.TOKENS_FOR_8_BITS) {
@@ -125,6 +129,9 @@ public final class Trial {
     BooleanSupplier isDecided =
         () -> answers.stream().allMatch(answer -> resultsOf(answer, audits).isDecided());
     pollUntil(audits, RequestedAudit::isFinished, isDecided, timeout);
+    if (!isDecided.getAsBoolean()) {
+      throw new PortException("UNDECIDED: too few oracles gave a result.");
+    }
     return report(answers, audits, InferenceTier.FULL, cost);
   }
 

@@ -15,6 +15,9 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record TrialCost(
     Address payer, BigInteger deposit, long gasLimit, BigInteger feePerGasMaxWei) {
+  /** One cent, in base units. It covers the deposit, which depends on the audit fee. */
+  public static final BigInteger ADVISED_BALANCE = BigInteger.valueOf(10_000);
+
   private static final int TRANSACTIONS = 2;
 
   BigInteger gasMaxWei() {

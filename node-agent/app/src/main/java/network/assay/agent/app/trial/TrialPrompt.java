@@ -30,12 +30,12 @@ enum TrialPrompt {
   }
 
   /** The OpenAI request. The long prompt is shortened until it and its answer fit the context. */
-  byte[] body(String model, RequestCodec codec, int contextTokens) {
+  byte[] body(String model, RequestCodec codec, int contextTokens, int failedTokens) {
+    int longTokens = Math.max(LONG_PROMPT_TOKENS, failedTokens);
     return switch (this) {
       case PROSE -> chat(model, "Write a long story about a busy harbour at dawn.");
       case CODE -> chat(model, "Write a Python class for a binary heap, and explain each method.");
-      case LONG ->
-          longest(model, codec, Math.min(LONG_PROMPT_TOKENS, contextTokens - ANSWER_TOKENS));
+      case LONG -> longest(model, codec, Math.min(longTokens, contextTokens - ANSWER_TOKENS));
     };
   }
 

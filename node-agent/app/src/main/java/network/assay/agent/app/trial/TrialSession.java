@@ -121,8 +121,9 @@ public final class TrialSession {
       return PaymentMethods.PRIOR_BALANCE;
     }
     throw new PortException(
-        "%s needs %s of tokens or vault credit for a deposit. Send it some, or pay with --key."
-            .formatted(payer.address(), Units.dollars(budget)));
+        "%s lacks the trial's deposit of %s, which stake cannot pay. Send it %s of tokens."
+            .formatted(
+                payer.address(), Units.dollars(budget), Units.dollars(TrialCost.ADVISED_BALANCE)));
   }
 
   Bytes32 id() {
@@ -215,7 +216,7 @@ public final class TrialSession {
     var cost = new TrialCost(payer.address(), terms.budget(), openingGas() * 3 / 2, fees.max());
     if (rpc.compareBalance(payer.address().hex()).compareTo(cost.gasMaxWei()) < 0) {
       throw new PortException(
-          "%s needs %s for gas. Send it some, or pay with --key."
+          "%s needs %s for the trial's gas. Send it some ETH."
               .formatted(payer.address(), Units.eth(cost.gasMaxWei())));
     }
     return cost;

@@ -10,9 +10,14 @@ import network.assay.oracle.inference.workload.Engine;
 public interface Trials {
   /** One trial. It needs the engine only for its first step, and pays only in its second. */
   interface Attempt {
-    List<TrialAnswer> answer(Engine engine);
+    /** The long prompt is about as long as those that failed, if that exceeds its usual length. */
+    List<TrialAnswer> answer(Engine engine, int failedTokens);
 
-    /** Returns why the oracles do not allow the tier {@code full}; empty if they do. */
+    /**
+     * Returns why the oracles do not allow the tier {@code full}; empty if they do.
+     *
+     * @throws PortException if they have not decided
+     */
     Optional<String> audit(List<TrialAnswer> answers) throws PortException, InterruptedException;
   }
 

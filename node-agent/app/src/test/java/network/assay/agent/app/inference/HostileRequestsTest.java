@@ -105,6 +105,24 @@ class HostileRequestsTest extends ProviderTestBase {
   }
 
   @Test
+  void aRequestThatCannotPayForOneTokenIsRefusedBeforeRendering() {
+    InferenceSession session = provider.open(30);
+    provider.engine.paused = true;
+    var running = provider.ask(session, "hi");
+    Provider.until("the reserved budget", () -> provider.engine.runs.get() == 1);
+    AtomicInteger renderings = new AtomicInteger();
+    provider.engine.onReading = renderings::incrementAndGet;
+
+    Payload payload = provider.payload("free");
+    var free = Provider.call(session, provider.request(session, payload, 0, 0), payload.toBytes());
+    assertThat(coordinator.send(free).error()).contains("AMOUNT_TOO_LOW");
+    assertThat(provider.ask(session, "more").error()).contains("SESSION_EXHAUSTED");
+    provider.engine.paused = false;
+    assertThat(running.last().hasResult()).isTrue();
+    assertThat(renderings).hasValue(0);
+  }
+
+  @Test
   void aRunTakes32AnswersAndRefusalsDoNotCount() {
     InferenceSession session = provider.open(1_000);
     assertThat(turn(session, 0, 0).error()).isEqualTo("503 DEVICE_UNAVAILABLE");

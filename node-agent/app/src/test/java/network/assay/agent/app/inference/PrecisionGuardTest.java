@@ -91,6 +91,7 @@ class PrecisionGuardTest extends ProviderTestBase {
   }
 
   private void fail(List<Bytes32> requests) {
+    long before = provider.service().status().failedAudits();
     for (Bytes32 request : requests) {
       report(0, request);
       report(1, request);
@@ -99,7 +100,7 @@ class PrecisionGuardTest extends ProviderTestBase {
         "the failures",
         () -> {
           market.skip(1);
-          return provider.service().status().failedAudits() == requests.size();
+          return provider.service().status().failedAudits() == before + requests.size();
         });
   }
 
@@ -203,6 +204,62 @@ class PrecisionGuardTest extends ProviderTestBase {
     market.skip(600);
     awaitTier("full");
     assertThat(tierAfterRestart()).isEqualTo("full");
+    assertThat(ask("prompt 1", 0).error()).isEqualTo("400 PROMPT_REFUSED");
+  }
+
+  private void lowerTier(String prompt) {
+    fail(sellSix(i -> prompt + i, 0));
+    market.skip(Provider.WINDOW_S);
+    awaitTier("reduced");
+  }
+
+  private void passTrial() {
+    provider.trials.passes = true;
+    market.skip(600);
+    awaitTier("full");
+  }
+
+  @Test
+  void aPassedTrialResetsThePause() {
+    start(true);
+    for (int round = 0; round < 3; round++) {
+      lowerTier("round " + round);
+      passTrial();
+    }
+  }
+
+  @Test
+  void anUndecidedTrialDoesNotLengthenThePause() {
+    provider.trialBeforeFull = true;
+    provider.trials.isUndecided = true;
+    start(true);
+    for (int trial = 1; trial <= 3; trial++) {
+      provider.awaitProblem("UNDECIDED " + trial);
+      market.skip(600);
+    }
+  }
+
+  @Test
+  void aChangedEngineIsTriedAtTheFailedLengthAndThenSellsTheFailedPrompts() {
+    start(true);
+    lowerTier("prompt ");
+    provider.engine.hardware = "Repaired GPU";
+    assertThat(tierAfterRestart()).isEqualTo("reduced");
+    passTrial();
+
+    assertThat(tierAfterRestart()).isEqualTo("full");
+    assertThat(ask("prompt 1", 0).last().hasResult()).isTrue();
+    assertThat(provider.trials.failedTokens).isEqualTo(10);
+  }
+
+  @Test
+  void healthReportsACostlyShareThatDoesNotLowerTheTier() {
+    start(true);
+    var sold = IntStream.range(0, 32).mapToObj(i -> ask("p" + i, 0).response().request()).toList();
+    fail(sold.subList(0, 7));
+    market.skip(Provider.WINDOW_S);
+    provider.awaitProblem("at least 5 %");
+    assertThat(ask("hi", 0).last().hasResult()).isTrue();
   }
 
   @Test

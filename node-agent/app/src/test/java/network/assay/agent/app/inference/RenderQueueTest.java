@@ -14,7 +14,7 @@ class RenderQueueTest {
   private static final Address TEAM = Provider.key("team").address();
   private static final Address OTHER = Provider.key("other").address();
 
-  private final RenderQueue queue = new RenderQueue(1);
+  private RenderQueue queue = new RenderQueue(1);
   private final List<Address> rendered = new CopyOnWriteArrayList<>();
 
   private Thread enqueue(Address wallet) {
@@ -29,6 +29,18 @@ class RenderQueueTest {
             });
     Provider.until("the wait", () -> thread.getState() == Thread.State.TIMED_WAITING);
     return thread;
+  }
+
+  @Test
+  void aFreeWorkerGoesToTheWalletThatHoldsTheFewest() throws InterruptedException {
+    queue = new RenderQueue(2);
+    try (Place _ = queue.enter(OTHER)) {
+      try (Place _ = queue.enter(OTHER)) {
+        List.of(OTHER, TEAM, TEAM).forEach(this::enqueue);
+      }
+      Provider.until("all renderings", () -> rendered.size() == 3);
+    }
+    assertThat(rendered).containsExactly(TEAM, TEAM, OTHER);
   }
 
   @Test

@@ -42,6 +42,7 @@ class ServedTurnsTest {
 
   private ServedTurns turns = new ServedTurns(new CacheTerms(10, 300), 250, Long.MAX_VALUE);
   private int requests;
+  private long servedMs;
 
   private SignedCall call(Address consumer, Bytes32 predecessor, long cachedPrice) {
     var session =
@@ -72,7 +73,7 @@ class ServedTurnsTest {
             Bytes32.ZERO,
             PHOTO,
             new StoredTurn(id, ByteString.EMPTY, ByteString.EMPTY, 0),
-            0);
+            servedMs);
     turns.add(ALICE, served, extended);
     return served;
   }
@@ -114,8 +115,28 @@ class ServedTurnsTest {
     assertThat(outcome(call(ALICE, first.id(), 10), PHOTO, 0)).isEqualTo("NOT_CACHED");
     assertThat(outcome(call(ALICE, other.id(), 10), PHOTO, 0)).isEqualTo("cached");
 
-    serve(Optional.empty());
-    assertThat(outcome(call(ALICE, other.id(), 10), PHOTO, 0)).isEqualTo("NOT_CACHED");
+    assertThat(isCached(serve(Optional.empty()))).isFalse();
+    servedMs = 150_001;
+    assertThat(isCached(serve(Optional.empty()))).isTrue();
+    assertThat(isCached(other)).isFalse();
+  }
+
+  private boolean isCached(ServedTurns.Served turn) {
+    return outcome(call(ALICE, turn.id(), 10), PHOTO, servedMs).equals("cached");
+  }
+
+  @Test
+  void ofTooManyConversationsInRotationThoseThatFitKeepTheDiscount() {
+    turns = new ServedTurns(new CacheTerms(10, 300), 2_000, Long.MAX_VALUE);
+    var last = new ServedTurns.Served[64];
+    int discounts = 0;
+    for (int i = 0; i < 6 * 64; i++) {
+      servedMs += 1_000;
+      var cached = Optional.ofNullable(last[i % 64]).filter(this::isCached);
+      discounts += cached.isPresent() ? 1 : 0;
+      last[i % 64] = serve(cached);
+    }
+    assertThat(discounts).isEqualTo(5 * 20);
   }
 
   @Test

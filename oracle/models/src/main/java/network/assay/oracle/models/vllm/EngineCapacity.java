@@ -2,8 +2,6 @@ package network.assay.oracle.models.vllm;
 
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.ChatServing;
 
@@ -27,26 +25,15 @@ public record EngineCapacity(int contextTokens, Optional<Long> cacheTokens) {
     VllmHttp http = new VllmHttp(server);
     int context = ServedModel.find(http, server.model(), listedName).contextTokens();
     try {
-      return new EngineCapacity(context, cacheTokensIn(http.text("/metrics")));
+      Optional<Long> tokens =
+          http.cacheSetting("kv_cache_size_tokens")
+              .filter(value -> value.matches("[1-9]\\d{0,8}"))
+              .map(Long::valueOf);
+      return new EngineCapacity(context, tokens);
     } catch (ModelException _) {
-      // A gateway may hide the metrics.
+      // The slots have a default.
       return new EngineCapacity(context, Optional.empty());
     }
-  }
-
-  /** Older versions state only the blocks, which misstate the cache of a hybrid model. */
-  private static Optional<Long> cacheTokensIn(String metrics) {
-    return label(metrics, "kv_cache_size_tokens")
-        .or(() ->
-            label(metrics, "num_gpu_blocks")
-                .flatMap(blocks -> label(metrics, "block_size").map(size -> blocks * size)));
-  }
-
-  private static Optional<Long> label(String metrics, String name) {
-    Matcher found =
-        Pattern.compile("(?m)^vllm:cache_config_info.*[{,]" + name + "=\"([1-9]\\d{0,8})\"")
-            .matcher(metrics);
-    return found.find() ? Optional.of(Long.parseLong(found.group(1))) : Optional.empty();
   }
 
   public int slots() {

@@ -13,8 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.ChatServing;
@@ -38,6 +40,8 @@ public final class VllmHttp {
   private static final int MESSAGE_CHARS_MAX = 400;
   private static final int KEY_BYTES_MAX = 8192;
   private static final String EVENT_PREFIX = "data: ";
+  private static final Set<Integer> HIDDEN_STATUSES =
+      Set.of(301, 302, 303, 307, 308, 400, 401, 403, 404, 405, 410, 501);
 
   private final String base;
   private final Optional<String> apiKey;
@@ -85,18 +89,32 @@ public final class VllmHttp {
   }
 
   public JsonNode get(String route) {
-    try {
-      return JSON.readTree(text(route));
-    } catch (JacksonException e) {
+    try (InputStream in = body(open(route, QUERY_TIMEOUT_MS))) {
+      return JSON.readTree(in.readNBytes(BODY_BYTES_MAX));
+    } catch (IOException | JacksonException | Refusal e) {
       throw failed(e);
     }
   }
 
-  String text(String route) {
-    try (InputStream in = body(open(route, QUERY_TIMEOUT_MS))) {
-      return new String(in.readNBytes(BODY_BYTES_MAX), UTF_8);
+  /**
+   * A setting of the KV cache. Empty if the metrics lack it, or a gateway hides them.
+   *
+   * @throws ModelException if the failure may be temporary
+   */
+  public Optional<String> cacheSetting(String name) {
+    Pattern label = Pattern.compile("(?m)^vllm:cache_config_info.*[{,]" + name + "=\"([^\"]*)");
+    try {
+      HttpURLConnection connection = open("/metrics", QUERY_TIMEOUT_MS);
+      if (HIDDEN_STATUSES.contains(connection.getResponseCode())) {
+        connection.disconnect();
+        return Optional.empty();
+      }
+      try (InputStream in = body(connection)) {
+        String metrics = new String(in.readNBytes(BODY_BYTES_MAX), UTF_8);
+        return label.matcher(metrics).results().findFirst().map(found -> found.group(1));
+      }
     } catch (IOException | Refusal e) {
-      throw failed(e);
+      throw new ModelException("vLLM's /metrics must answer, or return 404: " + e.getMessage(), e);
     }
   }
 

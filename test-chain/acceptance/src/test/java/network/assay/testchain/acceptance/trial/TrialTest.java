@@ -186,6 +186,22 @@ class TrialTest {
   }
 
   @Test
+  void theCheckAsksForACentBeyondTheStake() {
+    Address provider = devnet.providerAddress(NEW);
+    Path original = devnet.layout().agentConfig(NEW);
+    Path file = original.resolveSibling("all-staked.json");
+    ObjectNode config = (ObjectNode) JsonMapper.shared().readTree(original);
+    config.put("stake", devnet.contracts().money().tokenBalance(provider));
+    JsonMapper.shared().writeValue(file, config);
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text, true);
+
+    var _ = AgentCommand.execute(out, out, "agent", "check", "--config=" + file, "--skip-engines");
+
+    assertThat(text.toString()).contains("$0.01 to " + provider);
+  }
+
+  @Test
   void nothingIsPaidUnlessTheAnswersAreSent() {
     BigInteger eth = eth();
     var engine = new StandInModel.Provider(1, 128);

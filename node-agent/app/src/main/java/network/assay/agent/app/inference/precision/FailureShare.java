@@ -23,12 +23,17 @@ import network.assay.contracts.protocol.Bytes32;
  * agent may not hear of every failure. Amounts are token base units. Not thread-safe.
  */
 public final class FailureShare {
-  private static final BigInteger SALES_PER_FAILURE = BigInteger.valueOf(4);
+  private static final Limit TOO_HIGH = new Limit(BigInteger.valueOf(4), 2);
+
+  /** Bad luck reaches a lower share more easily, so more runs are left out. */
+  private static final Limit COSTLY = new Limit(BigInteger.valueOf(20), 4);
+
   private static final BigInteger FAILED_MIN = BigInteger.valueOf(1_000_000);
   private static final BigInteger PPM = BigInteger.valueOf(1_000_000);
-  private static final int UNLUCKY_RUNS = 2;
   private static final int HOURS_MAX = 7 * 24;
   private static final long HOUR_S = 3_600;
+
+  private record Limit(BigInteger salesPerFailure, int unluckyRuns) {}
 
   private static final class Hour {
     BigInteger sold = BigInteger.ZERO;
@@ -59,20 +64,25 @@ public final class FailureShare {
   public boolean isTooHigh() {
     return hours.entrySet().stream()
         .filter(first -> !first.getValue().failedByRun.isEmpty())
-        .anyMatch(first -> isTooHighInAnyPrefix(hours.tailMap(first.getKey()).values()));
+        .anyMatch(first -> anyPrefixReaches(TOO_HIGH, hours.tailMap(first.getKey()).values()));
   }
 
-  private static boolean isTooHighInAnyPrefix(Collection<Hour> range) {
+  /** Whether 5 % fail in a range that ends with the latest hour. */
+  public boolean isCostly() {
+    return anyPrefixReaches(COSTLY, hours.descendingMap().values());
+  }
+
+  private static boolean anyPrefixReaches(Limit limit, Collection<Hour> range) {
     BigInteger sold = BigInteger.ZERO;
     BigInteger failed = BigInteger.ZERO;
     Queue<BigInteger> dearest = new PriorityQueue<>();
     for (Hour hour : range) {
       sold = sold.add(hour.sold);
       dearest.addAll(hour.failedByRun.values());
-      while (dearest.size() > UNLUCKY_RUNS) {
+      while (dearest.size() > limit.unluckyRuns()) {
         failed = failed.add(dearest.remove());
       }
-      if (failed.compareTo(sold.divide(SALES_PER_FAILURE).max(FAILED_MIN)) >= 0) {
+      if (failed.compareTo(sold.divide(limit.salesPerFailure()).max(FAILED_MIN)) >= 0) {
         return true;
       }
     }

@@ -7,16 +7,18 @@ import java.util.function.UnaryOperator;
 import network.assay.agent.app.journal.JdbcStore;
 import network.assay.contracts.client.store.Store;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.InferenceResponse;
 
 /** Stores each model's standing, and the hashes of the prompts that have failed. Thread-safe. */
 public final class PrecisionStore {
   private static final List<String> SCHEMA =
       List.of(
-          "CREATE TABLE standing(model TEXT PRIMARY KEY, passed_engine TEXT NOT NULL,"
+          "CREATE TABLE standing(model TEXT PRIMARY KEY, engine TEXT NOT NULL,"
               + " lowered INTEGER NOT NULL, since_ms INTEGER NOT NULL) STRICT",
           "CREATE TABLE failed_prompt(position INTEGER PRIMARY KEY, prompt TEXT NOT NULL UNIQUE,"
-              + " request TEXT NOT NULL UNIQUE) STRICT");
+              + " request TEXT NOT NULL UNIQUE, model TEXT NOT NULL, tokens INTEGER NOT NULL) STRICT");
   private static final int PROMPTS_MAX = 65_536;
+  private static final int RECENT_FAILURES = 16;
 
   private final JdbcStore db;
   private final Map<Bytes32, Standing> standings = new ConcurrentHashMap<>();
@@ -32,7 +34,7 @@ public final class PrecisionStore {
 
   private Standing read(Bytes32 model) {
     return db.first(
-            "SELECT passed_engine, lowered, since_ms FROM standing WHERE model=?",
+            "SELECT engine, lowered, since_ms FROM standing WHERE model=?",
             (row, _) ->
                 new Standing(Bytes32.fromHex(row.getString(1)), row.getBoolean(2), row.getLong(3)),
             model.hex())
@@ -44,21 +46,38 @@ public final class PrecisionStore {
     db.update(
         "REPLACE INTO standing VALUES(?,?,?,?)",
         model.hex(),
-        next.passedEngine().hex(),
+        next.engine().hex(),
         next.isLowered() ? 1 : 0,
         next.sinceMs());
     standings.put(model, next);
   }
 
   /** Keeps only a prompt's first failure, and only the latest prompts. */
-  public void addFailure(Bytes32 prompt, Bytes32 request) {
+  public void addFailure(Bytes32 model, Bytes32 prompt, InferenceResponse response) {
     db.update(
-        "INSERT INTO failed_prompt VALUES(NULL,?,?) ON CONFLICT DO NOTHING",
+        "INSERT INTO failed_prompt VALUES(NULL,?,?,?,?) ON CONFLICT DO NOTHING",
         prompt.hex(),
-        request.hex());
+        response.request().hex(),
+        model.hex(),
+        response.inputTokens());
     db.update(
         "DELETE FROM failed_prompt WHERE position<=(SELECT max(position) FROM failed_prompt)-?",
         PROMPTS_MAX);
+  }
+
+  public void forgetFailures(Bytes32 model) {
+    db.update("DELETE FROM failed_prompt WHERE model=?", model.hex());
+  }
+
+  /** The length of the longest prompt among the model's recent failures, or zero. */
+  public int failedTokens(Bytes32 model) {
+    return db.first(
+            "SELECT max(tokens) FROM (SELECT tokens FROM failed_prompt WHERE model=?"
+                + " ORDER BY position DESC LIMIT ?)",
+            (row, _) -> row.getInt(1),
+            model.hex(),
+            RECENT_FAILURES)
+        .orElse(0);
   }
 
   public boolean hasFailed(Bytes32 prompt) {

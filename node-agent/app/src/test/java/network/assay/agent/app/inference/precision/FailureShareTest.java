@@ -46,6 +46,19 @@ class FailureShareTest {
     assertThat(share.isTooHigh()).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"50, 168", "400, 24", "4000, 3"})
+  void fifteenPercentAreCostlyAndOnePercentIsNot(long dollarsPerDay, int hours) {
+    for (int hour = 0; hour < 365 * 24; hour++) {
+      sellForAnHour(dollarsPerDay, 0.01);
+      assertThat(share.isCostly()).isFalse();
+    }
+    IntStream.range(0, hours).forEach(_ -> sellForAnHour(dollarsPerDay, 0.15));
+    assertThat(share.isCostly()).isTrue();
+    IntStream.range(0, 5 * hours).forEach(_ -> sellForAnHour(dollarsPerDay, 0.01));
+    assertThat(share.isCostly()).isFalse();
+  }
+
   @Test
   void cheapFailuresDoNotCountForMoreBesideUnluckyRuns() {
     fail(RUN_PRICE);
