@@ -167,11 +167,11 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
 
   @Override
   public boolean hasBranches() {
-return engine.model().hasBranches();
-}
+    return engine.model().hasBranches();
+  }
 
-@Override
-public OptionalInt auditsInOnePass() {
+  @Override
+  public OptionalInt auditsInOnePass() {
     return isReference() ? OptionalInt.of(AUDITS_IN_ONE_PASS) : OptionalInt.empty();
   }
 

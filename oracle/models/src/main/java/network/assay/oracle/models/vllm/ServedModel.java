@@ -11,7 +11,8 @@ import tools.jackson.databind.JsonNode;
  * @param isReference whether the server is Assay's reference server, and not vLLM
  * @param hasBranches whether it evaluates the common start of two texts once
  */
-public record ServedModel(String name, int contextTokens, boolean isReference, boolean hasBranches) {
+public record ServedModel(
+    String name, int contextTokens, boolean isReference, boolean hasBranches) {
   private static final String REFERENCE_OWNER = "assay-reference";
 
   /** Finds the configured name, the server's only model, or the listed name. */
@@ -27,6 +28,7 @@ public record ServedModel(String name, int contextTokens, boolean isReference, b
     return new ServedModel(
         wanted,
         found.path("max_model_len").asInt(Integer.MAX_VALUE),
-        found.path("owned_by").asString("").equals(REFERENCE_OWNER), found.path("has_branches").asBoolean(false));
+        found.path("owned_by").asString("").equals(REFERENCE_OWNER),
+        found.path("has_branches").asBoolean(false));
   }
 }

@@ -245,12 +245,14 @@ public final class WindowAudit {
   }
 
   /**
-   * A demand keeps this certifier from being skipped, and an early one lets others take over at once.
-   * That helps only if its engine is down. One that waits for re-runs or votes demands late.
+   * A demand keeps this certifier from being skipped, and an early one lets others take over at
+   * once. That helps only if its engine is down. One that waits for re-runs or votes demands late.
    */
   private boolean needsOthers(InferenceState.Window state) {
     boolean isDown =
-        open.values().stream().anyMatch(duty -> context.auditors().findWorking(duty.claim().session().model()).isEmpty());
+        open.values().stream()
+            .anyMatch(
+                duty -> context.auditors().findWorking(duty.claim().session().model()).isEmpty());
     return isDown || context.view().nowS() >= context.view().busyDemandAtS(state);
   }
 

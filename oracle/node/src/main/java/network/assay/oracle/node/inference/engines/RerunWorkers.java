@@ -120,11 +120,11 @@ final class RerunWorkers {
 
     @Override
     public boolean hasBranches() {
-return all.getFirst().hasBranches();
-}
+      return all.getFirst().hasBranches();
+    }
 
-@Override
-public OptionalInt auditsInOnePass() {
+    @Override
+    public OptionalInt auditsInOnePass() {
       return all.getFirst().auditsInOnePass();
     }
 

@@ -191,11 +191,11 @@ public final class SupervisedAuditor implements Auditor, NextTokens.Source {
 
   @Override
   public boolean hasBranches() {
-return auditor.hasBranches();
-}
+    return auditor.hasBranches();
+  }
 
-@Override
-public OptionalInt auditsInOnePass() {
+  @Override
+  public OptionalInt auditsInOnePass() {
     return auditor.auditsInOnePass();
   }
 

@@ -30,9 +30,7 @@ final class RerunLane {
     }
   }
 
-  /**
-   * Submits up to so many audits at once, for an engine that puts them through one pass.
-   */
+  /** Submits up to so many audits at once, for an engine that puts them through one pass. */
   void startPasses(int auditsMax, SharedPrefixes prefixes) {
     Semaphore places = new Semaphore(auditsMax);
     repeat(() -> {

@@ -72,14 +72,22 @@ public final class Reruns implements AutoCloseable {
 
   /** How long ago the oldest window was committed whose re-runs are unfinished. */
   public int lagS() {
-    OptionalLong oldestS = unfinished().filter(RerunQueue.Entry::isOwnDuty).mapToLong(RerunQueue.Entry::committedAt).min();
+    OptionalLong oldestS =
+        unfinished()
+            .filter(RerunQueue.Entry::isOwnDuty)
+            .mapToLong(RerunQueue.Entry::committedAt)
+            .min();
     return oldestS.isEmpty()
         ? 0
         : Math.clamp(context.view().nowS() - oldestS.getAsLong(), 0, Integer.MAX_VALUE);
   }
 
   private Stream<RerunQueue.Entry> unfinished() {
-    deferred.values().removeIf(each -> !isPending(each.entry().leaf()) || context.auditors().findWorking(each.model()).isPresent());
+    deferred
+        .values()
+        .removeIf(each ->
+            !isPending(each.entry().leaf())
+                || context.auditors().findWorking(each.model()).isPresent());
     Stream<RerunLane> lanes = Stream.concat(Stream.of(shared), ownLanes.values().stream());
     return Stream.concat(
         List.copyOf(deferred.values()).stream().map(Deferred::entry),
@@ -97,7 +105,8 @@ public final class Reruns implements AutoCloseable {
     Bytes32 model = claims.getFirst().session().model();
     Optional<SupervisedAuditor> auditor = context.auditors().findWorking(model);
     if (auditor.isEmpty()) {
-      claims.forEach(claim -> deferred.put(claim.response().leaf(), new Deferred(model, entryOf.apply(claim))));
+      claims.forEach(claim ->
+          deferred.put(claim.response().leaf(), new Deferred(model, entryOf.apply(claim))));
       return;
     }
     Map<RerunQueue.Entry, Address> providers = new LinkedHashMap<>();
@@ -118,14 +127,17 @@ public final class Reruns implements AutoCloseable {
             model,
             _ -> {
               RerunLane lane = new RerunLane(workers, this::tryRerun);
-              lane.startPasses(together.getAsInt(), new SharedPrefixes(this::transcript, auditor.hasBranches()));
+              lane.startPasses(
+                  together.getAsInt(), new SharedPrefixes(this::transcript, auditor.hasBranches()));
               return lane;
             });
   }
 
   private Optional<Transcript> transcript(Bytes32 leaf) {
     try {
-      return openings.load(leaf).flatMap(each -> Transcript.decode(each.message().getTranscript().toByteArray()));
+      return openings
+          .load(leaf)
+          .flatMap(each -> Transcript.decode(each.message().getTranscript().toByteArray()));
     } catch (RuntimeException _) {
       return Optional.empty(); // The re-run reports the failure.
     }

@@ -28,7 +28,10 @@ record SharedPrefixes(Function<Bytes32, Optional<Transcript>> transcripts, boole
     Map<Bytes32, Integer> tails = new LinkedHashMap<>();
     int[] trunk = transcripts.apply(longest).map(SharedPrefixes::tokens).orElse(new int[0]);
     for (Bytes32 leaf : turns) {
-      transcripts.apply(leaf).flatMap(turn -> tail(turn, trunk)).ifPresent(tail -> tails.put(leaf, tail));
+      transcripts
+          .apply(leaf)
+          .flatMap(turn -> tail(turn, trunk))
+          .ifPresent(tail -> tails.put(leaf, tail));
     }
     return tails;
   }
@@ -46,6 +49,7 @@ record SharedPrefixes(Function<Bytes32, Optional<Transcript>> transcripts, boole
   }
 
   private static int[] tokens(Transcript transcript) {
-    return IntStream.concat(IntStream.of(transcript.prompt()), IntStream.of(transcript.answer())).toArray();
+    return IntStream.concat(IntStream.of(transcript.prompt()), IntStream.of(transcript.answer()))
+        .toArray();
   }
 }

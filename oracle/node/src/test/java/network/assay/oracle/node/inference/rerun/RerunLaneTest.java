@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RerunLaneTest {
   private static final Address FLOOD = TestDevice.key("flood").address();
-  private static final SharedPrefixes UNRELATED = new SharedPrefixes(leaf -> Optional.of(transcript(new int[] {leaf.hashCode()})), true);
+  private static final SharedPrefixes UNRELATED =
+      new SharedPrefixes(leaf -> Optional.of(transcript(new int[] {leaf.hashCode()})), true);
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Set<Bytes32> running = ConcurrentHashMap.newKeySet();
@@ -88,7 +89,8 @@ class RerunLaneTest {
       lane.addAll(Map.of(entry, FLOOD));
     }
 
-    lane.startPasses(128, new SharedPrefixes(leaf -> Optional.ofNullable(texts.get(leaf)), hasBranches));
+    lane.startPasses(
+        128, new SharedPrefixes(leaf -> Optional.ofNullable(texts.get(leaf)), hasBranches));
 
     AuditCommittee.await("the batch").until(() -> running.size() >= together);
     List<Bytes32> trial = addSized(FLOOD, 1, Long.MAX_VALUE, 100);

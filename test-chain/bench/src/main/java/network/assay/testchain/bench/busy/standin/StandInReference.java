@@ -37,9 +37,9 @@ public final class StandInReference implements AutoCloseable {
       return request.tokens().length;
     }
 
-boolean isContinuedBy(Text other) {
-return request.isContinuedBy(other.request);
-}
+    boolean isContinuedBy(Text other) {
+      return request.isContinuedBy(other.request);
+    }
   }
 
   public StandInReference() {
@@ -80,7 +80,7 @@ return request.isContinuedBy(other.request);
       while (true) {
         List<Text> texts = collect();
         long tokens = longestTurns(texts).stream().mapToLong(Text::length).sum();
-Duration time = WEIGHTS_TIME.plus(TOKEN_TIME.multipliedBy(tokens));
+        Duration time = WEIGHTS_TIME.plus(TOKEN_TIME.multipliedBy(tokens));
         Thread.sleep(time);
         passes.incrementAndGet();
         busyMs.addAndGet(time.toMillis());
@@ -105,7 +105,9 @@ Duration time = WEIGHTS_TIME.plus(TOKEN_TIME.multipliedBy(tokens));
     for (Text longest : longestTurns(arrived)) {
       tokens += longest.length();
       if (texts.isEmpty() || tokens <= PASS_TOKENS_MAX) {
-        arrived.stream().filter(text -> text.equals(longest) || text.isContinuedBy(longest)).forEach(texts::add);
+        arrived.stream()
+            .filter(text -> text.equals(longest) || text.isContinuedBy(longest))
+            .forEach(texts::add);
       }
     }
     arrived.removeAll(texts);
