@@ -21,6 +21,11 @@ class TrialPromptTest {
     public Finding check(Call call, Answer answer) {
       return Finding.accepted("any answer");
     }
+
+    @Override
+    public void close() {
+      // Holds nothing.
+    }
   }
 
   @ParameterizedTest

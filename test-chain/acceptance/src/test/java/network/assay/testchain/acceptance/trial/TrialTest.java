@@ -191,7 +191,7 @@ class TrialTest {
     Path original = devnet.layout().agentConfig(NEW);
     Path file = original.resolveSibling("all-staked.json");
     ObjectNode config = (ObjectNode) JsonMapper.shared().readTree(original);
-    config.put("stake", devnet.contracts().money().tokenBalance(provider));
+    config.put("stake", devnet.contracts().money().tokenBalance(provider).toString());
     JsonMapper.shared().writeValue(file, config);
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, true);
