@@ -69,7 +69,8 @@ growing="-Xms96m -XX:NewSize=32m -XX:+UseSerialGC $lean"
 [ ! -d /proc/sys/vm ] || growing="$growing -XX:TrimNativeHeapInterval=5000"
 server="$growing -Xmx1g"
 # A coordinator keeps the prompt of every running request, so its heap follows the machine or the container.
-relay="$growing -XX:MaxRAMPercentage=50"
+# Under load, garbage fills the whole heap before it is collected, so that stops at 2 GB.
+relay="$growing -XX:MaxRAMPercentage=50 -XX:ErgoHeapSizeLimit=2g"
 network="-Xmx3g -XX:+UseParallelGC"
 # Benchmarks run whole networks in one process. A fixed heap in large pages keeps the collector out of their figures.
 measured="-XX:InitialRAMPercentage=25 -XX:MaxRAMPercentage=40 -XX:NewRatio=1 -XX:-UseAdaptiveSizePolicy"
