@@ -66,15 +66,7 @@ record Attempt(
     // A key that cannot pay must not open a session.
     purchase.requireKeyAllows(offer, costMax);
     client.receipts().ledger().requireRoom(purchase.key(), costMax);
-    var funding = new Funding(client, offer, costMax, devices);
-    boolean hasEarlierPrices = purchase.choice().hasEarlierPrices(offer);
-    Reservation reservation =
-        hasEarlierPrices
-            ? funding.reserveInOpenSession()
-            : funding.reserve(purchase.choice().isCheapest(offer));
-    if (!hasEarlierPrices) {
-      funding.openNextIfDue();
-    }
+    Reservation reservation = reserve(costMax);
     return holding(
         reservation,
         () -> {
@@ -90,6 +82,21 @@ record Attempt(
           purchase.retries().signed().add(offer.device(), exchange);
           return send(exchange);
         });
+  }
+
+  private Reservation reserve(BigInteger costMax) {
+    var funding = new Funding(client, offer, costMax, devices);
+    DeviceChoice choice = purchase.choice();
+    Optional<Reservation> inRun =
+        choice
+            .sessionOfRun(offer)
+            .flatMap(own -> client.budget().reserveForRun(offer, costMax, own));
+    if (choice.hasEarlierPrices(offer)) {
+      return inRun.orElseGet(funding::reserveInOpenSession);
+    }
+    Reservation reservation = inRun.orElseGet(() -> funding.reserve(choice.isCheapest(offer)));
+    funding.openNextIfDue();
+    return reservation;
   }
 
   /**

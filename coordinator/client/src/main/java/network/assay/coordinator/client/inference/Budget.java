@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.keys.internal.Occupied;
 import network.assay.oracle.inference.routing.Router;
@@ -157,16 +158,31 @@ final class Budget {
         .orElseThrow(() -> isInUse ? occupied() : Errors.earlierPriceIsOver());
   }
 
+  /**
+   * Keeps a conversation in its session, because oracles read its prefix again for each one. If
+   * that is full, it moves to the roomiest, where it displaces no other.
+   */
+  synchronized Optional<Reservation> reserveForRun(
+      ModelOffer offer, BigInteger costMax, Bytes32 own) {
+    return withRoom(offer, costMax)
+        .filter(session -> !stopped && session.isOpen())
+        .max(
+            Comparator.comparing((PaidSession session) -> session.id.equals(own))
+                .thenComparing(PaidSession::room))
+        .map(session -> take(session, costMax));
+  }
+
   private Occupied occupied() {
     return new Occupied("the budget or the wallet's balance", nextFinish);
   }
 
   private Optional<Reservation> takeFromOldest(ModelOffer offer, BigInteger costMax) {
+    return withRoom(offer, costMax).findFirst().map(session -> take(session, costMax));
+  }
+
+  private Stream<PaidSession> withRoom(ModelOffer offer, BigInteger costMax) {
     retireIf(session -> clock.instant().isAfter(session.usableUntil));
-    return of(offer)
-        .filter(session -> session.room().compareTo(costMax) >= 0)
-        .findFirst()
-        .map(session -> take(session, costMax));
+    return of(offer).filter(session -> session.room().compareTo(costMax) >= 0);
   }
 
   private Stream<PaidSession> of(ModelOffer offer) {

@@ -228,6 +228,10 @@ final class DeviceChoice {
         Address.of(Arrays.copyOf(hash, Address.SIZE)), scope, offer.target());
   }
 
+  Optional<Bytes32> sessionOfRun(ModelOffer offer) {
+    return client.conversations().sessionOfRun(holder(offer), pieces);
+  }
+
   /** Starts the request's turn in a session, if its offer has a discount. */
   Optional<Conversations.Turn> turn(PaidSession session) {
     return cache(session.offer)

@@ -51,6 +51,7 @@ final class FakeDevice {
 
   final Secp256k1.PrivateKey key;
   volatile long price;
+  volatile int slots = 4;
 
   /** Above 0 while its model sleeps. */
   volatile int wakeS;
@@ -73,7 +74,7 @@ final class FakeDevice {
   ObjectNode offer() {
     Enclave enclave = enclave(FakeCoordinator.key("enclave"));
     Bytes32 attestation = inTee ? enclave.digest(FakeCoordinator.DOMAIN) : Bytes32.ZERO;
-    var offer = new InferenceOffer(key.address(), model, price, price, 4, attestation, 9_000);
+    var offer = new InferenceOffer(key.address(), model, price, price, slots, attestation, 9_000);
     ObjectNode json =
         MarketApi.JSON
             .createObjectNode()

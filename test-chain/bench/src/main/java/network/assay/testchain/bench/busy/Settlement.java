@@ -3,6 +3,7 @@ package network.assay.testchain.bench.busy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -66,7 +67,11 @@ final class Settlement {
     network.stopProxies();
     Map<Address, Long> costs = new HashMap<>();
     for (ProxyRole proxy : network.proxies()) {
-      LongSummaryStatistics receipts = proxy.receiptCosts();
+      List<ProxyRole.Bill> bills = proxy.bills();
+      LongSummaryStatistics receipts =
+          bills.stream().mapToLong(ProxyRole.Bill::cost).summaryStatistics();
+      long runs = bills.stream().map(ProxyRole.Bill::run).distinct().count();
+      results.figures().merge("runs of turns", runs, Long::sum);
       costs.put(proxy.wallet(), receipts.getSum());
       results.figures().merge("receipts", receipts.getCount(), Long::sum);
       results.figures().merge("sum of the receipts, base units", receipts.getSum(), Long::sum);

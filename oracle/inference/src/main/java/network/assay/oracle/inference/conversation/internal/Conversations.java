@@ -87,9 +87,7 @@ public final class Conversations {
   public synchronized Turn begin(
       Holder holder, Bytes32 session, PromptPieces prompt, CacheTerms terms) {
     Optional<Response> predecessor = best(holder, prompt);
-    Optional<Response> extended =
-        predecessor.filter(
-            earlier -> 2 * prompt.sharedWith(earlier.prompt) > earlier.prompt.size());
+    Optional<Response> extended = predecessor.filter(earlier -> isExtendedBy(earlier, prompt));
     Run run =
         extended
             .flatMap(earlier -> earlier.run)
@@ -99,6 +97,18 @@ public final class Conversations {
                 () -> new Run(session, ThreadLocalRandom.current().nextLong(), 0, BigInteger.ZERO));
     extended.ifPresent(earlier -> earlier.run = Optional.empty());
     return new Turn(holder, prompt, terms, predecessor, run);
+  }
+
+  /** The session in which a prompt would continue its run. */
+  public synchronized Optional<Bytes32> sessionOfRun(Holder holder, PromptPieces prompt) {
+    return best(holder, prompt)
+        .filter(earlier -> isExtendedBy(earlier, prompt))
+        .flatMap(earlier -> earlier.run)
+        .map(Run::session);
+  }
+
+  private static boolean isExtendedBy(Response earlier, PromptPieces prompt) {
+    return 2 * prompt.sharedWith(earlier.prompt) > earlier.prompt.size();
   }
 
   private Optional<Response> best(Holder holder, PromptPieces prompt) {

@@ -7,7 +7,6 @@ import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
@@ -53,14 +52,19 @@ public record ProxyRole(RoleProcess process, int port) {
     return "http://127.0.0.1:" + port;
   }
 
-  /** The costs of its receipts, in token base units. */
-  public LongSummaryStatistics receiptCosts() {
+  /** What a receipt costs in token base units, and the run that oracles would audit it with. */
+  public record Bill(long cost, long run) {}
+
+  public List<Bill> bills() {
     try (Stream<Path> files = Files.list(process.folder().resolve("data/receipts"))) {
       return files
           .filter(file -> file.toString().endsWith(".json"))
           .map(file -> InferenceReceipt.parse(JsonMapper.shared().readTree(file)))
-          .mapToLong(receipt -> receipt.cost().longValueExact())
-          .summaryStatistics();
+          .map(receipt ->
+              new Bill(
+                  receipt.cost().longValueExact(),
+                  receipt.request().message().turn().orElseThrow().run()))
+          .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
