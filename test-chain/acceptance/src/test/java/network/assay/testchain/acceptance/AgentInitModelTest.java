@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,7 +63,7 @@ class AgentInitModelTest {
             Map.of(),
             Map.of(Manifest.DISTANCE, 0.1),
             Map.of()));
-    vllm = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    vllm = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     vllm.createContext(
         "/v1/models",
         exchange -> {

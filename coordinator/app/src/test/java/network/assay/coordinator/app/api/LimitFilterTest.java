@@ -111,12 +111,13 @@ class LimitFilterTest {
   void stalledUploadsOfManyAddressesTakeNoStream() throws Exception {
     try (var _ = start(600, "127.0.0.1");
         http) {
-      String headers =
-          "POST %s HTTP/1.0\r\nX-Forwarded-For: 192.0.2.%d\r\nContent-Length: 2\r\n\r\n";
       List<Socket> stalled = new ArrayList<>();
       for (int i = 0; i < 7; i++) {
         stalled.add(new Socket(InetAddress.getLoopbackAddress(), port));
-        stalled.getLast().getOutputStream().write(headers.formatted(CHAT, i).getBytes(UTF_8));
+        String headers =
+            "POST %s HTTP/1.0\r\nX-Forwarded-For: 192.0.2.%d\r\nContent-Length: 2\r\n\r\n"
+                .formatted(CHAT, i);
+        stalled.getLast().getOutputStream().write(headers.getBytes(UTF_8));
       }
       routes.entered.acquire(7);
       int paid = status(CHAT + "?signed");

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -121,7 +122,7 @@ final class PrecisionGuard {
     if (standing.isLowered()) {
       return Optional.of(LOWERED);
     }
-    boolean hasPassed = standing.engine().equals(engines.get(model.id()));
+    boolean hasPassed = Objects.equals(standing.engine(), engines.get(model.id()));
     return trialBeforeFull && !hasPassed ? Optional.of(UNTRIED) : Optional.empty();
   }
 

@@ -10,6 +10,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -302,7 +303,8 @@ public final class AnvilCommittee {
 
   /** Serves the fourth member's peer port until the result is shut down. */
   public Server serveAsTheFourth(BindableService service) throws IOException {
-    return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", peerPorts.get(3)))
+    return NettyServerBuilder.forAddress(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), peerPorts.get(3)))
         .sslContext(Tls.serverForPeers(tls.get(3), _ -> true))
         .addService(service)
         .build()

@@ -17,7 +17,8 @@ record ReceiptHead(Path file, InferenceReceipt receipt, OptionalLong cachedToken
     ObjectNode head = JsonMapper.shared().createObjectNode();
     try (JsonParser parser = JsonMapper.shared().createParser(file)) {
       parser.nextToken();
-      while (parser.nextName() instanceof String name && !name.equals("payload")) {
+      while (parser.nextName() != null && !parser.currentName().equals("payload")) {
+        String name = parser.currentName();
         parser.nextToken();
         head.set(name, parser.readValueAsTree());
       }

@@ -179,7 +179,8 @@ public final class OpeningIntake {
   private boolean isOwnSample(Held held) {
     return windows
         .find(held.window())
-        .filter(own -> held.leaf().equals(own.selected().get(held.request())))
+        .map(own -> own.selected().get(held.request()))
+        .filter(held.leaf()::equals)
         .isPresent();
   }
 
