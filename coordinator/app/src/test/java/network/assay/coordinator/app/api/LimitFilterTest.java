@@ -98,8 +98,12 @@ class LimitFilterTest {
   void streamsLeaveRoomForOrdersAndHealthChecks() throws InterruptedException {
     try (var _ = start(0);
         http) {
-      var streams = Stream.generate(() -> get(CHAT + "?hold")).limit(7).toList();
-      routes.entered.acquire(7);
+      // With eight connections, an address has only two uploads at a time.
+      List<CompletableFuture<HttpResponse<Void>>> streams = new ArrayList<>();
+      while (streams.size() < 7) {
+        streams.add(get(CHAT + "?hold"));
+        routes.entered.acquire();
+      }
       var statuses = Stream.of(CHAT, "/v1/orders", "/v1/health").map(this::status).toList();
       routes.release.countDown();
       assertThat(statuses).containsExactly(503, 200, 200);
