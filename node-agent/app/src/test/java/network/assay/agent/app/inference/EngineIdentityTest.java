@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.TokenPrices;
@@ -14,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 class EngineIdentityTest {
   private static Bytes32 identity(int metricsStatus, String cacheType) throws IOException {
-    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     serve(server, "/", 200, "{}");
     serve(
         server,
