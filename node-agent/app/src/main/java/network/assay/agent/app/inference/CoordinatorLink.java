@@ -28,6 +28,7 @@ import network.assay.contracts.wire.Replicas;
 final class CoordinatorLink implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(200);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(30);
   private static final long LISTING_NS = 2_000_000_000L;
   private static final int REPLICAS_MAX = 64;
 
@@ -43,6 +44,7 @@ final class CoordinatorLink implements AutoCloseable {
   private List<String> replicas = List.of();
   private long listedNs = System.nanoTime();
   private int misses;
+  private volatile boolean flushing;
   private volatile String failure = "";
 
   CoordinatorLink(
@@ -81,7 +83,7 @@ final class CoordinatorLink implements AutoCloseable {
       return TICK;
     }
     try {
-      if (!lost) {
+      if (!lost && !flushing) {
         discover();
       }
     } catch (StatusRuntimeException e) {
@@ -161,6 +163,22 @@ final class CoordinatorLink implements AutoCloseable {
   /** Ends running responses early; they are still signed and delivered. */
   void cancelAll() {
     shared.stopping().set(true);
+  }
+
+  /**
+   * Waits until the coordinator has read every result. Closing the connection earlier would discard
+   * answers that their consumers pay for.
+   */
+  void flush() throws InterruptedException {
+    flushing = true;
+    long deadlineNs = System.nanoTime() + FLUSH_TIMEOUT.toNanos();
+    while (System.nanoTime() < deadlineNs
+        && streams.values().stream().anyMatch(stream -> stream.ended().isEmpty())) {
+      streams.values().stream()
+          .filter(stream -> !stream.hasCalls())
+          .forEach(ReplicaStream::halfClose);
+      Thread.sleep(TICK);
+    }
   }
 
   @Override

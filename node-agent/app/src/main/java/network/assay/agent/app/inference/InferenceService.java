@@ -381,6 +381,7 @@ public final class InferenceService implements AutoCloseable {
           waitedMs += TICK.toMillis()) {
         Thread.sleep(TICK);
       }
+      link.flush();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -80,6 +80,10 @@ final class ReplicaStream implements ClientResponseObserver<InferenceEvent, Infe
             .serve(this);
   }
 
+  boolean hasCalls() {
+    return !cancellations.isEmpty();
+  }
+
   Optional<Throwable> ended() {
     return Optional.ofNullable(ended);
   }
@@ -139,6 +143,14 @@ final class ReplicaStream implements ClientResponseObserver<InferenceEvent, Infe
     if (out != null && ended == null) {
       out.onNext(event.build());
     }
+  }
+
+  /** Sends nothing more. The coordinator ends the stream once it has read everything. */
+  synchronized void halfClose() {
+    if (out != null && ended == null) {
+      out.onCompleted();
+    }
+    out = null;
   }
 
   @Override

@@ -1,0 +1,27 @@
+package network.assay.agent.app.inference;
+
+import static network.assay.agent.app.inference.Provider.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class ShutdownTest extends ProviderTestBase {
+  @Test
+  void aChargedAnswerReachesACoordinatorThatIsBehind() {
+    provider.start();
+    provider.engine.paused = true;
+    coordinator.reading = new CompletableFuture<>();
+    FakeCoordinator.Exchange running = provider.ask(provider.open(100), "hello");
+    until("the first delta", () -> !running.deltas().isEmpty());
+
+    var stopped = CompletableFuture.runAsync(provider.service()::close);
+    until("the commit", () -> market.commits.size() == 1);
+    var _ = coordinator.reading.completeOnTimeout(null, 3, TimeUnit.SECONDS);
+    stopped.join();
+
+    assertThat(running.end()).isCompleted();
+    assertThat(running.response().amount()).isPositive();
+  }
+}
