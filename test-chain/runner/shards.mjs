@@ -13,6 +13,7 @@ export const SHARDS = {
   invariants: { about: "the contracts' invariants", solidity: "invariants" },
   mutants: { about: "Solidity mutants", solidity: "mutants" },
   parsers: { about: "fuzzed evidence, collateral and key files", classes: /\.attest\.|FuzzTest|KeyFiles/ },
+  month: { about: "30 days of outages, with the testnet's windows", classes: /\.FirstMonthTest/ },
   simulations: {
     about: "consensus, matching, cheats, telemetry and precision bands",
     classes: /\.(oracle\.(report|replay)|coordinator\.match|testchain\.bench)\./,

@@ -17,6 +17,7 @@ record BusyBench(BusyLoad load, Progress progress) {
   Results run(Path folder) throws IOException {
     Results results = Results.empty();
     try (Testnet network = new Testnet(folder, load.devices(), load.teams(), progress)) {
+      network.startRoles(progress);
       JsonNode offer = network.offer();
       results.figures().put("a device's slots", offer.path("freeSlots").asLong());
       results.figures().put("a device's context, tokens", offer.path("contextTokens").asLong());

@@ -20,10 +20,13 @@ public record CoordinatorRole(RoleProcess process, int port) {
     process.await("start", () -> offers().isPresent());
   }
 
+  String url() {
+    return "http://127.0.0.1:" + port;
+  }
+
   /** What providers and consumers join. */
-  String networkAddress(ProtocolTeam team) {
-    return "http://127.0.0.1:"
-        + port
+  public String networkAddress(ProtocolTeam team) {
+    return url()
         + "#"
         + NetworkAddress.parse(team.description().toString()).load().id();
   }

@@ -10,23 +10,23 @@ import java.util.Optional;
 import network.assay.testchain.devnet.DevnetException;
 
 /** Requests to a role's port on loopback. */
-final class LocalHttp {
+public final class LocalHttp {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   private LocalHttp() {}
 
-  static HttpRequest.Builder request(int port, String path) {
+  public static HttpRequest.Builder request(int port, String path) {
     return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
         .timeout(Duration.ofMinutes(1));
   }
 
-  static Optional<String> get(int port, String path) {
+  public static Optional<String> get(int port, String path) {
     return send(request(port, path).build());
   }
 
   /** The body, or empty if the role does not answer with success. */
-  static Optional<String> send(HttpRequest request) {
+  public static Optional<String> send(HttpRequest request) {
     try {
       HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
       return response.statusCode() < 300 ? Optional.of(response.body()) : Optional.empty();

@@ -15,15 +15,15 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** An oracle that audits the checkpoint with a reference server. */
 public record OracleRole(RoleProcess process, StandInReference reference, int firstPort) {
-  static final int PORTS = 4;
-  private static final int HEALTH_PORT_OFFSET = 2;
+  public static final int PORTS = 4;
+  public static final int HEALTH_PORT_OFFSET = 2;
 
   /** Returns its entry for the network file's committee. */
-  JsonNode createKeys() {
+  public JsonNode createKeys() {
     return init("--address", "127.0.0.1:" + firstPort).path("member");
   }
 
-  void start(ProtocolTeam team) {
+  public void start(ProtocolTeam team) {
     team.fund(process.account("oracle.key"), process.account("operator.key"));
     var _ =
         init(

@@ -2,7 +2,6 @@ package network.assay.testchain.bench.busy.roles;
 
 import java.io.IOException;
 import java.math.BigInteger;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,17 +41,21 @@ public final class ProtocolTeam implements AutoCloseable {
   private static final BigInteger OPERATOR_FUNDS = BigInteger.valueOf(1_000_000_000);
   private static final BigInteger ETHER = BigInteger.TEN.pow(18);
 
+  private final RoleProcess process;
+  private final TestChain chain;
   private final Path deployments;
   private final RpcEndpoints rpc;
   private final SqliteStore journal;
   private final TransactionSender sender;
   private final AssayContracts contracts;
 
-  ProtocolTeam(RoleProcess process, Secp256k1.PrivateKey key, URI chain, List<JsonNode> committee)
+  ProtocolTeam(RoleProcess process, Secp256k1.PrivateKey key, TestChain chain, List<JsonNode> committee, String coordinator)
       throws IOException {
-    deploy(process, key, chain, committee);
+    this.process = process;
+    this.chain = chain;
+    deploy(key, committee, coordinator);
     deployments = process.folder().resolve("deployments");
-    rpc = RpcEndpoints.open(RpcConfig.of(List.of(chain), TestChain.CHAIN_ID));
+    rpc = RpcEndpoints.open(RpcConfig.of(List.of(chain.rpc()), TestChain.CHAIN_ID));
     contracts =
         new AssayContracts(
             rpc, DeploymentFile.read(deployments.resolve(TestChain.CHAIN_ID + ".json")));
@@ -64,8 +67,7 @@ public final class ProtocolTeam implements AutoCloseable {
   }
 
   /** Fills in only what the template leaves open. */
-  private static void deploy(
-      RoleProcess process, Secp256k1.PrivateKey key, URI chain, List<JsonNode> committee)
+  private void deploy(Secp256k1.PrivateKey key, List<JsonNode> committee, String coordinator)
       throws IOException {
     Files.writeString(
         process.folder().resolve("network.jsonc"),
@@ -74,7 +76,8 @@ public final class ProtocolTeam implements AutoCloseable {
         "network.jsonc",
         network -> {
           network.put("chainId", TestChain.CHAIN_ID);
-          network.putArray("rpc").add(chain.toString());
+          network.putArray("rpc").add(chain.rpc().toString());
+          network.put("coordinator", coordinator);
           network.putArray("committee").addAll(committee);
           network.putArray("panel").add("deployer");
         });
@@ -82,7 +85,19 @@ public final class ProtocolTeam implements AutoCloseable {
     process.run("deploy --network network.jsonc --yes");
   }
 
-  Path description() {
+  public RoleProcess process() {
+    return process;
+  }
+
+  public TestChain chain() {
+    return chain;
+  }
+
+  public AssayContracts contracts() {
+    return contracts;
+  }
+
+  public Path description() {
     return deployments.resolve(TestChain.CHAIN_ID + "-network.json");
   }
 
@@ -104,7 +119,7 @@ public final class ProtocolTeam implements AutoCloseable {
     send(transfers);
   }
 
-  void fundConsumer(Address wallet) {
+  public void fundConsumer(Address wallet) {
     send(List.of(contracts.money().faucet("dollars " + wallet, wallet, CONSUMER_FUNDS)));
   }
 

@@ -45,6 +45,8 @@ public final class RoleProcess implements AutoCloseable {
   private final Path log;
   private final ProcessBuilder builder = new ProcessBuilder();
   private volatile Optional<Process> process = Optional.empty();
+  private Runnable beforeStart = () -> {};
+  private String service = "";
   private ResourceUse endedRuns = ResourceUse.NONE;
 
   RoleProcess(Path network, String name) throws IOException {
@@ -72,49 +74,76 @@ public final class RoleProcess implements AutoCloseable {
         .collect(Collectors.joining(" "));
   }
 
-  void setVariable(String variable, Object value) {
+  public void setVariable(String variable, Object value) {
     builder.environment().put(variable, value.toString());
   }
 
-  Path folder() {
+  public String name() {
+    return name;
+  }
+
+  public Path folder() {
     return folder;
   }
 
-  /** Runs a command to its end. Its words are separated by spaces. */
-  void run(String command) {
-    start(command);
-    if (awaitExit() != 0) {
+  /** Runs a command to its end, beside the service. Its words are separated by spaces. */
+  public void run(String command) {
+    if (!succeeds(command, TIMEOUT)) {
       throw new DevnetException("\"assay " + command + "\" failed; see " + log + ".");
     }
   }
 
-  void start(String command) {
-    List<String> words = new ArrayList<>(List.of("sh", "-c", LAUNCHER, "assay"));
-    words.addAll(List.of(command.split(" ", -1)));
-    builder.command(words);
-    startAgain();
+  public boolean succeeds(String command, Duration timeout) {
+    Process running = launch(command);
+    try {
+      return running.waitFor(timeout) && running.exitValue() == 0;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new DevnetException("\"assay " + command + "\" was interrupted.", e);
+    } finally {
+      running.destroyForcibly();
+    }
   }
 
-  public void startAgain() {
+  private synchronized Process launch(String command) {
+    List<String> words = new ArrayList<>(List.of("sh", "-c", LAUNCHER, "assay"));
+    words.addAll(List.of(command.split(" ", -1)));
     try {
-      process = Optional.of(builder.start());
+      return builder.command(words).start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Sends SIGTERM, and waits until the process has ended. */
-  public void stop() {
-    endedRuns = cpuAndMemory();
-    process.ifPresent(Process::destroy);
-    var _ = awaitExit();
+  /** Sets a step between the role's {@code init} and its first start. */
+  public void beforeStart(Runnable step) {
+    beforeStart = step;
   }
 
-  private int awaitExit() {
+  void start(String command) {
+    beforeStart.run();
+    service = command;
+    startAgain();
+  }
+
+  public void startAgain() {
+    process = Optional.of(launch(service));
+  }
+
+  /** Acts as a supervisor. It leaves a service alone that was stopped on purpose. */
+  public synchronized void restartIfExited() {
+    if (process.filter(running -> !running.isAlive()).isPresent()) {
+      startAgain();
+    }
+  }
+
+  /** Sends SIGTERM, and waits until the process has ended. */
+  public synchronized void stop() {
+    endedRuns = cpuAndMemory();
     Process running = process.orElseThrow();
+    running.destroy();
     Waiting.until(name + " to exit", TIMEOUT, () -> !running.isAlive());
     process = Optional.empty();
-    return running.exitValue();
   }
 
   /** Fails at once if the process ends meanwhile. */
@@ -131,13 +160,13 @@ public final class RoleProcess implements AutoCloseable {
         });
   }
 
-  void editConfig(String file, Consumer<ObjectNode> edit) {
+  public void editConfig(String file, Consumer<ObjectNode> edit) {
     ObjectNode config = Json.forPeople().readValue(folder.resolve(file), ObjectNode.class);
     edit.accept(config);
     JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValue(folder.resolve(file), config);
   }
 
-  Address account(String keyFile) {
+  public Address account(String keyFile) {
     return KeyFiles.loadOrGenerate(folder.resolve(keyFile), Optional.empty()).address();
   }
 

@@ -33,7 +33,7 @@ public final class Testnet implements AutoCloseable {
   private final CoordinatorRole coordinator;
   private final ProtocolTeam team;
 
-  /** Returns once every device sells at the tier {@code full}, and every proxy listens. */
+  /** Deploys the contracts, and lists the model. */
   public Testnet(Path folder, int deviceCount, int proxyCount, Progress progress)
       throws IOException {
     this.folder = folder;
@@ -48,8 +48,6 @@ public final class Testnet implements AutoCloseable {
       team = deploy();
       closers.push(team::close);
       team.list(WordCheckpoint.create(folder.resolve("models")));
-      progress.say("Starting the roles, and waiting for offers at the tier full.");
-      startRoles();
     } catch (IOException | RuntimeException e) {
       close();
       throw e;
@@ -58,11 +56,7 @@ public final class Testnet implements AutoCloseable {
 
   private void createRoles(int deviceCount, int proxyCount) throws IOException {
     for (int i = 0; i < ORACLES; i++) {
-      StandInReference reference = new StandInReference();
-      closers.push(reference::close);
-      oracles.add(
-          new OracleRole(
-              process("oracle-" + i), reference, LoopbackPorts.reserveRange(OracleRole.PORTS)));
+      var _ = addOracle();
     }
     for (int i = 0; i < deviceCount; i++) {
       StandInEngine engine = new StandInEngine();
@@ -74,7 +68,15 @@ public final class Testnet implements AutoCloseable {
     }
   }
 
-  private RoleProcess process(String name) throws IOException {
+  public OracleRole addOracle() throws IOException {
+    StandInReference reference = new StandInReference();
+    closers.push(reference::close);
+    RoleProcess process = process("oracle-" + oracles.size());
+    oracles.add(new OracleRole(process, reference, LoopbackPorts.reserveRange(OracleRole.PORTS)));
+    return oracles.getLast();
+  }
+
+  public RoleProcess process(String name) throws IOException {
     RoleProcess process = new RoleProcess(folder, name);
     closers.push(process::close);
     return process;
@@ -86,10 +88,12 @@ public final class Testnet implements AutoCloseable {
         TestChain.start(TestChain.Kind.ANVIL, folder.resolve("chain"), deployer.address());
     closers.addLast(chain::close);
     List<JsonNode> committee = oracles.stream().map(OracleRole::createKeys).toList();
-    return new ProtocolTeam(process("team"), deployer, chain.rpc(), committee);
+    return new ProtocolTeam(process("team"), deployer, chain, committee, coordinator.url());
   }
 
-  private void startRoles() {
+  /** Returns once every device sells at the tier {@code full}, and every proxy listens. */
+  public void startRoles(Progress progress) {
+    progress.say("Starting the roles, and waiting for offers at the tier full.");
     List<Runnable> operators = new ArrayList<>();
     operators.add(() -> coordinator.start(team));
     oracles.forEach(oracle -> operators.add(() -> oracle.start(team)));

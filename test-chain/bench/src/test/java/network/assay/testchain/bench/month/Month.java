@@ -1,0 +1,152 @@
+package network.assay.testchain.bench.month;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import network.assay.testchain.devnet.Progress;
+import network.assay.testchain.devnet.Waiting;
+
+/** Takes a running network through one day after another, and notes what goes wrong. */
+final class Month {
+  private static final Duration RECOVERY_TIME = Duration.ofMinutes(5);
+
+  /** The real time that the nodes get to react to an hour in which nothing is expected of them. */
+  private static final Duration PAUSE = Duration.ofSeconds(3);
+
+  /** A window is committed after an hour, and its pay is held for another. */
+  private static final Duration HOUR = Duration.ofMinutes(65);
+
+  /** Oracles wait six hours before they pay gas for a small window, or skip a silent certifier. */
+  private static final Duration VOTE = Duration.ofMinutes(365);
+
+  private static final Duration EVENING = Duration.ofDays(1).minus(HOUR.multipliedBy(2).plus(VOTE));
+
+  private final Operators operators;
+  private final Machines machines;
+  private final Buyers buyers;
+  private final Payments payments;
+  private final Progress progress;
+  final Alerts alerts = new Alerts();
+  final List<String> faults = new ArrayList<>();
+  private boolean isRecovering;
+
+  Month(Operators operators, Machines machines, Buyers buyers, Payments payments, Progress progress)
+      throws IOException {
+    this.operators = operators;
+    this.machines = machines;
+    this.buyers = buyers;
+    this.payments = payments;
+    this.progress = progress;
+  }
+
+  void live(List<Event> events) throws IOException {
+    progress.say("Day " + day() + ": " + events);
+    if (events.isEmpty()) {
+      quietDay();
+    } else {
+      eventDay(events);
+    }
+    isRecovering = !events.isEmpty();
+  }
+
+  private void quietDay() {
+    // Some rules look back for an hour.
+    Duration quietFrom = machines.ahead().plus(isRecovering ? HOUR.multipliedBy(2) : Duration.ZERO);
+    trade(this::awaitHealth);
+    awaitHealth();
+    pass(EVENING);
+    alerts.expectNone(quietFrom, machines.ahead());
+  }
+
+  private void eventDay(List<Event> events) throws IOException {
+    Duration morning = machines.ahead();
+    // The event finds answers that are not claimed yet.
+    await("chats before the event", () -> buyers.chat(RECOVERY_TIME));
+    List<Operators.Started> started = new ArrayList<>();
+    for (Event event : events) {
+      started.add(operators.start(event));
+    }
+    if (events.stream().anyMatch(Event::mayStopSales)) {
+      tryToTrade();
+    } else {
+      trade(() -> {});
+    }
+    started.forEach(each -> await("health to show " + each.event(), () -> !each.node().isUp()));
+    progress.say("  Not UP: " + notUp());
+    pass(EVENING);
+    Waiting.pause(PAUSE);
+    for (Operators.Started each : started) {
+      alerts.expect(each.event().alerts(), each.node(), morning, machines.ahead());
+      each.end().run();
+    }
+  }
+
+  /** Sells chats and a job, and moves the clocks until their pay is due. */
+  private void trade(Runnable beforeMove) {
+    await("sales", () -> buyers.chat(RECOVERY_TIME) && buyers.runJob(RECOVERY_TIME));
+    beforeMove.run();
+    long earlierWindows = payments.chargedWindows();
+    pass(HOUR);
+    await("the commit", () -> payments.chargedWindows() > earlierWindows);
+    Waiting.pause(PAUSE);
+    await("the audits", this::areAuditsDone);
+    beforeMove.run();
+    pass(HOUR);
+    Waiting.pause(PAUSE);
+    beforeMove.run();
+    pass(VOTE);
+    await("the pay", payments::areAllMade);
+  }
+
+  /** Whatever is sold now must harm nobody. */
+  private void tryToTrade() {
+    for (Duration time : List.of(HOUR, HOUR, VOTE)) {
+      var _ = buyers.chat(PAUSE);
+      pass(time);
+      Waiting.pause(PAUSE);
+    }
+  }
+
+  private boolean areAuditsDone() {
+    return operators.nodes().stream()
+        .filter(node -> node.role == Role.ORACLE)
+        .allMatch(oracle -> oracle.metric("inference_backlog") == 0 || !oracle.isUp());
+  }
+
+  /** A move of the clocks expires offers and leases, which real time would have renewed. */
+  private void awaitHealth() {
+    await("every node to be UP", () -> notUp().isEmpty());
+  }
+
+  private List<String> notUp() {
+    return operators.nodes().stream().filter(node -> !node.isUp()).map(Node::describe).toList();
+  }
+
+  private void pass(Duration time) {
+    alerts.record(operators.nodes(), time);
+    machines.advance(time);
+  }
+
+  /** The month goes on after a fault, so that one run finds several. */
+  private void await(String what, BooleanSupplier condition) {
+    Instant start = Instant.now();
+    Instant deadline = start.plus(RECOVERY_TIME);
+    while (!condition.getAsBoolean() && Instant.now().isBefore(deadline)) {
+      Waiting.pause(Duration.ofSeconds(1));
+    }
+    Duration waited = Duration.between(start, Instant.now());
+    if (waited.compareTo(RECOVERY_TIME) >= 0) {
+      faults.add("Day %d waited in vain for %s. Not UP: %s".formatted(day(), what, notUp()));
+      progress.say(faults.getLast());
+    } else if (waited.compareTo(PAUSE) > 0) {
+      progress.say("  Waited " + waited.toSeconds() + " s for " + what + ".");
+    }
+  }
+
+  private long day() {
+    return machines.ahead().toDays() + 1;
+  }
+}
