@@ -104,6 +104,24 @@ class AccountMonitorTest {
   }
 
   @Test
+  void anEmptiedAccountWorksAgainAfterASmallRefill() {
+    watch.look();
+    seen.coins = BigInteger.ZERO;
+    watch.look();
+    assertThat(watch.share(80).closed()).isPresent();
+    seen.coins = BigInteger.TEN.pow(16);
+    watch.look();
+    assertThat(watch.share(60).closed()).isEmpty();
+  }
+
+  @Test
+  void anAccountThatWasEmptyAllDayHasNoGas() {
+    seen.coins = BigInteger.ZERO;
+    watch.look();
+    assertThat(watch.share(80).closed()).isPresent();
+  }
+
+  @Test
   void aBalanceThatPaysForNoCallCountsAtOnce() {
     sender = HealthReading.degraded("sender: insufficient funds for gas: Send at least 0.01 ETH.");
     assertThat(looked()).isEqualTo(sender);

@@ -27,6 +27,7 @@ public final class TestSigner implements AutoCloseable {
   private final HttpServer server;
   private final Map<String, Secp256k1.PrivateKey> keys = new ConcurrentHashMap<>();
   private final AtomicInteger signed = new AtomicInteger();
+  private final AtomicInteger refusals = new AtomicInteger();
   private volatile boolean signsDigests = true;
 
   public TestSigner() throws IOException {
@@ -51,12 +52,22 @@ public final class TestSigner implements AutoCloseable {
     signsDigests = false;
   }
 
+  /** Answers the next requests for a signature with HTTP 503. */
+  public void refuse(int requests) {
+    refusals.set(requests);
+  }
+
   /** How often it signed. */
   public int signed() {
     return signed.get();
   }
 
   private void sign(HttpExchange exchange) throws IOException {
+    if (refusals.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+      exchange.sendResponseHeaders(503, -1);
+      exchange.close();
+      return;
+    }
     String name = exchange.getRequestURI().getPath().substring(SIGN.length());
     JsonNode asked = Json.mapper().readTree(exchange.getRequestBody().readAllBytes());
     byte[] data = Hex.decode(asked.get("data").asString(), 1 << 18);

@@ -61,8 +61,8 @@ public final class WholeCommittee implements AutoCloseable {
       keys.add(KeyFiles.load(home(oracle).resolve("oracle.key"), Optional.empty()).address());
       pins.add(NodeCertificate.load(home(oracle).resolve("tls.pem")).pin());
       anvil.fund(keys.getLast());
-      peerPorts.add(LoopbackPorts.reserve());
-      ingressPorts.add(LoopbackPorts.reserve());
+      ingressPorts.add(LoopbackPorts.reserveRange(4));
+      peerPorts.add(ingressPorts.getLast() + 1);
     }
     this.jobs =
         new AnvilJobs(
