@@ -3,47 +3,83 @@ package network.assay.contracts.client.send;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Optional;
+import network.assay.contracts.client.internal.GasOutlook;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.Reconciler.View;
 import network.assay.contracts.protocol.Address;
 
 /**
- * Finds out whether the account can pay for gas. Some nodes accept a transaction that its sender
+ * Follows the account's balance and spending. Some nodes accept a transaction that its sender
  * cannot pay for, and then never mine it.
  */
 final class GasBalance {
   private static final Duration REUSE = Duration.ofMinutes(5);
+  private static final Duration REUSE_WHILE_LOW = Duration.ofSeconds(30);
 
   private final RpcEndpoints rpc;
   private final Address account;
-
+  private final TxJournal journal;
   private BigInteger balanceWei = BigInteger.ZERO;
   private long readAtNonce = -1;
   private long readAtBlock = -1;
-  private long readAtNanos;
+  private long readAtMs;
+  private long callGas;
+  private long gasPerDay;
+  private long gasPerDayAtMs;
+  private volatile Optional<GasOutlook> outlook = Optional.empty();
 
-  GasBalance(RpcEndpoints rpc, Address account) {
+  GasBalance(RpcEndpoints rpc, Address account, TxJournal journal) {
     this.rpc = rpc;
     this.account = account;
+    this.journal = journal;
   }
 
-  /**
-   * Describes the shortfall, if the balance is below {@code neededWei}. A sufficient balance is
-   * read again after five minutes or a mined transaction, and an insufficient one at each block.
-   */
-  Optional<String> shortfall(View view, BigInteger neededWei, String purpose) {
-    boolean stale =
-        view.nonce() != readAtNonce
-            || System.nanoTime() - readAtNanos >= REUSE.toNanos()
-            || (balanceWei.compareTo(neededWei) < 0 && view.head() != readAtBlock);
-    if (stale) {
+  Optional<GasOutlook> outlook() {
+    return outlook;
+  }
+
+  boolean isStale() {
+    return isOlder(readAtMs, outlook.filter(GasOutlook::isLow).isPresent() ? REUSE_WHILE_LOW : REUSE);
+  }
+
+  /** Makes the next use read the balance again. */
+  void invalidate() {
+    readAtMs = 0;
+  }
+
+  /** The balance is read again after a mined transaction, and at each block while it is short. */
+  BigInteger wei(View view) {
+    if (view.nonce() != readAtNonce
+        || isStale()
+        || (view.head() != readAtBlock && outlook.filter(GasOutlook::isShort).isPresent())) {
       balanceWei = rpc.read("the balance of " + account, node -> node.balance(account.hex()));
       readAtNonce = view.nonce();
       readAtBlock = view.head();
-      readAtNanos = System.nanoTime();
+      readAtMs = System.currentTimeMillis();
     }
-    return balanceWei.compareTo(neededWei) >= 0
-        ? Optional.empty()
-        : Optional.of(GasReserve.describe(account, balanceWei, neededWei, purpose));
+    return balanceWei;
+  }
+
+  /** Updates the outlook. A queued intent has no estimate yet, and counts as a typical call. */
+  GasOutlook update(View view, Fees market, BigInteger unminedWei) {
+    if (callGas == 0) {
+      callGas = new GasEstimator(rpc, account).transferGas() * GasReserve.TRANSFERS_PER_CALL;
+    }
+    if (isOlder(gasPerDayAtMs, REUSE)) {
+      gasPerDay = journal.usage().gasPerDay();
+      gasPerDayAtMs = System.currentTimeMillis();
+    }
+    BigInteger queuedGas = BigInteger.valueOf(callGas * journal.usage().queued());
+    BigInteger pendingWei = unminedWei.add(market.max().multiply(queuedGas));
+    BigInteger priceWei = view.baseFee().add(market.priority()).min(market.max());
+    BigInteger perDayWei = priceWei.multiply(BigInteger.valueOf(Math.max(gasPerDay, callGas)));
+    var next = new GasOutlook(account, wei(view), pendingWei, market.max(), callGas, perDayWei);
+    outlook = Optional.of(next);
+    return next;
+  }
+
+  /** By the wall clock, which also counts the time that a machine was suspended. */
+  private static boolean isOlder(long atMs, Duration age) {
+    return Math.abs(System.currentTimeMillis() - atMs) >= age.toMillis();
   }
 }

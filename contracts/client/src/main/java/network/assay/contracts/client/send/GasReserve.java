@@ -1,12 +1,10 @@
 package network.assay.contracts.client.send;
 
-import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.math.MathContext;
-import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.Optional;
 import network.assay.contracts.client.HealthReading;
+import network.assay.contracts.client.internal.GasOutlook;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.protocol.Address;
@@ -19,8 +17,6 @@ public final class GasReserve {
   /** The calls of the services cost up to about twenty plain transfers each. */
   static final int TRANSFERS_PER_CALL = 20;
 
-  private static final String INSUFFICIENT = "insufficient funds for gas: ";
-  private static final BigInteger SUGGESTED_CALLS = BigInteger.valueOf(100);
   private static final Duration REUSE = Duration.ofSeconds(1);
 
   private final RpcEndpoints rpc;
@@ -45,14 +41,13 @@ public final class GasReserve {
     }
     SenderConfig config = SenderConfig.standard();
     BigInteger baseFee = rpc.read("the base fee", RpcNode::head).baseFeePerGas();
-    BigInteger neededWei =
-        Fees.first(baseFee, tips.current(), config.maxFeePerGasCap())
-            .max()
-            .multiply(BigInteger.valueOf(callGas));
+    BigInteger maxFeeWei = Fees.first(baseFee, tips.current(), config.maxFeePerGasCap()).max();
     BigInteger balanceWei =
         rpc.read("the balance of " + account, node -> node.balance(account.hex()));
-    if (balanceWei.compareTo(neededWei) < 0) {
-      return Optional.of(describe(account, balanceWei, neededWei, "the next transaction"));
+    var outlook =
+        new GasOutlook(account, balanceWei, BigInteger.ZERO, maxFeeWei, callGas, BigInteger.ZERO);
+    if (outlook.isShort()) {
+      return Optional.of(outlook.health().reason());
     }
     sufficientUntilNanos = System.nanoTime() + REUSE.toNanos();
     return Optional.empty();
@@ -60,30 +55,11 @@ public final class GasReserve {
 
   /** Whether a sender's health reports a lack of gas. */
   public static boolean isShort(HealthReading sender) {
-    return sender.reason().contains(INSUFFICIENT);
+    return sender.reason().contains(GasOutlook.INSUFFICIENT);
   }
 
   /** An amount of wei in ETH, rounded up to three digits. */
   public static String eth(BigInteger wei) {
-    return new BigDecimal(wei, 18)
-            .round(new MathContext(3, RoundingMode.UP))
-            .stripTrailingZeros()
-            .toPlainString()
-        + " ETH";
-  }
-
-  static String describe(
-      Address account, BigInteger balanceWei, BigInteger neededWei, String purpose) {
-    return INSUFFICIENT
-        + "%s has %s wei, but %s needs up to %s. Send at least %s to %s, or %s for %s such transactions."
-            .formatted(
-                account,
-                balanceWei,
-                purpose,
-                eth(neededWei),
-                eth(neededWei.subtract(balanceWei)),
-                account,
-                eth(neededWei.multiply(SUGGESTED_CALLS)),
-                SUGGESTED_CALLS);
+    return GasOutlook.eth(wei);
   }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nonce assigned before signing, never changed; null while queued or refused
  * @param gasLimit what the attempts offer; 0 while queued
- * @param attempts every signed transaction of this nonce, oldest first
+ * @param attempts every signed transaction of this nonce, cheapest first
  * @param mined where it is, while mined
  * @param reason why it was refused or reverted
  */

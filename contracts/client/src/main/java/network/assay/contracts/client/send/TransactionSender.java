@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import network.assay.contracts.client.HealthReading;
+import network.assay.contracts.client.internal.GasOutlook;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.HeadSource;
 import network.assay.contracts.client.rpc.RpcEndpoints;
@@ -268,7 +269,7 @@ public final class TransactionSender implements AutoCloseable {
 
   /** Another process sends; we only look how our own submissions ended. */
   private void standBy() {
-    dispatcher.forgetAllBut(List.of());
+    dispatcher.standBy();
     views.forget();
     if (!waiting.isEmpty()) {
       settleWaiting(new View(rpc.heads().latest().number(), BigInteger.ZERO, 0));
@@ -334,7 +335,7 @@ public final class TransactionSender implements AutoCloseable {
    * Where an intent stands.
    *
    * @param nonce empty while queued or refused
-   * @param hashes of every transaction signed for it, oldest first; one of them is mined at most
+   * @param hashes of every transaction signed for it, cheapest first; one of them is mined at most
    */
   public record Status(Phase phase, Optional<Long> nonce, List<String> hashes) {
     /** QUEUED → SENT ⇄ MINED → FINAL; QUEUED → REFUSED; SENT → DISPLACED. */
@@ -358,6 +359,18 @@ public final class TransactionSender implements AutoCloseable {
       return HealthReading.down("the sender of " + signer.address() + " is stopped");
     }
     return health;
+  }
+
+  /** What the balance pays for, from memory. Empty until the sender has read the chain. */
+  public Optional<GasOutlook> gas() {
+    return dispatcher.gas();
+  }
+
+  /** DEGRADED from three days before the ETH runs out, with the amount to send. */
+  public HealthReading gasHealth() {
+    return gas()
+        .map(GasOutlook::health)
+        .orElseGet(() -> HealthReading.degraded("The gas balance has not been read yet."));
   }
 
   /**

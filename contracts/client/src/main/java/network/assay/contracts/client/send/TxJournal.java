@@ -128,6 +128,10 @@ final class TxJournal {
     });
   }
 
+  GasUsage usage() {
+    return new GasUsage(store, sender);
+  }
+
   Optional<JournalEntry> find(String id) {
     return store.inTransaction(tx -> select(tx, "id=?", id)).stream().findFirst();
   }

@@ -1,0 +1,259 @@
+package network.assay.contracts.client.send;
+
+import java.math.BigInteger;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.client.send.JournalEntry.Attempt;
+import network.assay.contracts.client.send.Reconciler.View;
+import network.assay.contracts.client.sign.TxSigner;
+import network.assay.contracts.client.sign.TxSigner.SignedTx;
+import network.assay.contracts.client.sign.TxSigner.UnsignedTx;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps unmined transactions in the nodes' pools, and raises a fee only if that can help. Every
+ * signed transaction is in the journal before a node sees it.
+ */
+final class Broadcaster {
+  private static final Logger LOG = LoggerFactory.getLogger(Broadcaster.class);
+  private static final long RETURN_HEEDED_NANOS = 1_000_000_000L;
+
+  /** No fee helps while the chain makes no blocks. */
+  private static final int RAISES_PER_BLOCK_MAX = 8;
+
+  /** The attempt that is on offer for one nonce. */
+  private static final class Bid {
+    final long sinceMs = System.currentTimeMillis();
+    Attempt attempt;
+    long sentAtNanos;
+    long raisedAtBlock;
+    int raisesAtBlock;
+    boolean wasUnaffordable;
+    @Nullable RpcException refusal;
+
+    Bid(Attempt attempt) {
+      this.attempt = attempt;
+    }
+
+    boolean wasRefusedWith(String words) {
+      String message = refusal == null ? "" : String.valueOf(refusal.getMessage());
+      return message.toLowerCase(Locale.ROOT).replace('_', ' ').contains(words);
+    }
+  }
+
+  private final RpcEndpoints rpc;
+  private final TxJournal journal;
+  private final TxSigner signer;
+  private final SenderConfig config;
+  private final Tips tips;
+  private final GasBalance balance;
+
+  /** By nonce. Empty after a restart, so that everything is sent again. */
+  private final Map<Long, Bid> bids = new HashMap<>();
+
+  /** Until when the nodes may have forgotten what they had not mined (monotonic). */
+  private long returnedAtNanos = System.nanoTime();
+
+  private long returnsSeen;
+  private BigInteger unminedWei = BigInteger.ZERO;
+  private @Nullable String trouble;
+
+  Broadcaster(
+      RpcEndpoints rpc,
+      TxJournal journal,
+      TxSigner signer,
+      SenderConfig config,
+      Tips tips,
+      GasBalance balance) {
+    this.rpc = rpc;
+    this.journal = journal;
+    this.signer = signer;
+    this.config = config;
+    this.tips = tips;
+    this.balance = balance;
+  }
+
+  /** What keeps a transaction of this round from being mined. */
+  @Nullable String trouble() {
+    return trouble;
+  }
+
+  /** The most that this round's transactions can cost. */
+  BigInteger unminedWei() {
+    return unminedWei;
+  }
+
+  /**
+   * Whether an endpoint has recovered, and may have lost its pool. This is true at most once a
+   * second, because each time costs a call for every transaction in flight.
+   */
+  boolean isResendDue() {
+    return rpc.returns() != returnsSeen
+        && System.nanoTime() - returnedAtNanos >= RETURN_HEEDED_NANOS;
+  }
+
+  /** Starts a round with the unmined transactions, in the order of their nonces. */
+  void keepAlive(List<JournalEntry> unmined, View view) {
+    trouble = null;
+    unminedWei = BigInteger.ZERO;
+    if (isResendDue()) {
+      returnsSeen = rpc.returns();
+      returnedAtNanos = System.nanoTime();
+    }
+    bids.keySet().retainAll(unmined.stream().map(JournalEntry::requireNonce).toList());
+    for (JournalEntry entry : unmined) {
+      Bid known = bids.get(entry.requireNonce());
+      Bid bid = known == null ? startOver(entry) : renew(entry, known, view);
+      Fees needed = neededFees(bid, view);
+      bid.wasUnaffordable = !affords(entry, needed, view);
+      track(entry.requireNonce(), bid, costWei(entry.intent(), entry.gasLimit(), needed));
+    }
+  }
+
+  /** Gives a queued intent its nonce, and sends it. */
+  void launch(TxIntent intent, long nonce, long gas, Fees fees) {
+    Attempt attempt = sign(intent, nonce, gas, fees);
+    journal.launch(intent.id(), nonce, gas, attempt);
+    track(nonce, send(new Bid(attempt)), costWei(intent, gas, fees));
+  }
+
+  void forget() {
+    bids.clear();
+  }
+
+  private void track(long nonce, Bid bid, BigInteger costWei) {
+    bids.put(nonce, bid);
+    unminedWei = unminedWei.add(costWei);
+    if (trouble == null && bid.refusal != null) {
+      trouble = "transaction " + bid.attempt.hash() + " was not taken: " + bid.refusal.getMessage();
+    }
+  }
+
+  /**
+   * Offers the cheapest attempt, because earlier raises say nothing about the market now. Only a
+   * node that still holds a more expensive attempt makes that one count.
+   */
+  private Bid startOver(JournalEntry entry) {
+    Bid bid = send(new Bid(entry.attempts().getFirst()));
+    if (entry.attempts().size() > 1 && bid.wasRefusedWith("replacement")) {
+      bid.attempt = entry.lastAttempt();
+      bid.refusal = null;
+    }
+    return bid;
+  }
+
+  private Bid renew(JournalEntry entry, Bid bid, View view) {
+    if (!affords(entry, neededFees(bid, view), view)) {
+      return mayBeDropped(bid) ? startOver(entry) : bid;
+    }
+    if (bid.wasUnaffordable) {
+      return startOver(entry);
+    }
+    int raises = bid.raisedAtBlock == view.head() ? bid.raisesAtBlock : 0;
+    boolean isOutbid =
+        System.currentTimeMillis() - bid.sinceMs >= config.bumpAfter().toMillis()
+            && raises < RAISES_PER_BLOCK_MAX
+            && !(bid.refusal instanceof RpcException.Unavailable)
+            // A rollup's data fee can make a balance insufficient that covers the gas.
+            && !bid.wasRefusedWith("insufficient funds");
+    Optional<Fees> fees =
+        isOutbid || lacksBaseFee(bid, view) ? raisedFees(entry, bid, view) : Optional.empty();
+    if (fees.isEmpty()) {
+      return mayBeDropped(bid) ? send(bid) : bid;
+    }
+    Bid raised = new Bid(replacement(entry, fees.get()));
+    raised.raisedAtBlock = view.head();
+    raised.raisesAtBlock = raises + 1;
+    return send(raised);
+  }
+
+  private boolean mayBeDropped(Bid bid) {
+    return bid.sentAtNanos - returnedAtNanos < 0
+        || System.nanoTime() - bid.sentAtNanos >= config.bumpAfter().toNanos() / 3;
+  }
+
+  /** Empty if the cap or the balance allows no raise. */
+  private Optional<Fees> raisedFees(JournalEntry entry, Bid bid, View view) {
+    Fees last = bid.attempt.fees();
+    BigInteger tipMin = lacksBaseFee(bid, view) ? BigInteger.ZERO : tips.afterTimeout(last.priority());
+    Optional<Fees> fees = last.bumped(view.baseFee(), tipMin, config.maxFeePerGasCap());
+    if (fees.isEmpty()) {
+      trouble =
+          "%s is not mined at %s wei per gas, and the cap of %s leaves no room for a fee increase (base fee %s)"
+              .formatted(entry.intent().id(), last.max(), config.maxFeePerGasCap(), view.baseFee());
+      return fees;
+    }
+    balance.invalidate();
+    return fees.filter(raised -> affords(entry, raised, view));
+  }
+
+  private Attempt replacement(JournalEntry entry, Fees fees) {
+    String id = entry.intent().id();
+    LOG.info("{}: nonce {} not mined, raising its fee to {} wei per gas", id, entry.nonce(), fees.max());
+    for (Attempt earlier : entry.attempts()) {
+      if (earlier.fees().equals(fees)) {
+        return earlier;
+      }
+    }
+    Attempt next = sign(entry.intent(), entry.requireNonce(), entry.gasLimit(), fees);
+    journal.addAttempt(id, next);
+    return next;
+  }
+
+  /** The bid's fees, or those of the replacement that the base fee requires. */
+  private Fees neededFees(Bid bid, View view) {
+    Fees fees = bid.attempt.fees();
+    return lacksBaseFee(bid, view)
+        ? fees.bumped(view.baseFee(), config.maxFeePerGasCap()).orElse(fees)
+        : fees;
+  }
+
+  private static boolean lacksBaseFee(Bid bid, View view) {
+    return bid.attempt.fees().max().compareTo(view.baseFee()) < 0;
+  }
+
+  /** Lower nonces are mined first, so the balance must cover them too. */
+  private boolean affords(JournalEntry entry, Fees fees, View view) {
+    BigInteger neededWei = unminedWei.add(costWei(entry.intent(), entry.gasLimit(), fees));
+    return balance.wei(view).compareTo(neededWei) >= 0;
+  }
+
+  private static BigInteger costWei(TxIntent intent, long gas, Fees fees) {
+    return fees.max().multiply(BigInteger.valueOf(gas)).add(intent.valueWei());
+  }
+
+  private Attempt sign(TxIntent intent, long nonce, long gas, Fees fees) {
+    SignedTx signed =
+        signer.sign(
+            new UnsignedTx(
+                rpc.chainId(),
+                nonce,
+                gas,
+                fees.priority(),
+                fees.max(),
+                intent.to(),
+                intent.valueWei(),
+                intent.data()));
+    return new Attempt(signed.hash(), signed.raw(), fees, System.currentTimeMillis());
+  }
+
+  private Bid send(Bid bid) {
+    bid.sentAtNanos = System.nanoTime();
+    bid.refusal = rpc.broadcast(bid.attempt.raw()).orElse(null);
+    if (bid.wasRefusedWith("nonce too low")) {
+      bid.refusal = null; // It was mined or displaced, and the next round says which.
+    }
+    if (bid.refusal != null) {
+      LOG.warn("transaction {} was not taken: {}", bid.attempt.hash(), bid.refusal.getMessage());
+      balance.invalidate();
+    }
+    return bid;
+  }
+}
