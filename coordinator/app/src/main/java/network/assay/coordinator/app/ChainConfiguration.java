@@ -14,7 +14,7 @@ import network.assay.contracts.client.send.SenderConfig;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.sign.KeySigner;
 import network.assay.contracts.protocol.Secp256k1;
-import network.assay.coordinator.app.agents.CommitteePins;
+import network.assay.contracts.service.network.CommitteePins;
 import network.assay.coordinator.app.agents.OracleClients;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.chain.CommitteeViews;

@@ -69,6 +69,23 @@ public record NetworkAddress(String location, Optional<String> id) {
     return loaded;
   }
 
+  /**
+   * The {@code network} setting for a node that joined with this address. A file is usually a copy
+   * that nobody updates, so the coordinator that it names is preferred.
+   */
+  public String toFollow(NetworkDescription loaded) {
+    return loaded
+        .coordinator()
+        .filter(_ -> !isUrl())
+        .map(url -> url.resolve("/") + "#" + loaded.id())
+        .orElseGet(() -> absolute(loaded));
+  }
+
+  /** This address in a form that works from any folder. */
+  public String absolute(NetworkDescription loaded) {
+    return isUrl() ? location + "#" + loaded.id() : file().toAbsolutePath().normalize().toString();
+  }
+
   /** Applies the trust rules to a description that came from this address. */
   NetworkDescription trusted(NetworkDescription found) {
     if (id.isPresent() && !id.get().equals(found.id())) {
@@ -85,7 +102,7 @@ public record NetworkAddress(String location, Optional<String> id) {
     return isCoordinator() ? found.withCoordinator(url().resolve("/")) : found;
   }
 
-  private boolean isUrl() {
+  public boolean isUrl() {
     return location.contains("://");
   }
 

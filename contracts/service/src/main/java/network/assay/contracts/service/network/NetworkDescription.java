@@ -45,7 +45,7 @@ public record NetworkDescription(
   static final int BYTES_MAX = 1 << 20;
   static final int ID_DIGITS = 32;
   private static final int RPC_MAX = 8;
-  private static final int ORACLES_MAX = 128;
+  static final int ORACLES_MAX = 128;
   private static final int TEXT_CHARS_MAX = 400;
 
   /**
@@ -157,6 +157,10 @@ public record NetworkDescription(
             .with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
             .writeValueAsString(Map.of("addressBook", book, "rpc", rpc));
     return Keccak.hashUtf8(canonical).hex().substring(2, 2 + ID_DIGITS);
+  }
+
+  public NetworkDescription withOracles(List<Oracle> others) {
+    return new NetworkDescription(format, rpc, others, coordinator, agentEndpoint, addressBook);
   }
 
   public NetworkDescription withCoordinator(URI url) {

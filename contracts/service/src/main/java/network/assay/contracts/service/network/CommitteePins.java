@@ -1,4 +1,4 @@
-package network.assay.coordinator.app.agents;
+package network.assay.contracts.service.network;
 
 import java.util.HashMap;
 import java.util.Map;

@@ -1,0 +1,45 @@
+package network.assay.contracts.service.network;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.util.concurrent.TimeUnit;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.Tls;
+import network.assay.contracts.wire.OracleIngressGrpc;
+import network.assay.contracts.wire.StatusQuery;
+
+/** Tells whether an oracle listens at an address. */
+@FunctionalInterface
+public interface OracleProbe {
+  int TIMEOUT_S = 5;
+
+  /** Whether the holder of the TLS key with this pin responds at this ingress address. */
+  boolean answers(HostPort ingress, Bytes32 pin);
+
+  /** Requests the oracle's status on a new connection. Its health does not matter. */
+  static boolean dial(HostPort ingress, Bytes32 pin) {
+    ManagedChannel channel;
+    try {
+      channel =
+          NettyChannelBuilder.forAddress(ingress.host(), ingress.port())
+              .sslContext(Tls.anonymousClientTo(pin))
+              .build();
+    } catch (IllegalArgumentException e) {
+      return false; // gRPC accepts fewer host names than a description does.
+    }
+    try {
+      var _ =
+          OracleIngressGrpc.newBlockingStub(channel)
+              .withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS)
+              .getStatus(StatusQuery.getDefaultInstance());
+      return true;
+    } catch (StatusRuntimeException e) {
+      // A busy oracle has completed the handshake too.
+      return e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED;
+    } finally {
+      var _ = channel.shutdownNow();
+    }
+  }
+}
