@@ -59,7 +59,11 @@ record DeployedNetwork(AnvilProcess chain, Path networkFile, Path book, Deployme
   }
 
   static Address oracle(int index) {
-    return Secp256k1.PrivateKey.of(Keccak.hashUtf8("doctor test " + index).toArray()).address();
+    return oracleKey(index).address();
+  }
+
+  static Secp256k1.PrivateKey oracleKey(int index) {
+    return Secp256k1.PrivateKey.of(Keccak.hashUtf8("doctor test " + index).toArray());
   }
 
   static String pin(int index) {

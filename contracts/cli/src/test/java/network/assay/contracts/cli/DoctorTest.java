@@ -307,6 +307,8 @@ class DoctorTest {
         "3, 3, NONE, a provider must run assay agent init",
         "4, 3, NONE, \"exactly 3 oracles have it, but agents wait for 4\"",
         "4, 3, NONE, sets inference.spareOracles to 1. The oracle operators of [0x",
+        "3, 3, NONE, only with inference.sellDuringOutages",
+        "4, 4, NONE, doctor --config",
         "4, 3, NONE, must attach their own vLLM",
         "4, 4, NONE, no offer (no device offers it yet",
         "4, 2, NONE, or its engine is down",

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.web3j.crypto.SignedRawTransaction;
 import org.web3j.crypto.TransactionDecoder;
+import org.xipki.pkcs11.wrapper.PKCS11Token;
 
 /** Against SoftHSM, with a key whose signatures we can make ourselves. */
 @Tag("integration")
@@ -132,6 +133,17 @@ class HsmKeyTest {
       Bytes32 digest = Keccak.hashUtf8("message " + i);
       assertThat(Secp256k1.recover(digest, signer.sign(digest))).contains(KEY.address());
     }
+  }
+
+  @Test
+  void itSignsAgainAfterTheTokenHasEndedItsLogin() throws Exception {
+    EcdsaSigner signer = open("assay", "votes", "1234");
+    var token = HsmKey.class.getDeclaredField("token");
+    token.setAccessible(true);
+    ((PKCS11Token) token.get(signer)).logout();
+
+    Bytes32 digest = Keccak.hashUtf8("after a restart");
+    assertThat(Secp256k1.recover(digest, signer.sign(digest))).contains(KEY.address());
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.testing.AnvilProcess;
+import network.assay.contracts.client.testing.Await;
 import network.assay.contracts.client.testing.FaultProxy;
 import network.assay.contracts.client.testing.FaultProxy.Fate;
 import org.junit.jupiter.api.AfterAll;
@@ -97,6 +98,34 @@ class RpcEndpointsTest {
       first.rule(q -> new Fate.Hang(Long.MAX_VALUE));
       assertThat(rpc.read("head", RpcNode::headNumber)).isEqualTo(3);
       assertThat(rpc.health().level()).isEqualTo(HealthReading.Level.DEGRADED);
+    }
+  }
+
+  @Test
+  void oneDeadEndpointOfTwoStopsOnlyComparisonsAndIsNamedWithoutItsKey() {
+    String key = "0123456789abcdef";
+    try (RpcEndpoints rpc = RpcEndpoints.open(config(first.url(), second.url().resolve("/v2/" + key)))) {
+      second.rule(q -> new Fate.Answer(401, "{\"error\":{\"message\":\"Unknown key " + key + "\"}}"));
+      assertThat(rpc.read("head", RpcNode::headNumber)).isEqualTo(3);
+      assertThatThrownBy(() -> rpc.compareRead("head", RpcEndpoints.Question::blockNumber))
+          .isInstanceOf(RpcException.Unavailable.class);
+      assertThat(rpc.health().reason()).contains(":" + second.url().getPort()).doesNotContain(key);
+
+      second.heal();
+      Await.until("its return is noticed without a read", () -> rpc.health().isUp());
+    }
+  }
+
+  @Test
+  void readsDoNotWaitForAnEndpointThatIsKnownToBeDown() throws InterruptedException {
+    try (RpcEndpoints rpc = RpcEndpoints.open(config(first.url(), second.url()))) {
+      first.rule(q -> new Fate.Answer(503, ""));
+      assertThat(rpc.read("head", RpcNode::headNumber)).isEqualTo(3);
+      Thread.sleep(50); // Longer than the back-off.
+      assertThat(rpc.read("name", RpcNode::name)).endsWith(":" + second.url().getPort());
+
+      first.heal();
+      Await.until("it is preferred again", () -> rpc.read("name", RpcNode::name).endsWith(":" + first.url().getPort()));
     }
   }
 

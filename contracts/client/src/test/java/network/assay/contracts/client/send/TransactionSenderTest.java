@@ -3,9 +3,11 @@ package network.assay.contracts.client.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.sql.PreparedStatement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +23,7 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.client.send.TransactionSender.Status.Phase;
 import network.assay.contracts.client.sign.KeySigner;
+import network.assay.contracts.client.sign.TxSigner;
 import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.client.store.StoreException;
 import network.assay.contracts.client.testing.AnvilProcess;
@@ -37,6 +40,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("integration")
 class TransactionSenderTest {
@@ -461,6 +466,153 @@ class TransactionSenderTest {
     assertThat(await(future)).isInstanceOf(TxOutcome.Included.class);
   }
 
+  private void setBalance(BigInteger wei) {
+    anvil.ask("anvil_setBalance", signer.address().hex(), "0x" + wei.toString(16));
+    anvil.mine(1);
+  }
+
+  private void raiseAtEveryRound() {
+    sender = sender(GWEI.multiply(BigInteger.valueOf(500)), Duration.ofMillis(1));
+  }
+
+  private void rounds(int count) {
+    for (int i = 0; i < count; i++) {
+      anvil.mine(1);
+      sender.tick();
+    }
+  }
+
+  /** Responds to every transaction with this JSON member, and passes none on. */
+  private void answerTransactions(String member) {
+    Pattern id = Pattern.compile("\"id\":\\d+");
+    proxy.rule(q ->
+        q.contains("eth_sendRawTransaction")
+            ? new Fate.Answer(200, "{%s,%s}".formatted(id.matcher(q).results().findFirst().orElseThrow().group(), member))
+            : new Fate.Pass());
+  }
+
+  private void poolWithoutMining() {
+    answerTransactions("\"result\":\"0x" + "11".repeat(32) + "\"");
+  }
+
+  private BigInteger advisedWei() {
+    String eth = sender.health().reason().replaceAll(".*Send at least (\\S+) ETH.*", "$1");
+    return new BigDecimal(eth).movePointRight(18).toBigIntegerExact();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUnaffordableTransactionKeepsItsFeeAndTheAdvisedAmountSuffices(boolean isPooled) {
+    raiseAtEveryRound();
+    sender.tick();
+    setBalance(BigInteger.ZERO);
+    if (isPooled) {
+      poolWithoutMining();
+    }
+    for (int i = 0; i < 20; i++) {
+      sender.enqueue(emission("n" + i, i).withGas(5_000_000));
+    }
+    rounds(4);
+    assertThat(hashes("n0")).hasSize(1);
+    assertThat(hashes("n15")).hasSize(1);
+
+    proxy.heal();
+    setBalance(advisedWei());
+    sender.start();
+    Await.until("all are mined", () -> done().size() == 20 && sender.health().isUp());
+  }
+
+  /** Leaves the journal as release 0.5.0 did after a time without ETH. */
+  private void inflateAndRestart() {
+    raiseAtEveryRound();
+    poolWithoutMining();
+    sender.enqueue(emission("one", 1).withGas(5_000_000));
+    rounds(30);
+    assertThat(hashes("one")).hasSizeGreaterThan(20);
+    proxy.heal();
+    crash();
+  }
+
+  @Test
+  void anInflatedJournalResumesAtItsFirstFee() throws Exception {
+    inflateAndRestart();
+    sender.start();
+    TxOutcome outcome = await(sender.submit(emission("one", 1).withGas(5_000_000)));
+    assertThat(outcome.requireIncluded().transactionHash()).isEqualTo(hashes("one").getFirst());
+  }
+
+  @Test
+  void theAdviceCoversAnInflatedTransactionThatANodeStillHolds() {
+    inflateAndRestart();
+    setBalance(BigInteger.ZERO);
+    answerTransactions("\"error\":{\"code\":-32000,\"message\":\"Replacement transaction underpriced\"}");
+    sender.tick();
+    assertThat(advisedWei()).isGreaterThan(GWEI.multiply(BigInteger.valueOf(25 * 5_000_000)));
+  }
+
+  @Test
+  void aStalledChainRaisesAFeeAtMostEightTimes() {
+    anvil.ask("evm_setAutomine", false);
+    raiseAtEveryRound();
+    sender.enqueue(emission("one", 1));
+    for (int i = 0; i < 20; i++) {
+      sender.tick();
+    }
+    assertThat(hashes("one")).hasSizeLessThanOrEqualTo(9);
+  }
+
+  @Test
+  void aTransactionThatReachedNoNodeKeepsItsFee() {
+    raiseAtEveryRound();
+    proxy.rule(q -> q.contains("eth_sendRawTransaction") ? new Fate.Answer(503, "") : new Fate.Pass());
+    sender.enqueue(emission("one", 1));
+    rounds(4);
+    assertThat(hashes("one")).hasSize(1);
+  }
+
+  @Test
+  void aFailedWriteDoesNotLoseAnEarlierCallersOutcome() {
+    CompletableFuture<TxOutcome> first = sender.submit(emission("one", 1));
+    execute("CREATE TRIGGER no_space BEFORE INSERT ON tx_intent BEGIN SELECT RAISE(ROLLBACK, 'full'); END");
+    assertThatThrownBy(() -> sender.submit(emission("one", 1))).isInstanceOf(StoreException.class);
+    execute("DROP TRIGGER no_space");
+    rounds(3);
+    assertThat(first).isCompleted();
+  }
+
+  private void execute(String sql) {
+    store.inTransaction(tx -> {
+      try (PreparedStatement statement = tx.prepareStatement(sql)) {
+        return statement.execute();
+      }
+    });
+  }
+
+  @Test
+  void theSenderOutlivesItsSignersFailures() {
+    AtomicInteger calls = new AtomicInteger();
+    TxSigner failing = new TxSigner() {
+      @Override
+      public Address address() {
+        return signer.address();
+      }
+
+      @Override
+      public SignedTx sign(UnsignedTx transaction) {
+        return switch (calls.incrementAndGet()) {
+          case 1 -> throw new IllegalStateException("HTTP 503");
+          case 2 -> throw new OutOfMemoryError("unable to create native thread");
+          default -> signer.sign(transaction);
+        };
+      }
+    };
+    sender = new TransactionSender(rpc, failing, store, SenderConfig.standard(), new RevertReasons());
+    sender.enqueue(emission("one", 1));
+    sender.start();
+    Await.until("it is mined", () -> !done().isEmpty() || sender.health().reason().contains("stopped"));
+    assertThat(done()).containsExactly(1L);
+  }
+
   @Test
   void anIdleSenderWithoutGasIsNotUp() {
     anvil.ask("anvil_setBalance", signer.address().hex(), "0x3e8");
@@ -477,15 +629,7 @@ class TransactionSenderTest {
   @Test
   void anUnpayableTransactionIsReportedAlthoughTheNodeAcceptsIt() {
     anvil.ask("anvil_setBalance", signer.address().hex(), "0x3e8");
-    Pattern id = Pattern.compile("\"id\":(\\d+)");
-    proxy.rule(q ->
-        q.contains("eth_sendRawTransaction")
-            ? new Fate.Answer(
-                200,
-                "{\"jsonrpc\":\"2.0\",%s,\"result\":\"0x%s\"}"
-                    .formatted(
-                        id.matcher(q).results().findFirst().orElseThrow().group(), "11".repeat(32)))
-            : new Fate.Pass());
+    poolWithoutMining();
     sender.enqueue(emission("one", 1));
     sender.tick();
     sender.tick();
