@@ -51,12 +51,14 @@ public final class HsmKey implements EcdsaSigner {
   private static final Map<String, PKCS11Token> TOKENS = new ConcurrentHashMap<>();
 
   private final PKCS11Token token;
-  private final long handle;
+  private final Place at;
   private final Address address;
+  private volatile long handle;
 
-  private HsmKey(PKCS11Token token, long handle) throws TokenException {
+  private HsmKey(PKCS11Token token, Place at) throws TokenException {
     this.token = token;
-    this.handle = handle;
+    this.at = at;
+    this.handle = findHandle(token, at);
     this.address = find();
   }
 
@@ -68,7 +70,16 @@ public final class HsmKey implements EcdsaSigner {
    */
   public static HsmKey open(Place at, String pin) {
     try {
-      PKCS11Token token = token(at, pin);
+      return new HsmKey(token(at, pin), at);
+    } catch (TokenException | IOException e) {
+      throw new ConfigProblem(
+          "Cannot use the token %s through %s: %s"
+              .formatted(at.token(), at.pkcs11(), e.getMessage()),
+          e);
+    }
+  }
+
+  private static long findHandle(PKCS11Token token, Place at) throws TokenException {
       AttributeVector wanted =
           new AttributeVector().class_(PKCS11Constants.CKO_PRIVATE_KEY).label(at.key());
       long[] found = token.findObjects(wanted, 2);
@@ -77,13 +88,7 @@ public final class HsmKey implements EcdsaSigner {
             "Expected one private key labelled %s in the token %s, but found %s."
                 .formatted(at.key(), at.token(), found.length == 0 ? "none" : "several"));
       }
-      return new HsmKey(token, found[0]);
-    } catch (TokenException | IOException e) {
-      throw new ConfigProblem(
-          "Cannot use the token %s through %s: %s"
-              .formatted(at.token(), at.pkcs11(), e.getMessage()),
-          e);
-    }
+    return found[0];
   }
 
   private static synchronized PKCS11Token token(Place at, String pin)
@@ -128,8 +133,19 @@ public final class HsmKey implements EcdsaSigner {
         .collect(Collectors.toSet());
   }
 
+  private byte[] signRaw(Bytes32 digest) throws TokenException {
+    Mechanism ecdsa = new Mechanism(PKCS11Constants.CKM_ECDSA);
+    try {
+      return token.sign(ecdsa, handle, digest.toArray());
+    } catch (TokenException e) {
+      // The wrapper logs in again after a lost session, but a key's handle ends with its login.
+      handle = findHandle(token, at);
+      return token.sign(ecdsa, handle, digest.toArray());
+    }
+  }
+
   private List<Signature> candidates(Bytes32 digest) throws TokenException {
-    byte[] got = token.sign(new Mechanism(PKCS11Constants.CKM_ECDSA), handle, digest.toArray());
+    byte[] got = signRaw(digest);
     if (got.length != SIGNATURE_BYTES) {
       throw new TokenException("expected a signature of 64 bytes, got " + got.length);
     }
@@ -154,7 +170,7 @@ public final class HsmKey implements EcdsaSigner {
               .findFirst();
       return ours.orElseThrow(() ->
           new IllegalStateException("the hardware's signature does not recover to " + address));
-    } catch (TokenException e) {
+    } catch (TokenException | ConfigProblem e) {
       throw new IllegalStateException("the hardware that holds the key refused: " + e, e);
     }
   }

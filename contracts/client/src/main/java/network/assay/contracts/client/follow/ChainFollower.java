@@ -96,7 +96,7 @@ public final class ChainFollower implements AutoCloseable {
         try {
           progressed = step(rpc.heads().recent(config.pollInterval().dividedBy(2)));
           pause = config.pollInterval();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) { // Nothing would restart this thread.
           trouble(e);
           pause = Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX));
         }
@@ -107,7 +107,7 @@ public final class ChainFollower implements AutoCloseable {
     }
   }
 
-  private void trouble(RuntimeException e) {
+  private void trouble(Throwable e) {
     Progress p = progress;
     String reason = String.valueOf(e.getMessage());
     if (!reason.equals(p.trouble)) {

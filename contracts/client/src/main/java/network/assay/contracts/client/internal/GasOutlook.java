@@ -38,6 +38,11 @@ public record GasOutlook(
     return balanceWei.compareTo(pendingWei.add(costWei(gas))) >= 0;
   }
 
+  /** The outlook with this gas set aside, as if it were pending. */
+  public GasOutlook reserving(long gas) {
+    return new GasOutlook(account, balanceWei, pendingWei.add(costWei(gas)), maxFeeWei, callGas, perDayWei);
+  }
+
   /** Whether it cannot pay for what is pending or, if nothing is, for one call. */
   public boolean isShort() {
     return balanceWei.compareTo(neededWei()) < 0;

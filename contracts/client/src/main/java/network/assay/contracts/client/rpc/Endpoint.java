@@ -2,23 +2,32 @@ package network.assay.contracts.client.rpc;
 
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /** One configured endpoint: whether it serves the right chain, and its back-off after failures. */
 final class Endpoint {
+  private static final long SILENCE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   private final RpcNode node;
   private final RpcConfig config;
   private final AtomicLong recoveries = new AtomicLong();
+  private final AtomicBoolean probing = new AtomicBoolean();
+  private final LongSupplier clockNs;
+  private volatile long respondedAtNs;
   private volatile int failures;
   private volatile long retryAtNanos = System.nanoTime();
   private volatile String lastError = "not asked yet";
   private volatile boolean chainChecked;
   private volatile boolean unavailable;
 
-  Endpoint(RpcNode node, RpcConfig config) {
+  Endpoint(RpcNode node, RpcConfig config, LongSupplier clockNs) {
     this.node = node;
     this.config = config;
+    this.clockNs = clockNs;
+    this.respondedAtNs = clockNs.getAsLong();
   }
 
   RpcNode node() {
@@ -30,6 +39,7 @@ final class Endpoint {
     try {
       checkChain();
       T response = request.apply(node);
+      respondedAtNs = clockNs.getAsLong();
       failures = 0;
       if (unavailable) {
         unavailable = false;
@@ -69,6 +79,32 @@ final class Endpoint {
     failures = count;
   }
 
+  /** Whether it gave no response, and has not responded since. */
+  boolean isDown() {
+    return unavailable;
+  }
+
+  /** Tests it in the background after its back-off, or after a minute without a response. */
+  void probeIfDue() {
+    boolean isInDoubt = problem().isPresent() || clockNs.getAsLong() - respondedAtNs >= SILENCE_MAX_NANOS;
+    if (isInDoubt && System.nanoTime() - retryAtNanos >= 0 && probing.compareAndSet(false, true)) {
+      Thread.ofVirtual().name("probe-endpoint").start(this::probe);
+    }
+  }
+
+  private void probe() {
+    int before = failures;
+    try {
+      long _ = request(RpcNode::headNumber);
+    } catch (RpcException e) {
+      // Even an error response is the endpoint's fault here, as after a revoked API key.
+      failures = before;
+      recordFailure(new RpcException.Unavailable(String.valueOf(e.getMessage()), e));
+    } finally {
+      probing.set(false);
+    }
+  }
+
   boolean isBackingOff(long nowNanos) {
     return failures > 0 && retryAtNanos - nowNanos > 0;
   }
@@ -88,7 +124,7 @@ final class Endpoint {
   }
 
   Optional<String> problem() {
-    return failures > 0 || !chainChecked
+    return failures > 0 || unavailable || !chainChecked
         ? Optional.of(node.name() + ": " + lastError)
         : Optional.empty();
   }

@@ -13,17 +13,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Chooses the order in which endpoints are tried, and retries over them with back-off. */
 record Failover(List<Endpoint> endpoints, RpcConfig config) {
-  /** In configured order. Those in back-off come last, so they are tried only if all else fails. */
+  /** In configured order. Those that failed come last, because each may cost a timeout. */
   List<Endpoint> byHealth() {
     return ordered(_ -> true, false);
   }
 
   List<Endpoint> ordered(Predicate<RpcNode> eligible, boolean widestLogRangeFirst) {
+    if (endpoints.size() > 1) {
+      endpoints.stream().filter(Endpoint::isDown).forEach(Endpoint::probeIfDue);
+    }
     long now = System.nanoTime();
     return endpoints.stream()
         .filter(each -> eligible.test(each.node()))
         .sorted(
-            Comparator.<Endpoint, Boolean>comparing(each -> each.isBackingOff(now))
+            Comparator.<Endpoint, Boolean>comparing(each -> each.isDown() || each.isBackingOff(now))
                 .thenComparingInt(each -> widestLogRangeFirst ? -each.node().logBlocksMax() : 0))
         .toList();
   }
@@ -80,6 +83,9 @@ record Failover(List<Endpoint> endpoints, RpcConfig config) {
     @Nullable RpcException refusal = null;
     boolean taken = false;
     for (Endpoint endpoint : byHealth()) {
+      if (taken && endpoint.isDown()) {
+        continue; // The sender repeats its transactions when an endpoint returns.
+      }
       try {
         endpoint.request(node -> node.sendRaw(signedTransaction));
         taken = true;

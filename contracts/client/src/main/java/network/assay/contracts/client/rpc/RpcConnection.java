@@ -1,6 +1,7 @@
 package network.assay.contracts.client.rpc;
 
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -31,14 +33,18 @@ final class RpcConnection {
 
   private static final Pattern OTHER_LIMIT = Pattern.compile("(?i)revert|batch|range");
 
+  private static final Pattern API_KEY = Pattern.compile("[\\w-]{12,}");
+
   private final String name;
+  private final List<String> secrets;
   private final Transport transport;
   private final Throttle throttle = new Throttle();
   private final AdaptiveLimit batchLimit;
   private final AtomicLong ids = new AtomicLong();
 
-  RpcConnection(String name, Transport transport, int batchMax) {
+  RpcConnection(String name, URI url, Transport transport, int batchMax) {
     this.name = name;
+    this.secrets = API_KEY.matcher(url.getPath() + "?" + url.getQuery()).results().map(MatchResult::group).toList();
     this.transport = transport;
     this.batchLimit = new AdaptiveLimit(batchMax);
   }
@@ -149,7 +155,7 @@ final class RpcConnection {
   }
 
   /** Some providers report a rate limit with status 200, and a WebSocket has no status. */
-  private static void requireNoRateLimit(JsonNode response) throws Transport.HttpFailure {
+  private void requireNoRateLimit(JsonNode response) throws Transport.HttpFailure {
     JsonNode error = response.path("error");
     String message = clip(error.path("message").toString(), 300);
     boolean isWorded = RATE_LIMIT.matcher(message).find() && !OTHER_LIMIT.matcher(message).find();
@@ -215,7 +221,12 @@ final class RpcConnection {
     }
   }
 
-  private static String clip(String text, int charsMax) {
+  /** Also hides the URL's API key, which an endpoint's error may quote. */
+  private String clip(String message, int charsMax) {
+    String text = message;
+    for (String secret : secrets) {
+      text = text.replace(secret, "…");
+    }
     return text.length() <= charsMax ? text : text.substring(0, charsMax) + "…";
   }
 }

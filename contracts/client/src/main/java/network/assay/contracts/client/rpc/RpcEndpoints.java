@@ -39,7 +39,7 @@ public final class RpcEndpoints implements AutoCloseable {
     this.heads = new HeadSource(this, clockNs);
     this.config = config;
     this.endpoints =
-        config.urls().stream().map(url -> new Endpoint(new RpcNode(url, config), config)).toList();
+        config.urls().stream().map(url -> new Endpoint(new RpcNode(url, config), config, clockNs)).toList();
     this.failover = new Failover(endpoints, config);
   }
 
@@ -247,7 +247,7 @@ public final class RpcEndpoints implements AutoCloseable {
   }
 
   /**
-   * Hands a signed transaction to every endpoint.
+   * Hands a signed transaction to every endpoint that responds.
    *
    * @return empty where at least one took it or had it already; otherwise the most telling refusal
    */
@@ -265,18 +265,23 @@ public final class RpcEndpoints implements AutoCloseable {
 
   /**
    * UP: all answer; DEGRADED: some, or too few to compare; DOWN: none has answered since its last
-   * failure.
+   * failure. It never waits, but starts a test of each endpoint that reads have not reached lately.
    */
   public HealthReading health() {
+    if (size() > 1) {
+      endpoints.forEach(Endpoint::probeIfDue);
+    }
     List<String> bad = endpoints.stream().flatMap(each -> each.problem().stream()).toList();
     if (bad.isEmpty()) {
       return HealthReading.up(
           endpoints.size() + " of " + endpoints.size() + " RPC endpoints answer");
     }
     String reason = String.join("; ", bad);
-    return bad.size() == endpoints.size()
-        ? HealthReading.down(reason)
-        : HealthReading.degraded(reason);
+    return switch (size() - bad.size()) {
+      case 0 -> HealthReading.down(reason);
+      case 1 -> HealthReading.degraded(reason + ". Contract state cannot be read until two endpoints respond.");
+      default -> HealthReading.degraded(reason);
+    };
   }
 
   @Override

@@ -43,7 +43,7 @@ public final class RpcNode implements AutoCloseable {
     boolean isSocket = url.getScheme().startsWith("ws");
     this.transport =
         isSocket ? new WebSocketTransport(url, config) : new HttpTransport(url, config);
-    this.connection = new RpcConnection(name, transport, isSocket ? 1 : BATCH_MAX);
+    this.connection = new RpcConnection(name, url, transport, isSocket ? 1 : BATCH_MAX);
   }
 
   /** Scheme, host and port. */

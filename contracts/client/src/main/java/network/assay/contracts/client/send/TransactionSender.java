@@ -134,17 +134,9 @@ public final class TransactionSender implements AutoCloseable {
    * @throws IntentConflict where the id was used with another receiver, value or data
    */
   public CompletableFuture<TxOutcome> submit(TxIntent intent) {
+    journal.admit(intent);
     CompletableFuture<TxOutcome> future =
         waiting.computeIfAbsent(intent.id(), id -> new CompletableFuture<>());
-    try {
-      journal.admit(intent);
-    } catch (RuntimeException e) {
-      // Somebody else may wait for the same id with the right content: only our own wish fails.
-      if (!(e instanceof IntentConflict)) {
-        waiting.remove(intent.id(), future);
-      }
-      throw e;
-    }
     wake();
     return future.copy();
   }
@@ -185,7 +177,7 @@ public final class TransactionSender implements AutoCloseable {
       try {
         busy = tickIfDue(busy);
         pause = busy ? config.pollInterval() : idlePause();
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) { // Nothing would restart this thread.
         views.forget();
         if (!closed) {
           // An outage repeats at every try, and its stack trace adds nothing to the message.
