@@ -67,6 +67,12 @@ final class DoctorCommand implements Callable<Integer> {
   private @Nullable String model;
 
   @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "Name stale addresses in an agent's, oracle's or coordinator's configuration. Needs --network.")
+  private @Nullable Path config;
+
+  @Option(
       names = "--account",
       paramLabel = "ADDRESS",
       description = "Show this account's native token, stablecoin, credit and stake balances.")
@@ -88,7 +94,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Option(
       names = "--all-events",
-      description = "Check roles even on an endpoint whose narrow log ranges make that take hours.")
+      description = "Check roles and pay even on an endpoint whose narrow log ranges make that take hours.")
   private boolean allEvents;
 
   @Option(
@@ -104,7 +110,9 @@ final class DoctorCommand implements Callable<Integer> {
     Optional<NetworkDescription> described =
         Optional.ofNullable(
                 network == null && model != null ? System.getenv("ASSAY_NETWORK") : network)
-            .map(address -> NetworkAddress.parse(address).loadCached());
+            .map(NetworkAddress::parse)
+            // A cached description can be as stale as the overrides.
+            .map(address -> config == null ? address.loadCached() : address.load());
     if (model != null && described.flatMap(NetworkDescription::coordinator).isEmpty()) {
       throw new ParameterException(
           spec.commandLine(), "--model needs a coordinator's address in --network.");
@@ -116,6 +124,7 @@ final class DoctorCommand implements Callable<Integer> {
     List<CheckResult> results =
         new ArrayList<>(
             MachineCheck.run(Optional.ofNullable(System.getenv("PATH")).orElse(""), anvil()));
+    results.addAll(overrides(described));
     if (hasChain) {
       try (RpcEndpoints rpc = chain.isGiven() ? chain.open() : open(described.orElseThrow())) {
         results.addAll(chain(rpc));
@@ -132,6 +141,14 @@ final class DoctorCommand implements Callable<Integer> {
       }
     }
     return report(results);
+  }
+
+  private List<CheckResult> overrides(Optional<NetworkDescription> described) {
+    if (config == null) {
+      return List.of();
+    }
+    return OverrideCheck.run(
+        config, described.orElseThrow(() -> new ParameterException(spec.commandLine(), "--config needs --network.")));
   }
 
   private static RpcEndpoints open(NetworkDescription described) {
@@ -199,6 +216,7 @@ final class DoctorCommand implements Callable<Integer> {
       AssayContracts contracts = new AssayContracts(rpc, at);
       accounts.forEach(
           account -> results.add(account(rpc, contracts.money(), Address.fromHex(account))));
+      results.addAll(WindowCheck.run(contracts, allEvents));
     }
   }
 

@@ -23,6 +23,8 @@ import network.assay.contracts.service.network.SaleStatus;
 final class SaleCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final int ANSWER_BYTES_MAX = 1 << 20;
+  private static final String OUTAGES =
+      "An oracle that is down still counts as a spare, but only with inference.sellDuringOutages in agent.json";
 
   private SaleCheck() {}
 
@@ -110,11 +112,12 @@ final class SaleCheck {
     return Optional.of(
         new CheckResult.Noted(
             "spare oracle for " + NetworkDescription.printable(model.name()),
-            ("only %d oracles have the model. With fewer than %d, agents with inference.spareOracles 1 stop selling it, and a provider that continues takes the risk in"
+            ("only %d oracles have the model. With fewer than %d, agents with inference.spareOracles 1 stop selling it. %s. A provider that continues takes the risk in"
                     + " docs/trust/THREATS.md#remaining-attacks-on-inference. %s")
                 .formatted(
                     auditors,
                     committee.quorum() + 1,
+                    OUTAGES,
                     oracleRemedy(lacking, model.checkpoint().orElse(false)))));
   }
 
@@ -176,7 +179,7 @@ final class SaleCheck {
     int spare = committee.n() - committee.quorum();
     List<Address> silent = others(committee, answering);
     if (silent.size() > spare) {
-      return "the coordinator does not reach the oracles %s. Their operators must start them, or the coordinator's operator must add them to oracles"
+      return "the coordinator does not reach the oracles %s. Their operators must start them, or the protocol team must correct their addresses in the network's description. assay doctor --config names stale ones in the coordinator's file"
           .formatted(silent);
     }
     List<Address> lacking = others(committee, model.auditors());
@@ -190,12 +193,13 @@ final class SaleCheck {
               oracleRemedy(lacking, checkpoint));
     }
     if (lacking.size() == spare && spare > 0) {
-      return ("exactly %d oracles have it, but agents wait for %d, because assay agent init sets inference.spareOracles to 1. %s."
-              + " A provider can instead set that to 0, at the risk in docs/trust/THREATS.md#remaining-attacks-on-inference. If no agent is waiting, %s")
+      return ("exactly %d oracles have it, but agents wait for %d, because assay agent init sets inference.spareOracles to 1. %s. %s."
+              + " A provider can instead set inference.spareOracles to 0, at the risk in docs/trust/THREATS.md#remaining-attacks-on-inference. If no agent is waiting, %s")
           .formatted(
               committee.quorum(),
               committee.quorum() + 1,
               oracleRemedy(lacking, checkpoint),
+              OUTAGES,
               noDevice(checkpoint));
     }
     return noDevice(checkpoint);
@@ -211,14 +215,14 @@ final class SaleCheck {
   }
 
   private static String noDevice(boolean checkpoint) {
-    String inUse =
-        "A provider's GPU may be in use by a rental, or by another model, which typically keeps it for ten minutes after its last sale.";
+    String causes =
+        "An agent may lack ETH, or have a stale oracle address, which assay doctor --config agent.json names. A provider's GPU may be in use by a rental, or by another model, which typically keeps it for ten minutes after its last sale.";
     return checkpoint
         ? "no device offers this checkpoint. "
-            + inUse
+            + causes
             + " Otherwise a provider must start vLLM with --enable-scale-out, and run assay agent init --model --vllm; assay agent status says what a running agent waits for"
         : "no device offers it yet. "
-            + inUse
+            + causes
             + " A running agent may also still be loading it, which assay agent status shows. Otherwise a provider must run assay agent init --model and assay agent up";
   }
 

@@ -258,12 +258,16 @@ public final class ProposeCommand implements Runnable {
               description = "How many of its oldest windows, at most 32. Default: 1.")
           int count,
       @Option(names = "--refund", description = "Refund the consumers instead of paying.")
-          boolean refund)
+          boolean refund,
+      @Option(names = "--previous", description = "Use the market that an upgrade replaced.") boolean previous)
       throws InterruptedException {
     Address address = Units.address(provider);
     proposing.run(
         subcommand(),
-        session -> new InferenceDrafts(session.contracts()).resolve(address, count, refund));
+        session -> {
+          var drafts = new InferenceDrafts(session.contracts());
+          return previous ? drafts.resolvePrevious(address, count, refund) : drafts.resolve(address, count, refund);
+        });
   }
 
   @Command(

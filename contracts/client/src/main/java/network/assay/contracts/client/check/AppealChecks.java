@@ -1,6 +1,8 @@
 package network.assay.contracts.client.check;
 
+import java.math.BigInteger;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.CheckResult;
@@ -10,9 +12,11 @@ import network.assay.contracts.client.assay.DrawParams;
 import network.assay.contracts.client.assay.SeatCalls;
 import network.assay.contracts.client.chains.ChainPreset;
 import network.assay.contracts.client.chains.internal.DrawDelay;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
+import network.assay.contracts.protocol.Address;
 
 /** Who would judge again what the committee has judged, were it challenged now. */
 final class AppealChecks {
@@ -22,6 +26,9 @@ final class AppealChecks {
   private static final String DELAY = "delay before a draw";
   private static final int HASHES_WITHOUT_HISTORY = 256;
   private static final int BLOCKS_LOOKED_AT = 64;
+
+  /** A million gas at 1 gwei. */
+  private static final BigInteger VOTE_WEI = BigInteger.TEN.pow(15);
 
   private final AssayContracts contracts;
   private final Deployment at;
@@ -63,8 +70,7 @@ final class AppealChecks {
     long able = named.eligible();
     long quorum = named.quorum();
     if (able >= quorum) {
-      return new CheckResult.Accepted(
-          "appeals",
+      return withGas(
           "the named panel decides, "
               + able
               + " of it can vote and "
@@ -85,6 +91,21 @@ final class AppealChecks {
             + " can vote, and "
             + quorum
             + " must agree. Matrix work can be challenged all the same");
+  }
+
+  /** The chain does not show whether a member's node runs, but it shows one that cannot vote. */
+  private CheckResult withGas(String panel) {
+    String found = panel + ". The members' nodes were not contacted";
+    List<Address> unfunded =
+        contracts.seats().members().stream()
+            .filter(member -> rpc.compareBalance(member.hex()).compareTo(VOTE_WEI) < 0)
+            .toList();
+    return unfunded.isEmpty()
+        ? new CheckResult.Accepted("appeals", found)
+        : new CheckResult.Noted(
+            "appeals",
+            "%s, and %s have less than %s to send a vote. Their operators must fund and start them"
+                .formatted(found, unfunded, Units.eth(VOTE_WEI)));
   }
 
   /** The seed's block must be over before half of the time to vote is. */

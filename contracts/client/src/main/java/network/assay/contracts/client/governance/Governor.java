@@ -1,6 +1,7 @@
 package network.assay.contracts.client.governance;
 
 import java.math.BigInteger;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -52,11 +53,15 @@ public final class Governor {
    * timelock.
    *
    * @param account the proposer; empty to plan without one
-   * @throws GovernanceException if the calls would fail today, or the account may not propose them
+   * @throws GovernanceException if the calls would fail, or the account may not propose them
    */
   public Route route(Draft draft, Optional<Address> account) {
     List<ContractCall> calls = draft.calls().stream().map(this::fromTimelock).toList();
-    simulateAsTimelock(calls);
+    try {
+      simulateAsTimelock(calls);
+    } catch (GovernanceException refusal) {
+      requireDueAfterDelay(draft, refusal);
+    }
     ContractCall first = draft.calls().getFirst();
     if (account.isPresent() && calls.size() == 1) {
       long delayS = governance.access(account.get(), first).delayS();
@@ -76,6 +81,24 @@ public final class Governor {
         new ContractCall(governance.timelock(), batch.schedule(delayS)),
         delayS,
         () -> proposals.timelocked(batch));
+  }
+
+  /** A window need not be old enough to resolve until the proposal's delay has passed. */
+  private void requireDueAfterDelay(Draft draft, GovernanceException refusal) {
+    if (!(refusal.getCause() instanceof RpcException.ErrorAnswer revert)
+        || !AssayErrors.reasons().decode(revert).name().equals("NotYetDue")) {
+      throw refusal;
+    }
+    InferenceDrafts drafts = new InferenceDrafts(new AssayContracts(rpc, at));
+    long fromS = 0;
+    for (ContractCall call : draft.calls()) {
+      fromS = Math.max(fromS, drafts.proposableAtS(call).orElseThrow(() -> refusal));
+    }
+    if (rpc.heads().poll().timestampS() < fromS) {
+      throw new GovernanceException(
+          "A window would be too recent to resolve when this proposal's delay ends. Propose it from %s. Nothing was sent."
+              .formatted(Instant.ofEpochSecond(fromS)), refusal);
+    }
   }
 
   private Route byRole(Address account, ContractCall call, long delayS) {

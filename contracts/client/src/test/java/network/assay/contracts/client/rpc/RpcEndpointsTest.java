@@ -7,6 +7,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.client.testing.Await;
@@ -126,6 +127,16 @@ class RpcEndpointsTest {
 
       first.heal();
       Await.until("it is preferred again", () -> rpc.read("name", RpcNode::name).endsWith(":" + first.url().getPort()));
+    }
+  }
+
+  @Test
+  void healthNoticesAFailedEndpointThatNoReadUses() {
+    AtomicLong clockNs = new AtomicLong();
+    try (RpcEndpoints rpc = RpcEndpoints.open(config(first.url(), second.url()), clockNs::get)) {
+      second.rule(q -> new Fate.Answer(200, "{\"error\":{\"code\":-32000,\"message\":\"revoked\"}}"));
+      clockNs.set(Duration.ofMinutes(1).toNanos());
+      Await.until("it is named", () -> rpc.health().reason().contains("revoked"));
     }
   }
 

@@ -614,6 +614,38 @@ class TransactionSenderTest {
   }
 
   @Test
+  void theFaucetsAmountRaisesNoWarningButLessWarnsAnIdleSender() {
+    setBalance(BigInteger.TEN.pow(16));
+    sender.tick();
+    assertThat(sender.gasHealth().isUp()).isTrue();
+
+    setBalance(BigInteger.TEN.pow(16).divide(BigInteger.valueOf(5)));
+    crash();
+    sender.tick();
+    assertThat(sender.health().isUp()).isTrue();
+    assertThat(sender.gasHealth().reason()).contains("less than 3 days", "ETH to " + signer.address());
+  }
+
+  @Test
+  void theWarningFollowsTheLastActiveDayAcrossARestart() {
+    sender.enqueue(emission("old", 1).withGas(9_000_000));
+    sender.enqueue(emission("recent", 2).withGas(5_000_000));
+    rounds(8);
+    execute("UPDATE tx_attempt SET signed_at_ms = turn * 2 * 86400000");
+    assertThat(new GasUsage(store, signer.address().hex()).gasPerDay()).isEqualTo(5_000_000);
+    setBalance(BigInteger.TEN.pow(16));
+    crash();
+    sender.tick();
+    var low = sender.gas().orElseThrow();
+    assertThat(low.isLow()).isTrue();
+
+    setBalance(low.balanceWei().add(low.topUpWei()));
+    crash();
+    sender.tick();
+    assertThat(sender.gas().orElseThrow().timeLeft()).isGreaterThan(Duration.ofDays(13));
+  }
+
+  @Test
   void anIdleSenderWithoutGasIsNotUp() {
     anvil.ask("anvil_setBalance", signer.address().hex(), "0x3e8");
     sender.tick();

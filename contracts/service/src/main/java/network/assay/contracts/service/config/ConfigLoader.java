@@ -60,7 +60,8 @@ public final class ConfigLoader {
     return Objects.requireNonNullElse(file.toAbsolutePath().normalize().getParent(), Path.of(""));
   }
 
-  private static ObjectNode read(Path file) {
+  /** The file's settings, without validation. A missing file has none. */
+  public static ObjectNode read(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
       if (bytes.length <= FILE_BYTES_MAX

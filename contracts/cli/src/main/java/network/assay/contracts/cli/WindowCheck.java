@@ -1,0 +1,94 @@
+package network.assay.contracts.cli;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import network.assay.contracts.bindings.abi.InferenceMarketAbi;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.CheckResult;
+import network.assay.contracts.client.assay.InferenceCalls;
+import network.assay.contracts.client.assay.InferenceParams;
+import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.governance.InferenceDrafts;
+import network.assay.contracts.client.rpc.ChainLog;
+import network.assay.contracts.client.rpc.LogFilter;
+import network.assay.contracts.client.rpc.LogReader;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+
+/** Finds the overdue windows of one inference market. Each blocks its provider's later pay. */
+record WindowCheck(AssayContracts contracts, InferenceCalls market, InferenceParams params, long nowS) {
+  private static final String CHECK = "inference pay";
+
+  static List<CheckResult> run(AssayContracts contracts, boolean allEvents) {
+    long nowS = contracts.rpc().heads().poll().timestampS();
+    return contracts.inferenceMarkets().stream()
+        .map(market -> new WindowCheck(contracts, market, market.params(), nowS))
+        .filter(check -> check.params().clears())
+        .flatMap(check -> check.allProviders(allEvents).stream())
+        .toList();
+  }
+
+  private List<CheckResult> allProviders(boolean allEvents) {
+    var joined = InferenceMarketAbi.ProviderJoined.TYPE;
+    LogFilter filter = LogFilter.of(List.of(market.domain().verifyingContract())).events(joined);
+    LogReader reader = contracts.rpc().logs();
+    long from = contracts.deployment().deployBlock();
+    Optional<List<ChainLog>> logs =
+        allEvents ? Optional.of(reader.all(filter, from)) : reader.allIfAffordable(filter, from);
+    if (logs.isEmpty()) {
+      return List.of(new CheckResult.Noted(CHECK, "not checked, because this endpoint's log range is too narrow. Use another, or --all-events"));
+    }
+    List<CheckResult> overdue =
+        logs.get().stream()
+            .flatMap(log -> log.decode(joined).stream())
+            .map(event -> event.provider())
+            .distinct()
+            .flatMap(provider -> overdue(provider).stream())
+            .toList();
+    return overdue.isEmpty() ? List.of(new CheckResult.Accepted(CHECK, "no window is overdue")) : overdue;
+  }
+
+  private Optional<CheckResult> overdue(Address provider) {
+    List<Bytes32> windows =
+        market.clearing().uncleared(provider).stream().takeWhile(id -> dueS(id) < nowS).toList();
+    if (windows.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new CheckResult.Rejected(
+            CHECK + " of " + provider,
+            "the overdue window %s, which blocks all later pay".formatted(windows.getFirst()),
+            "its clearance by %s. %s".formatted(Instant.ofEpochSecond(dueS(windows.getFirst())), remedy(provider, windows))));
+  }
+
+  /** Oracles wait one vote period for a silent member, and get one more hold to send. */
+  private long dueS(Bytes32 window) {
+    long heldUntilS = market.window(window).committedAt() + params.holdS();
+    long answeredByS =
+        market.demands(window).stream().mapToLong(InferenceState.Demand::answerUntil).max().orElse(0);
+    return Math.max(heldUntilS, answeredByS) + params.voteS() + params.holdS();
+  }
+
+  /** Resolving skips audits, so the current committee is left to clear the later windows. */
+  private String remedy(Address provider, List<Bytes32> overdue) {
+    long epoch = epochOf(overdue.getFirst());
+    List<Bytes32> resolved =
+        epoch == contracts.committee().currentEpoch()
+            ? overdue.subList(0, 1)
+            : overdue.stream().takeWhile(id -> epochOf(id) == epoch).toList();
+    long fromS = new InferenceDrafts(contracts).proposableAtS(market, resolved.getLast());
+    return ("The oracle operators of epoch %d must check assay oracle status. If they cannot clear it, the protocol team runs%s:"
+            + " assay governance propose resolve-windows %s --count %d%s --network network.jsonc")
+        .formatted(
+            epoch,
+            fromS > nowS ? ", from " + Instant.ofEpochSecond(fromS) : "",
+            provider,
+            resolved.size(),
+            market.domain().equals(contracts.inference().domain()) ? "" : " --previous");
+  }
+
+  private long epochOf(Bytes32 window) {
+    return market.clearing().certifiers(window).epoch();
+  }
+}
