@@ -80,6 +80,11 @@ final class DeployCommand implements Callable<Integer> {
   private boolean yes;
 
   @Option(
+      names = "--describe",
+      description = "Only rewrite the network description, as after an oracle's move. Needs no key.")
+  private boolean describeOnly;
+
+  @Option(
       names = "--upgrade",
       paramLabel = "FILE",
       description =
@@ -130,11 +135,25 @@ final class DeployCommand implements Callable<Integer> {
           spec.commandLine(),
           "Specify what to deploy with --network FILE. For an example, run assay deploy --template testnet.");
     }
+    if (describeOnly) {
+      return describe(NetworkFile.read(file));
+    }
     if (planOnly == yes) {
       throw new ParameterException(
           spec.commandLine(), "Specify either --plan to preview or --yes to deploy.");
     }
     return run(NetworkFile.read(file));
+  }
+
+  private int describe(NetworkFile file) {
+    if (planOnly || yes || upgraded != null) {
+      throw new ParameterException(
+          spec.commandLine(), "Give --describe without --plan, --yes and --upgrade.");
+    }
+    Path book = out == null ? Path.of("deployments", file.chainId() + ".json") : out;
+    DescriptionFile written = DescriptionFile.write(file, DeploymentFile.read(book), book);
+    spec.commandLine().getOut().println(json ? Json.write(Map.of("network", written.json())) : written.text());
+    return 0;
   }
 
   private String template(String name) {

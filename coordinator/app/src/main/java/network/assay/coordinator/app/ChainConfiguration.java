@@ -1,10 +1,14 @@
 package network.assay.coordinator.app;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayErrors;
+import network.assay.contracts.client.assay.CommitteeCalls;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
@@ -13,9 +17,15 @@ import network.assay.contracts.client.send.RevertReasons;
 import network.assay.contracts.client.send.SenderConfig;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.sign.KeySigner;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.service.network.CommitteePins;
+import network.assay.contracts.service.network.DescribedOracles;
+import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.service.network.OracleProbe;
 import network.assay.coordinator.app.agents.OracleClients;
+import network.assay.coordinator.app.agents.OracleDirectory;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.chain.CommitteeViews;
 import network.assay.coordinator.app.chain.ContractsChain;
@@ -67,6 +77,7 @@ class ChainConfiguration {
             "database", new NotifyingTransactions(database), lease.transactions(), lease::held);
     var sender = new TransactionSender(rpc, KeySigner.of(key), journal, senderConfig(), reasons);
     health.add("sender", sender::health);
+    health.add("gas", sender::gasHealth);
     return sender;
   }
 
@@ -88,7 +99,7 @@ class ChainConfiguration {
   ContractsChain chain(
       RpcEndpoints rpc, AssayContracts contracts, TransactionSender sender, LongSupplier clockMs) {
     SmartWallets wallets = SmartWallets.of(contracts, sender, config.walletFactories(), clockMs);
-    return new ContractsChain(rpc, contracts, reasons, key.address(), wallets);
+    return new ContractsChain(rpc, contracts, reasons, key.address(), wallets, sender::gas);
   }
 
   /** Only the development chain has a faucet. */
@@ -99,11 +110,30 @@ class ChainConfiguration {
   }
 
   @Bean
-  OracleClients oracles(RpcEndpoints rpc, AssayContracts contracts, CoordinatorHealth health) {
-    var pins = new CommitteePins(contracts.committee());
-    var oracles = new OracleClients(rpc.watch(List.of(at.committee()), pins));
+  OracleDirectory oracleDirectory(RpcEndpoints rpc, AssayContracts contracts) {
+    CommitteeCalls calls = contracts.committee();
+    List<Address> source = List.of(at.committee());
+    Supplier<Map<Address, Bytes32>> pins = rpc.watch(source, new CommitteePins(contracts));
+    Path data = config.dataFolder();
+    Path initial = data.resolve(NetworkDescription.FILE_NAME);
+    return new OracleDirectory(
+        new DescribedOracles(config.network(), initial, data, pins, OracleProbe::dial),
+        pins,
+        rpc.watch(source, () -> calls.committee(calls.currentEpoch())));
+  }
+
+  /** More often than other nodes, because they learn of a change from this one. */
+  @Bean
+  PeriodicTask descriptionTask(PeriodicTasks tasks, OracleDirectory directory) {
+    return tasks.background("description", Duration.ofSeconds(5), directory.described()::refresh);
+  }
+
+  @Bean
+  OracleClients oracles(OracleDirectory directory, CoordinatorHealth health) {
+    var oracles = new OracleClients(directory);
     oracles.ask(config.oracles());
     health.add("committee", oracles::health);
+    health.add("addresses", oracles::addressHealth);
     return oracles;
   }
 

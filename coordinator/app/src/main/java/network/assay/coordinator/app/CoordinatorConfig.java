@@ -33,6 +33,7 @@ public record CoordinatorConfig(
     @DefaultValue("127.0.0.1") String grpcHost,
     @DefaultValue("8481") int grpcPort,
     Optional<String> managementListen,
+    Optional<String> network,
     @DefaultValue List<OracleEntry> oracles,
     @DefaultValue("900") long orderWindowS,
     @DefaultValue("60") long acceptWindowS,

@@ -5,6 +5,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.coordinator.app.agents.OracleDirectory;
 import network.assay.coordinator.app.api.AcceptanceController;
 import network.assay.coordinator.app.api.ApiWebConfiguration;
 import network.assay.coordinator.app.api.BooksController;
@@ -181,8 +182,8 @@ public class HttpConfiguration {
   }
 
   @Bean
-  DescriptionController descriptionController(CoordinatorConfig config, Deployment at) {
-    return new DescriptionController(config.dataFolder(), at);
+  DescriptionController descriptionController(CoordinatorConfig config, Deployment at, OracleDirectory oracles) {
+    return new DescriptionController(config.dataFolder(), at, oracles.described());
   }
 
   @Bean

@@ -1,6 +1,7 @@
 package network.assay.coordinator.app;
 
 import io.grpc.BindableService;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,7 @@ import network.assay.coordinator.app.agents.OracleClients;
 import network.assay.coordinator.app.chain.ContractsChain;
 import network.assay.coordinator.app.inference.ContractsInferenceChain;
 import network.assay.coordinator.app.inference.InferenceChain;
+import network.assay.coordinator.app.inference.InferenceMetrics;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.http.InferenceHttpConfiguration;
 import network.assay.coordinator.app.monitoring.CoordinatorHealth;
@@ -71,6 +73,7 @@ class InferenceConfiguration {
             Workloads.all(),
             manifest -> ModelStore.standard().loadTokenizer(manifest, LOG::info),
             oracles::channels,
+            oracles::members,
             hello ->
                 agents.greet(hello.getWords().toByteArray(), hello.getSignature().toByteArray()),
             key,
@@ -109,6 +112,18 @@ class InferenceConfiguration {
     health.add("probes", inference::probeHealth);
     health.add("audits", inference::auditHealth);
     return tasks.background("inference offers", Duration.ofSeconds(10), inference::refreshOffers);
+  }
+
+  @Bean
+  PeriodicTask salesTask(PeriodicTasks tasks, InferenceModule inference, CoordinatorHealth health) {
+    health.add("sales", inference.sales()::health);
+    return tasks.background("inference sales", Duration.ofSeconds(5), inference.sales()::refresh);
+  }
+
+  @Bean
+  @ConditionalOnBooleanProperty(MetricsConfiguration.ENABLED)
+  InferenceMetrics inferenceMetrics(MeterRegistry meters, InferenceModule inference, Database database) {
+    return new InferenceMetrics(meters, inference, database.jdbc());
   }
 
   @Bean

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.NodeCertificate;
@@ -105,7 +104,7 @@ final class InitCommand implements Runnable {
   }
 
   /** Paths are absolute, because a coordinator resolves them against its working directory. */
-  private static String config(CheckedNetwork checked, Path home, HostPort http) {
+  private String config(CheckedNetwork checked, Path home, HostPort http) {
     Map<String, Object> config = new LinkedHashMap<>();
     config.put("rpcUrls", checked.rpc());
     config.put("deploymentFile", home.resolve(CheckedNetwork.ADDRESS_BOOK).toString());
@@ -114,7 +113,7 @@ final class InitCommand implements Runnable {
     config.put("httpPort", http.port());
     config.put("grpcHost", http.bindHost());
     config.put("grpcPort", http.next().port());
-    config.put("oracles", oracles(checked));
+    config.put("network", followed(checked.description()));
     config.put("receiptRetentionS", Duration.ofDays(30).toSeconds());
     // HTTP is reached only through a proxy on this machine or, in a cluster, at a private address.
     config.put(
@@ -128,16 +127,8 @@ final class InitCommand implements Runnable {
     return "// docs/reference/configuration.md lists every setting.\n" + Json.writePretty(config);
   }
 
-  private record Target(String target, Bytes32 pin) {}
-
-  private static List<Target> oracles(CheckedNetwork checked) {
-    Committee committee = checked.committee();
-    return checked.description().oracles().stream()
-        .filter(oracle -> committee.keys().contains(oracle.key()))
-        .map(oracle ->
-            new Target(
-                oracle.ingress().toString(), committee.pins().get(committee.indexOf(oracle.key()))))
-        .toList();
+  private String followed(NetworkDescription description) {
+    return NetworkAddress.parse(network).absolute(description);
   }
 
   private void print(Result result, NetworkDescription served) {
@@ -146,6 +137,7 @@ final class InitCommand implements Runnable {
       out.println(Json.write(result));
     } else {
       out.println("network  " + served.summary());
+      out.println("follows  " + followed(served) + " (for the oracles' addresses)");
       out.println("address  " + result.address() + " (pays gas)");
       out.println("join at  " + result.networkAddress());
       out.println(

@@ -1,10 +1,14 @@
 package network.assay.coordinator.app;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import network.assay.contracts.client.send.TransactionSender;
+import network.assay.contracts.service.spring.RoleMetrics;
 import network.assay.coordinator.app.monitoring.CoordinatorMetrics;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration;
 import org.springframework.boot.webmvc.autoconfigure.WebMvcObservationAutoConfiguration;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
@@ -18,4 +22,12 @@ import org.springframework.context.annotation.Import;
 @Import(CoordinatorMetrics.class)
 class MetricsConfiguration {
   static final String ENABLED = "assay.coordinator.metrics";
+
+  @Bean
+  RoleMetrics roleMetrics(MeterRegistry meters, CoordinatorConfig config, TransactionSender sender) {
+    var metrics = new RoleMetrics(meters, "coordinator");
+    metrics.gas(sender::gas);
+    metrics.disk(config.dataFolder());
+    return metrics;
+  }
 }

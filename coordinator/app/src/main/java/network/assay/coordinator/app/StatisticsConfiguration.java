@@ -76,9 +76,8 @@ class StatisticsConfiguration {
   }
 
   private static List<URI> telemetryUrls(OracleClients clients) {
-    return clients.configured().stream()
-        .map(oracle -> oracle.address().or(oracle::target).orElseThrow())
-        .map(address -> HostPort.parse(address, NetworkDescription.Oracle.DEFAULT_PORT))
+    return clients.targets().stream()
+        .map(oracle -> HostPort.parse(oracle.target(), NetworkDescription.Oracle.DEFAULT_PORT))
         .map(ingress -> TelemetryClient.urlOf(ingress.host(), ingress.port()))
         .toList();
   }

@@ -7,6 +7,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.service.DiskHealth;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.coordinator.app.monitoring.CoordinatorHealth;
 import network.assay.coordinator.app.objects.StoredObjects;
@@ -99,10 +100,18 @@ class StorageConfiguration {
   }
 
   @Bean
-  StoredObjects objects(CoordinatorConfig config, Database database, CoordinatorHealth health) {
-    StoredObjects objects = config.objects().open(database, config.dataFolder());
-    health.add("objects", objects::health);
-    return objects;
+  StoredObjects objects(CoordinatorConfig config, Database database) {
+    return config.objects().open(database, config.dataFolder());
+  }
+
+  @Bean
+  PeriodicTask objectsHealthTask(PeriodicTasks tasks, StoredObjects objects) {
+    return tasks.sampled("objects", Duration.ofSeconds(5), objects::health);
+  }
+
+  @Bean
+  PeriodicTask diskHealthTask(PeriodicTasks tasks, CoordinatorConfig config) {
+    return tasks.sampled("disk", Duration.ofSeconds(5), new DiskHealth(config.dataFolder()));
   }
 
   @Bean

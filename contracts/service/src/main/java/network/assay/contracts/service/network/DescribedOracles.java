@@ -41,9 +41,9 @@ public final class DescribedOracles {
   private final Supplier<Map<Address, Bytes32>> pins;
   private final OracleProbe probe;
   private volatile List<Oracle> inUse;
-  private volatile List<Oracle> published;
+  private volatile Optional<NetworkDescription> latest;
   private volatile Optional<String> problem = Optional.empty();
-  private List<Oracle> saved = List.of();
+  private Optional<NetworkDescription> saved = Optional.empty();
 
   /**
    * Reads only local files.
@@ -62,15 +62,15 @@ public final class DescribedOracles {
     this.copy = dataFolder.resolve(COPY);
     this.pins = pins;
     this.probe = probe;
-    this.inUse = network.isEmpty() ? List.of() : read(copy).or(() -> read(initial)).orElse(List.of());
-    this.published = inUse;
+    this.latest = network.flatMap(_ -> read(copy).or(() -> read(initial)));
+    this.inUse = latest.map(NetworkDescription::oracles).orElse(List.of());
   }
 
-  private static Optional<List<Oracle>> read(Path file) {
+  private static Optional<NetworkDescription> read(Path file) {
     try {
       return Optional.of(file)
           .filter(Files::exists)
-          .map(found -> new NetworkAddress(found.toString(), Optional.empty()).load().oracles());
+          .map(found -> new NetworkAddress(found.toString(), Optional.empty()).load());
     } catch (ConfigProblem e) {
       LOG.warn("{}", e.getMessage());
       return Optional.empty();
@@ -84,13 +84,10 @@ public final class DescribedOracles {
       return;
     }
     try {
-      NetworkDescription latest = source.get().load();
-      published = latest.oracles();
-      inUse = published.containsAll(inUse) ? published : checked();
-      if (!inUse.equals(saved)) {
-        AtomicWriter.PRIVATE.write(copy, latest.withOracles(inUse).toJson());
-        saved = inUse;
-      }
+      NetworkDescription read = source.get().load();
+      latest = Optional.of(read);
+      inUse = read.oracles().containsAll(inUse) ? read.oracles() : checked();
+      save(read.withOracles(inUse));
       problem = Optional.empty();
     } catch (IOException | RuntimeException e) {
       String reason = "The oracles' addresses cannot be updated. " + e.getMessage();
@@ -98,6 +95,13 @@ public final class DescribedOracles {
         LOG.warn("{}", reason);
       }
       problem = Optional.of(reason);
+    }
+  }
+
+  private void save(NetworkDescription description) throws IOException {
+    if (saved.filter(description::equals).isEmpty()) {
+      AtomicWriter.PRIVATE.write(copy, description.toJson());
+      saved = Optional.of(description);
     }
   }
 
@@ -109,7 +113,7 @@ public final class DescribedOracles {
         .filter(known -> members.containsKey(known.key()))
         .gather(Gatherers.mapConcurrent(CONCURRENT_PROBES, known -> located(known, members)))
         .forEach(oracle -> next.put(oracle.key(), oracle));
-    published.forEach(oracle -> next.putIfAbsent(oracle.key(), oracle));
+    published().forEach(oracle -> next.putIfAbsent(oracle.key(), oracle));
     return next.values().stream().limit(NetworkDescription.ORACLES_MAX).toList();
   }
 
@@ -132,13 +136,18 @@ public final class DescribedOracles {
     return inUse;
   }
 
+  /** The last description that was read, or else the local copy. */
+  public Optional<NetworkDescription> latest() {
+    return latest;
+  }
+
   /** What the description last said, whether or not the oracles answer there. */
   public List<Oracle> published() {
-    return published;
+    return latest.map(NetworkDescription::oracles).orElse(List.of());
   }
 
   public Optional<Oracle> published(Address key) {
-    return published.stream().filter(oracle -> oracle.key().equals(key)).findFirst();
+    return published().stream().filter(oracle -> oracle.key().equals(key)).findFirst();
   }
 
   /** Why the last refresh failed. The known addresses stay in use meanwhile. */

@@ -36,8 +36,9 @@ public interface OracleProbe {
               .getStatus(StatusQuery.getDefaultInstance());
       return true;
     } catch (StatusRuntimeException e) {
-      // A busy oracle has completed the handshake too.
-      return e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED;
+      // A server sends these only after the handshake.
+      Status.Code code = e.getStatus().getCode();
+      return code == Status.Code.RESOURCE_EXHAUSTED || code == Status.Code.UNIMPLEMENTED;
     } finally {
       var _ = channel.shutdownNow();
     }

@@ -10,17 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.service.Tls;
 import network.assay.contracts.wire.JobQuery;
 import network.assay.contracts.wire.JobView;
@@ -37,7 +38,7 @@ public final class OracleClients implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OracleClients.class);
   private static final int TIMEOUT_S = 5;
   private static final String NONE_CONFIGURED =
-      "No oracle is configured, so consumers get no receipts. Add the committee to \"oracles\" as [{\"oracle\": \"0x…\", \"address\": \"host:port\"}].";
+      "No oracle is configured, so consumers get no receipts. Set \"network\" to a description that lists the committee.";
   private static final String NONE_SEATED =
       "No oracle in \"oracles\" is in the committee, so consumers get no receipts.";
 
@@ -50,16 +51,16 @@ public final class OracleClients implements AutoCloseable {
 
   private volatile Set<Bytes32> answering = Set.of();
   private volatile List<OracleEntry> configured = List.of();
-  private final Supplier<Map<Address, Bytes32>> pins;
+  private volatile Set<Bytes32> retired = Set.of();
+  private volatile Map<Address, Boolean> membersUp = Map.of();
+  private volatile HealthReading addressHealth = HealthReading.degraded("not checked yet");
+  private final OracleDirectory directory;
 
-  /**
-   * @param pins by signing address; called at every look if an oracle is configured without its pin
-   */
-  public OracleClients(Supplier<Map<Address, Bytes32>> pins) {
-    this.pins = pins;
+  public OracleClients(OracleDirectory directory) {
+    this.directory = directory;
   }
 
-  /** Asks these from now on, in this order. */
+  /** Replaces the configured overrides. They are asked first, in this order. */
   public synchronized void ask(List<OracleEntry> entries) {
     connect(entries);
     configured = List.copyOf(entries);
@@ -67,13 +68,18 @@ public final class OracleClients implements AutoCloseable {
 
   /** An oracle whose address and pin are unchanged keeps its connection. */
   private void connect(List<OracleEntry> entries) {
-    List<OracleTarget> targets =
-        entries.stream().flatMap(entry -> entry.resolve(pins).stream()).distinct().toList();
+    List<OracleTarget> targets = directory.targets(entries);
+    retired = directory.retired();
     Map<OracleTarget, ManagedChannel> before = channels;
     Map<OracleTarget, ManagedChannel> now = new LinkedHashMap<>();
     for (OracleTarget target : targets) {
       ManagedChannel open = before.get(target);
-      now.put(target, open == null ? open(target) : open);
+      try {
+        now.put(target, open == null ? open(target) : open);
+      } catch (IllegalArgumentException e) {
+        // That oracle shows as down, and must not keep the others from being asked.
+        LOG.debug("{} is not a usable address: {}", target.target(), e.getMessage());
+      }
     }
     channels = Collections.unmodifiableMap(now);
     before.forEach((target, channel) -> {
@@ -95,6 +101,17 @@ public final class OracleClients implements AutoCloseable {
     Map<Bytes32, Channel> byPin = new LinkedHashMap<>();
     channels.forEach((target, channel) -> byPin.put(target.pin(), channel));
     return byPin;
+  }
+
+  /** The same without the replaced oracles, which count towards no quorum for new work. */
+  public Map<Bytes32, Channel> members() {
+    Map<Bytes32, Channel> members = channels();
+    members.keySet().removeAll(retired);
+    return members;
+  }
+
+  public Set<OracleTarget> targets() {
+    return channels.keySet();
   }
 
   public List<OracleEntry> configured() {
@@ -126,32 +143,41 @@ public final class OracleClients implements AutoCloseable {
    */
   public void look() {
     reconnect();
-    if (channels.isEmpty()) {
-      health = HealthReading.degraded(configured.isEmpty() ? NONE_CONFIGURED : NONE_SEATED);
-      return;
-    }
-    List<Map.Entry<OracleTarget, ManagedChannel>> asked = List.copyOf(channels.entrySet());
-    int all = asked.size();
-    int want = all - (all - 1) / 3;
-    List<Future<Boolean>> answers;
+    answering = wellPins();
+    health = quorumHealth();
+    Committee committee = directory.current().get();
+    membersUp =
+        IntStream.range(0, committee.n())
+            .boxed()
+            .collect(Collectors.toMap(committee.keys()::get, seat -> answering.contains(committee.pins().get(seat))));
+    addressHealth = directory.health(configured, answering);
+  }
+
+  private Set<Bytes32> wellPins() {
+    Set<Bytes32> well = ConcurrentHashMap.newKeySet();
     try (ExecutorService asking = Executors.newVirtualThreadPerTaskExecutor()) {
-      answers =
-          asked.stream().map(oracle -> asking.submit(() -> isWell(oracle.getValue()))).toList();
+      channels.forEach((target, channel) -> asking.execute(() -> {
+        if (isWell(channel)) {
+          well.add(target.pin());
+        }
+      }));
     }
-    List<Bytes32> wellPins =
-        IntStream.range(0, all)
-            .filter(i -> answers.get(i).resultNow())
-            .mapToObj(i -> asked.get(i).getKey().pin())
-            .toList();
-    int well = wellPins.size();
-    answering = Set.copyOf(wellPins);
-    String found = well + " of " + all + " oracles are well";
-    health =
-        well >= want
-            ? HealthReading.up(found)
-            : HealthReading.degraded(
-                "%s (%s required): no job is settled, and payments will be refunded"
-                    .formatted(found, want));
+    return Set.copyOf(well);
+  }
+
+  private HealthReading quorumHealth() {
+    Set<Bytes32> asked = members().keySet();
+    if (asked.isEmpty()) {
+      return HealthReading.degraded(configured.isEmpty() ? NONE_CONFIGURED : NONE_SEATED);
+    }
+    int want = asked.size() - (asked.size() - 1) / 3;
+    long well = asked.stream().filter(answering::contains).count();
+    String found = well + " of " + asked.size() + " oracles are well";
+    return well >= want
+        ? HealthReading.up(found)
+        : HealthReading.degraded(
+            "%s (%s required): no job is settled, and payments will be refunded"
+                .formatted(found, want));
   }
 
   /** A rotation can change an oracle's pin, or give it its first one. */
@@ -172,6 +198,8 @@ public final class OracleClients implements AutoCloseable {
           .equals(HealthReading.Level.DOWN.name());
     } catch (StatusRuntimeException e) {
       LOG.debug("an oracle does not report its health: {}", e.getStatus());
+      // After a long outage, gRPC would wait two minutes between attempts.
+      channel.resetConnectBackoff();
       return false;
     }
   }
@@ -184,6 +212,16 @@ public final class OracleClients implements AutoCloseable {
   /** UP while a quorum does well, as of the last look. */
   public HealthReading health() {
     return health;
+  }
+
+  /** Whether each member of the current committee was well at the last look. */
+  public Map<Address, Boolean> membersUp() {
+    return membersUp;
+  }
+
+  /** DEGRADED while the description is unreadable, or an override is stale. */
+  public HealthReading addressHealth() {
+    return addressHealth;
   }
 
   @Override

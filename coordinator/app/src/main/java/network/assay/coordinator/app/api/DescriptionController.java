@@ -6,9 +6,11 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.network.DescribedOracles;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.coordinator.app.problem.RefusedException;
@@ -20,15 +22,17 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code GET /network.json}: the description in the data folder, read again for each request. */
+/** {@code GET /network.json}: the description in the data folder, read again for each request. If the coordinator follows the team's description, the oracles come from there. */
 @RestController
 public class DescriptionController {
   private static final Logger LOG = LoggerFactory.getLogger(DescriptionController.class);
 
   private final Path file;
   private final Deployment deployment;
+  private final DescribedOracles followed;
 
-  public DescriptionController(Path dataFolder, Deployment deployment) {
+  public DescriptionController(Path dataFolder, Deployment deployment, DescribedOracles followed) {
+    this.followed = followed;
     this.file = dataFolder.resolve(NetworkDescription.FILE_NAME);
     this.deployment = deployment;
   }
@@ -40,9 +44,11 @@ public class DescriptionController {
       content = @Content(schema = @Schema(implementation = ObjectNode.class)))
   @GetMapping("/" + NetworkDescription.FILE_NAME)
   ResponseEntity<byte[]> description() {
+    List<NetworkDescription.Oracle> oracles = followed.published();
     NetworkDescription description =
         read()
             .filter(found -> found.deployment().equals(deployment))
+            .map(found -> oracles.isEmpty() ? found : found.withOracles(oracles))
             .orElseThrow(() ->
                 RefusedException.notFound(
                     "NO_DESCRIPTION",

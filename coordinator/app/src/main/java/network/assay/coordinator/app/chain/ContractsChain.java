@@ -22,6 +22,7 @@ import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.client.assay.RateCalls;
 import network.assay.contracts.client.assay.SettlementCalls;
 import network.assay.contracts.client.assay.SettlementCalls.Settled;
+import network.assay.contracts.client.internal.GasOutlook;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.BlockSearch;
 import network.assay.contracts.client.rpc.CallRequest;
@@ -73,22 +74,25 @@ public final class ContractsChain implements Chain, PaymentCalls {
   private final Bounds bounds;
   private final long slashBps;
   private final GasReserve gas;
+  private final Supplier<Optional<GasOutlook>> outlook;
   private final AtomicReference<BlockPace> pace;
   private final Set<Address> contractsSeen = ConcurrentHashMap.newKeySet();
 
   /** Reads the market's bounds, which never change. */
   public ContractsChain(
       RpcEndpoints rpc, AssayContracts contracts, RevertReasons reasons, Address self) {
-    this(rpc, contracts, reasons, self, PayerSignatures.KEYS_ONLY);
+    this(rpc, contracts, reasons, self, PayerSignatures.KEYS_ONLY, Optional::empty);
   }
 
-  /** The same with a check for the signatures of smart wallets. */
+  /** The same with a check for the signatures of smart wallets, and with the sender's outlook. */
   public ContractsChain(
       RpcEndpoints rpc,
       AssayContracts contracts,
       RevertReasons reasons,
       Address self,
-      PayerSignatures signatures) {
+      PayerSignatures signatures,
+      Supplier<Optional<GasOutlook>> outlook) {
+    this.outlook = outlook;
     this.signatures = signatures;
     this.wallets = new WalletCalls(rpc, contracts.deployment());
     this.rpc = rpc;
@@ -158,7 +162,9 @@ public final class ContractsChain implements Chain, PaymentCalls {
 
   @Override
   public void requireGas() {
-    Optional<String> shortfall = ask(gas::shortfall);
+    // The sender knows what is pending, but its balance can be minutes old.
+    Optional<String> shortfall =
+        outlook.get().filter(GasOutlook::isShort).map(known -> known.health().reason()).or(() -> ask(gas::shortfall));
     if (shortfall.isPresent()) {
       throw RefusedException.unavailable(
           "COORDINATOR_OUT_OF_GAS",

@@ -60,6 +60,16 @@ final class AuditLimits {
     return limits;
   }
 
+  /** How many members of the committee audit this model now. */
+  long auditors(Bytes32 model) {
+    ByteString id = ByteString.copyFrom(model.toArray());
+    return answers.values().stream().filter(each -> each.getModelsList().contains(id)).count();
+  }
+
+  int quorum() {
+    return oracles.quorum();
+  }
+
   int contextTokens(Bytes32 model) {
     return contextTokens.getOrDefault(ByteString.copyFrom(model.toArray()), Integer.MAX_VALUE);
   }

@@ -29,6 +29,7 @@ public final class InferenceModule implements AutoCloseable {
   private final OfferBook offers;
   private final DemandCounter demandCounter;
   private final DemandBoard demandBoard;
+  private final ModelSales sales;
   private final SessionKeeper keeper;
   private final Sessions sessions;
   private final Probes probes;
@@ -46,6 +47,7 @@ public final class InferenceModule implements AutoCloseable {
    *
    * @param tokenizers downloads and checks a model's tokenizer
    * @param oracles by TLS pin
+   * @param members those of them that no rotation has replaced
    * @param authenticate returns the device that signed a fresh AgentHello, or throws
    * @param key signs the requests of x402 clients; the same in all coordinators of a database
    */
@@ -55,6 +57,7 @@ public final class InferenceModule implements AutoCloseable {
       List<Workload> workloads,
       Function<Manifest, LocalModel> tokenizers,
       Supplier<Map<Bytes32, Channel>> oracles,
+      Supplier<Map<Bytes32, Channel>> members,
       Function<SignedStruct, Address> authenticate,
       Secp256k1.PrivateKey key,
       LongSupplier clockMs,
@@ -62,7 +65,7 @@ public final class InferenceModule implements AutoCloseable {
 
   public InferenceModule(Dependencies with) {
     SessionStore sessionStore = new SessionStore(with.jdbc());
-    OracleAuditClient oracles = new OracleAuditClient(with.oracles(), executor);
+    OracleAuditClient oracles = new OracleAuditClient(with.oracles(), with.members(), executor);
     chain = with.chain();
     auditRecords = new AuditRecords(with.jdbc(), with.clockMs());
     models =
@@ -81,6 +84,7 @@ public final class InferenceModule implements AutoCloseable {
     DemandStore demandStore = new DemandStore(with.jdbc());
     demandCounter = new DemandCounter(demandStore, offers, with.clockMs());
     demandBoard = new DemandBoard(demandStore, models, offers, with.clockMs());
+    sales = new ModelSales(demandStore, models, offers, with.clockMs());
     ReceiptStore receiptStore = new ReceiptStore(with.jdbc(), demandCounter::settled);
     PurchaseQuotes quotes = new PurchaseQuotes(chain, offers, with.key());
     ForwardedPayments forwarded = new ForwardedPayments(chain, with.jdbc());
@@ -172,6 +176,10 @@ public final class InferenceModule implements AutoCloseable {
 
   public DemandBoard demandBoard() {
     return demandBoard;
+  }
+
+  public ModelSales sales() {
+    return sales;
   }
 
   public SaleDiagnosis diagnosis() {

@@ -288,6 +288,15 @@ public final class OfferBook {
         .orElse(OfferState.NONE);
   }
 
+  /** How many offers of each model are on sale, asleep or awake and in any tier. */
+  Map<Bytes32, Long> countByModel(long nowS) {
+    return links.values().stream()
+        .flatMap(link ->
+            link.offersWithSleeping().values().stream()
+                .filter(offer -> state(link, offer, nowS).compareTo(OfferState.REDUCED_ONLY) >= 0))
+        .collect(Collectors.groupingBy(offer -> offer.terms().model(), Collectors.counting()));
+  }
+
   /** The shortest wake of the model's offers, if all that are on sale sleep. */
   Optional<Integer> wakeS(Bytes32 model, long nowS) {
     return links.values().stream()

@@ -49,12 +49,15 @@ final class OracleAuditClient {
   private final Semaphore complaintBytes = new Semaphore(128 * 1024 * 1024);
 
   private final Supplier<Map<Bytes32, Channel>> channels;
+  private final Supplier<Map<Bytes32, Channel>> members;
   private final ExecutorService executor;
 
   /**
    * @param channels by the oracle's TLS pin
+   * @param members those of them that no rotation has replaced
    */
-  OracleAuditClient(Supplier<Map<Bytes32, Channel>> channels, ExecutorService executor) {
+  OracleAuditClient(Supplier<Map<Bytes32, Channel>> channels, Supplier<Map<Bytes32, Channel>> members, ExecutorService executor) {
+    this.members = members;
     this.channels = channels;
     this.executor = executor;
   }
@@ -65,9 +68,9 @@ final class OracleAuditClient {
     return ask(channels.get(), TIMEOUT, stub -> stub.getAudits(query));
   }
 
-  /** The models that each oracle that answered has loaded, by its pin. */
+  /** The models that each current member that answered has loaded, by its pin. */
   Map<Bytes32, AuditedModels> models() {
-    return ask(channels.get(), TIMEOUT, stub -> stub.listModels(Accepted.getDefaultInstance()));
+    return ask(members.get(), TIMEOUT, stub -> stub.listModels(Accepted.getDefaultInstance()));
   }
 
   /** An oracle's host and port, or its pin if it is no longer configured. */
@@ -76,9 +79,9 @@ final class OracleAuditClient {
     return channel == null ? pin.hex() : channel.authority();
   }
 
-  /** 2f+1 of the configured oracles. */
+  /** 2f+1 of the current members. */
   int quorum() {
-    return 2 * ((channels.get().size() - 1) / 3) + 1;
+    return 2 * ((members.get().size() - 1) / 3) + 1;
   }
 
   /** The seeds of a committed window that oracles reveal and that match its certificate. */

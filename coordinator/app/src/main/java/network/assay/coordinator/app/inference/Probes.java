@@ -5,12 +5,14 @@ import java.security.SecureRandom;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import network.assay.contracts.client.HealthReading;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
@@ -95,7 +97,8 @@ final class Probes {
       return HealthReading.up("on");
     }
     String off = "off, because " + own.payer() + " has less than $0.01 of vault credit or tokens";
-    return suspected.isEmpty()
+    Set<Address> selling = module.offers().sellingDevices();
+    return suspected.keySet().stream().noneMatch(offer -> selling.contains(offer.device()))
         ? HealthReading.up(off)
         : HealthReading.degraded(off + "; offers that failed an audit stay listed");
   }

@@ -6,9 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 import network.assay.contracts.client.HealthReading;
-import network.assay.contracts.client.HealthReading.Level;
 import network.assay.contracts.service.Health;
 import network.assay.contracts.service.spring.HealthIndicators;
+import network.assay.contracts.service.spring.RoleMetrics;
 import network.assay.coordinator.app.api.NetworkController.HealthView;
 import org.springframework.boot.health.registry.HealthContributorRegistry;
 
@@ -16,12 +16,12 @@ import org.springframework.boot.health.registry.HealthContributorRegistry;
 public final class CoordinatorHealth implements Supplier<HealthView> {
   private final Health components = new Health();
   private final HealthContributorRegistry actuator;
-  private final MeterRegistry meters;
+  private final RoleMetrics metrics;
 
   public CoordinatorHealth(HealthContributorRegistry actuator, MeterRegistry meters) {
     this.actuator = actuator;
-    this.meters = meters;
-    Gauge.builder("assay.coordinator.health", () -> number(components.report().level()))
+    this.metrics = new RoleMetrics(meters, "coordinator");
+    Gauge.builder("assay.coordinator.health", () -> RoleMetrics.number(components.report().level()))
         .register(meters);
   }
 
@@ -29,9 +29,7 @@ public final class CoordinatorHealth implements Supplier<HealthView> {
   public void add(String name, Supplier<HealthReading> reading) {
     components.add(name, reading);
     actuator.registerContributor(name, HealthIndicators.of(reading));
-    Gauge.builder("assay.coordinator.component.health", () -> number(reading.get().level()))
-        .tag("component", name)
-        .register(meters);
+    metrics.component(name, reading);
   }
 
   @Override
@@ -40,13 +38,5 @@ public final class CoordinatorHealth implements Supplier<HealthView> {
     Map<String, String> lines = new LinkedHashMap<>();
     report.components().forEach(c -> lines.put(c.name(), c.level() + ": " + c.reason()));
     return new HealthView(report.level().name(), lines);
-  }
-
-  private static int number(Level level) {
-    return switch (level) {
-      case DOWN -> 0;
-      case DEGRADED -> 1;
-      case UP -> 2;
-    };
   }
 }

@@ -2,15 +2,18 @@ package network.assay.coordinator.app.monitoring;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobState;
 import network.assay.coordinator.app.agents.AssignmentHub;
-import network.assay.coordinator.app.chain.Chain;
+import network.assay.coordinator.app.agents.OracleClients;
 import network.assay.coordinator.app.follower.LeasedFollower;
 import network.assay.coordinator.app.offers.OfferService;
 import network.assay.coordinator.app.store.Database;
@@ -26,7 +29,6 @@ import org.springframework.scheduling.annotation.Scheduled;
 public final class CoordinatorMetrics {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorMetrics.class);
   private static final String PREFIX = "assay.coordinator.";
-  private static final double WEI_PER_ETH = 1e18;
 
   private static final String ENDED =
       "SELECT count(*) FROM network_settled JOIN attempts USING (job_id)"
@@ -34,6 +36,8 @@ public final class CoordinatorMetrics {
 
   private final MeterRegistry meters;
   private final Database database;
+  private final OracleClients oracles;
+  private final MultiGauge oraclesUp;
   private final List<Sample> samples = new ArrayList<>();
 
   private static final class Sample {
@@ -49,19 +53,18 @@ public final class CoordinatorMetrics {
       MeterRegistry meters,
       Database database,
       RpcEndpoints rpc,
-      Chain chain,
+      OracleClients oracles,
       OfferService offers,
       AssignmentHub agents,
       LeasedFollower follower) {
     this.meters = meters;
     this.database = database;
+    this.oracles = oracles;
+    this.oraclesUp = MultiGauge.builder(PREFIX + "oracle.up").register(meters);
     Gauge.builder(PREFIX + "offers", offers::size).register(meters);
     Gauge.builder(PREFIX + "agents", agents::connected).register(meters);
     Gauge.builder(PREFIX + "leader", () -> follower.height().isPresent() ? 1 : 0).register(meters);
     sample("chain.lag.blocks", () -> lagBlocks(rpc, follower));
-    sample(
-        "gas.balance.eth",
-        () -> rpc.compareBalance(chain.self().hex()).doubleValue() / WEI_PER_ETH);
     sampleDatabase();
   }
 
@@ -100,6 +103,15 @@ public final class CoordinatorMetrics {
     Sample sample = new Sample(source);
     samples.add(sample);
     Gauge.builder(PREFIX + name, () -> sample.value).tags(tags).register(meters);
+  }
+
+  @Scheduled(fixedDelay = 2, timeUnit = TimeUnit.SECONDS)
+  void followCommittee() {
+    oraclesUp.register(oracles.membersUp().keySet().stream().map(this::oracleRow).toList());
+  }
+
+  private MultiGauge.Row<Supplier<Number>> oracleRow(Address key) {
+    return MultiGauge.Row.of(Tags.of("oracle", key.hex()), () -> oracles.membersUp().getOrDefault(key, false) ? 1 : 0);
   }
 
   @Scheduled(fixedDelay = 10, timeUnit = TimeUnit.SECONDS)

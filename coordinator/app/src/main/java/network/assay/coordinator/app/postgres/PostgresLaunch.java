@@ -57,6 +57,11 @@ final class PostgresLaunch {
 
   private static Process launch(Path root, InstalledPostgres installed, Path data, int port)
       throws IOException {
+    // A crash on a full disk can leave an empty lock file, over which PostgreSQL never starts.
+    Path lock = data.resolve(PostmasterPid.FILE);
+    if (Files.exists(lock) && Files.size(lock) == 0) {
+      Files.delete(lock);
+    }
     List<String> command = installed.command("postgres");
     command.addAll(List.of("-D", data.toString(), "-p", String.valueOf(port)));
     SETTINGS.forEach(setting -> command.addAll(List.of("-c", setting)));

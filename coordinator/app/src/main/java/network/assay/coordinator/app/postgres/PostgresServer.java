@@ -6,7 +6,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import network.assay.contracts.service.InstalledPostgres;
 import network.assay.contracts.service.LoopbackPorts;
+import network.assay.contracts.support.AtomicWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.FileSystemUtils;
@@ -113,11 +113,11 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   private static String password(Path file) throws IOException {
-    if (!Files.exists(file)) {
+    // An earlier release left an empty file if the disk was full.
+    if (!Files.exists(file) || Files.size(file) == 0) {
       byte[] secret = new byte[24];
       new SecureRandom().nextBytes(secret);
-      Files.writeString(file, HexFormat.of().formatHex(secret));
-      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+      AtomicWriter.PRIVATE.write(file, HexFormat.of().formatHex(secret));
     }
     return Files.readString(file).strip();
   }

@@ -3,6 +3,11 @@ package network.assay.coordinator.app.scheduling;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import network.assay.contracts.client.HealthReading;
+import network.assay.contracts.service.Health;
 import network.assay.coordinator.app.monitoring.CoordinatorHealth;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
@@ -26,6 +31,13 @@ public final class PeriodicTasks {
   public PeriodicTask background(String name, Duration interval, Runnable step) {
     Timer timer = meters.timer("assay.coordinator.task", "task", name);
     return new PeriodicTask(scheduler, name, interval, timer.wrap(step));
+  }
+
+  /** A health component whose reading can block, which a probe or a scrape must not wait for. */
+  public PeriodicTask sampled(String name, Duration interval, Supplier<HealthReading> reading) {
+    var latest = new AtomicReference<>(HealthReading.degraded("not checked yet"));
+    health.add(name, () -> Objects.requireNonNull(latest.get()));
+    return background(name + " health", interval, () -> latest.set(Health.read(reading)));
   }
 
   /** A task that is a health component of the same name. */

@@ -125,7 +125,8 @@ public final class ChangeNotifier implements AutoCloseable {
             dispatch(message.getParameter());
           }
         }
-      } catch (SQLException e) {
+      } catch (SQLException | RuntimeException e) {
+        // A listener reloads from the database after a gap, which can fail too.
         LOG.debug("the listening connection broke", e);
         LockSupport.parkNanos(RETRY.toNanos());
       }

@@ -94,6 +94,7 @@ final class InferenceRig implements AutoCloseable {
                 List.of(new EchoWorkload(), new EchoWorkload("checkpoint")),
                 manifest -> new LocalModel(manifest, Map.of()),
                 () -> channels,
+                () -> channels,
                 hello ->
                     door.greet(hello.getWords().toByteArray(), hello.getSignature().toByteArray()),
                 TestParties.COORDINATOR,
