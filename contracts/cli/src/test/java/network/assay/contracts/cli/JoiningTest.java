@@ -123,6 +123,22 @@ class JoiningTest {
   }
 
   @Test
+  void describePublishesAMoveWithoutTheKeyAndKeepsTheId(@TempDir Path other) throws IOException {
+    String moved =
+        Files.readString(folder.resolve("network.jsonc"))
+            .replace("oracle-0.example", "moved.example")
+            .replace(folder.resolve("team").toString(), "no-such-key");
+    Path file = Files.writeString(other.resolve("network.jsonc"), moved);
+    Path book = Files.copy(folder.resolve("book.json"), other.resolve("book.json"));
+
+    JsonNode result = run("deploy --describe --network=%s --out=%s".formatted(file, book));
+
+    NetworkDescription written = NetworkAddress.parse(result.at("/network/file").asString()).load();
+    assertThat(written.oracles().getFirst().address()).isEqualTo("moved.example");
+    assertThat(written.id()).isEqualTo(NetworkAddress.parse(description.toString()).load().id());
+  }
+
+  @Test
   void theDescriptionHasNoApiKeyAndMustAgreeWithTheChain() throws IOException {
     String text = Files.readString(description);
     Deployment at = NetworkAddress.parse(description.toString()).load().deployment();

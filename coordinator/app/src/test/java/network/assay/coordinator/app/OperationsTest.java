@@ -16,6 +16,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -102,6 +103,7 @@ class OperationsTest {
                   .containsPattern("assay_coordinator_gas_balance_eth [1-9]")
                   .contains("assay_coordinator_leader 1.0", "assay_coordinator_outbox_pending 0.0")
                   .contains("assay_coordinator_component_health{component=\"committee\"} 1.0")
+                  .contains("assay_coordinator_oracle_up{", "{component=\"disk\"}")
                   .contains("uri=\"/v1/jobs/{id}\"")
                   .doesNotContainPattern("assay_coordinator_.* NaN"));
 
@@ -121,12 +123,14 @@ class OperationsTest {
             Files.readString(docs.resolve("monitoring/coordinator-alerts.yml"))
                 + Files.readString(docs.resolve("monitoring/coordinator-dashboard.json"))
                 + Files.readString(docs.resolve("operate/coordinator.md")));
+    // This network lists no model. ModelSalesTest checks these names.
+    names.removeIf(name -> name.startsWith("assay_coordinator_model_"));
     assertThat(names).hasSizeGreaterThan(15);
     return names;
   }
 
   private static Set<String> metricNames(String text) {
-    return METRIC.matcher(text).results().map(MatchResult::group).collect(Collectors.toSet());
+    return METRIC.matcher(text).results().map(MatchResult::group).collect(Collectors.toCollection(HashSet::new));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,6 +152,7 @@ class PaymentGuardsTest {
     http = new Http(node.httpPort());
 
     awaitHealth("sender", " ETH to " + node.address());
+    awaitHealth("gas", " ETH to " + node.address());
     assertThat(node.isUp()).isFalse();
     Http.Answer refused = http.post("/v1/jobs", network.body(order));
     assertThat(refused.status()).isEqualTo(503);
@@ -158,8 +160,11 @@ class PaymentGuardsTest {
     assertThat(refused.text("detail")).contains("Send at least", node.address().toString());
     assertThat(network.contracts.money().tokenBalance(CONSUMER)).isEqualTo(before);
 
-    network.anvil.fund(node.address());
+    String advised = refused.text("detail").replaceAll(".*Send at least (\\S+) ETH.*", "$1");
+    BigInteger wei = new BigDecimal(advised).movePointRight(18).toBigIntegerExact();
+    network.anvil.ask("anvil_setBalance", node.address().hex(), "0x" + wei.toString(16));
     network.anvil.mine(1);
+    awaitHealth("gas", "UP");
     awaitHealth("sender", "UP");
     JsonNode _ =
         http.awaitState(http.post("/v1/jobs", network.body(order)).text("orderHash"), "ASSIGNED");

@@ -20,17 +20,29 @@ import network.assay.coordinator.app.agents.OracleTarget;
 /** An oracle's answers to whoever asks. */
 final class TestOracle extends OracleIngressGrpc.OracleIngressImplBase implements AutoCloseable {
   final Map<Long, JobView> views = new ConcurrentHashMap<>();
-  private final NodeCertificate certificate = NodeCertificate.generate();
+  private final NodeCertificate certificate;
   private final Server server;
   private final Map<Long, Integer> queries = new ConcurrentHashMap<>();
 
   TestOracle() throws IOException {
+    this(NodeCertificate.generate());
+  }
+
+  private TestOracle(NodeCertificate certificate) throws IOException {
+    this.certificate = certificate;
     this.server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .sslContext(Tls.serverForAll(certificate, pin -> false))
             .addService(this)
             .build()
             .start();
+  }
+
+  /** Stops this server, and returns one with the same TLS key on another port. */
+  TestOracle move() throws IOException {
+    TestOracle moved = new TestOracle(certificate);
+    close();
+    return moved;
   }
 
   OracleTarget target() {

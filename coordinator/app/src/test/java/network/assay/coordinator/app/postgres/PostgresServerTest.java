@@ -141,4 +141,14 @@ class PostgresServerTest {
       assertThat(ask(server, "SHOW listen_addresses")).isEqualTo("127.0.0.1");
     }
   }
+
+  @Test
+  void emptyFilesFromAFullDiskDoNotPreventAStart() throws Exception {
+    Files.createFile(folder.resolve("password"));
+    PostgresServer.start(folder).close();
+    Files.createFile(folder.resolve("data").resolve(PostmasterPid.FILE));
+    try (PostgresServer server = PostgresServer.start(folder)) {
+      assertThat(ask(server, "SELECT 1")).isEqualTo("1");
+    }
+  }
 }
