@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
 import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.client.store.StoreException;
 import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.cli.CommandLines;
@@ -99,6 +100,7 @@ public final class OracleCommand implements Runnable {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
       if (cause instanceof ConfigProblem
           || cause instanceof OracleProblem
+          || cause instanceof StoreException
           || cause instanceof RpcException) {
         command.getErr().println("assay: " + cause.getMessage());
         return cause instanceof ConfigProblem ? 3 : 1;

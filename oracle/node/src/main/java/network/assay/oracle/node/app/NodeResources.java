@@ -22,6 +22,8 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.NodeCertificate;
 import network.assay.contracts.service.dispute.Retries;
+import network.assay.contracts.service.network.NetworkDescription.Oracle;
+import network.assay.contracts.service.network.OracleProbe;
 import network.assay.oracle.audit.AuditorFactory;
 import network.assay.oracle.node.chain.FollowedChain;
 import network.assay.oracle.node.config.ConfiguredFiles;
@@ -33,8 +35,10 @@ import network.assay.oracle.node.inference.engines.ModelLoader;
 import network.assay.oracle.node.keeper.Keeper;
 import network.assay.oracle.node.operate.AccountMonitor;
 import network.assay.oracle.node.operate.AppealMonitor;
+import network.assay.oracle.node.peer.PeerAddresses;
 import network.assay.oracle.node.peer.PeerLinks;
 import network.assay.oracle.node.peer.PinnedTls;
+import network.assay.oracle.node.peer.PublishedAddress;
 import network.assay.oracle.node.program.Reruns;
 import network.assay.oracle.node.store.GasStore;
 import network.assay.oracle.node.store.SharedStore;
@@ -51,6 +55,9 @@ import network.assay.oracle.verify.attest.job.HardwareRules;
  */
 public record NodeResources(
     OracleParts parts,
+    RetryingSigner signer,
+    PeerAddresses addresses,
+    PublishedAddress published,
     Bytes32 pin,
     RpcEndpoints rpc,
     OnnxModelRunner models,
@@ -70,7 +77,7 @@ public record NodeResources(
   /** The same with a wrapper around the verifier, and other auditors. */
   public static NodeResources open(
       OracleConfig config, UnaryOperator<Judge> judge, ModelLoader.Opener auditors) {
-    EcdsaSigner key = ConfiguredFiles.key(config);
+    RetryingSigner key = new RetryingSigner(ConfiguredFiles.key(config), RetryingSigner.TIMEOUT);
     NodeCertificate tls = NodeCertificate.load(config.tlsFile());
     Deployment deployment = ConfiguredFiles.deployment(config);
     RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(config.rpcUrls(), deployment.chainId()));
@@ -84,7 +91,7 @@ public record NodeResources(
 
   private static NodeResources open(
       OracleConfig config,
-      EcdsaSigner key,
+      RetryingSigner key,
       NodeCertificate tls,
       Deployment deployment,
       RpcEndpoints rpc,
@@ -104,7 +111,7 @@ public record NodeResources(
               store,
               payer.address(),
               config.gas().perDayMaxGwei().map(NodeResources::wei),
-              sender::health);
+              sender::health, sender::gas);
       FollowedChain chain =
           new FollowedChain(
               contracts,
@@ -119,6 +126,11 @@ public record NodeResources(
       OnnxModelRunner models = new OnnxModelRunner();
       Optional<Reruns> reruns =
           config.programs().map(programs -> new Reruns(programs, config.dataFolder(), contracts));
+      PeerAddresses addresses = PeerAddresses.saved(config, contracts);
+      PublishedAddress published =
+          new PublishedAddress(
+              () -> addresses.described().published(key.address()).map(Oracle::ingress),
+              address -> OracleProbe.dial(address, tls.pin()));
       OracleParts parts =
           new OracleParts(
               key,
@@ -129,7 +141,7 @@ public record NodeResources(
                           reruns.map(each -> each.beside(models)).orElse(models), hardware)
                       ::assess),
               hardware,
-              new PinnedTls(tls, calls),
+              new PinnedTls(tls, calls, published),
               PeerLinks.endpoints(config.peers()),
               config.ingressListen(),
               config.peerListen(),
@@ -148,9 +160,9 @@ public record NodeResources(
               chain::challenges, each -> contracts.panel().appeal(each, key.address()));
       Disputes.Parts disputes =
           new Disputes.Parts(
-              config.disputes(), chain, contracts, rpc, new Retries(sender), watch, tls.pin());
+              config.disputes(), addresses::evidenceSources, chain, contracts, rpc, new Retries(sender), watch, tls.pin());
       return new NodeResources(
-          parts,
+          parts, key, addresses, published,
           tls.pin(),
           rpc,
           models,

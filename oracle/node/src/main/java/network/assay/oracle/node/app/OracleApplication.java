@@ -2,7 +2,12 @@ package network.assay.oracle.node.app;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Optional;
+import java.util.function.Supplier;
+import network.assay.contracts.client.HealthReading;
+import network.assay.contracts.service.DiskHealth;
+import network.assay.contracts.service.network.DescribedOracles;
 import network.assay.contracts.service.spring.HealthIndicators;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.dispute.Disputes;
@@ -16,6 +21,8 @@ import network.assay.oracle.node.operate.AppealMonitor;
 import network.assay.oracle.node.operate.Gauges;
 import network.assay.oracle.node.operate.OperatorController;
 import network.assay.oracle.node.operate.OperatorService;
+import network.assay.oracle.node.peer.PeerMonitor;
+import network.assay.oracle.node.peer.PublishedAddress;
 import network.assay.oracle.node.read.ProblemHandler;
 import network.assay.oracle.node.read.ReadController;
 import network.assay.oracle.node.read.ReadService;
@@ -57,9 +64,10 @@ class OracleApplication {
             resources.inference().map(InferenceResources::audits),
             resources.disputes().map(Disputes::service),
             new Metrics(registry));
-    models.ifPresent(loader -> engine.watch(loader::health));
-    engine.watch(resources.account()::health);
-    engine.watch(resources.appeals()::health);
+    models.ifPresent(loader -> engine.watch("models", loader::health));
+    engine.watch("account", resources.account()::health);
+    engine.watch("rpc", resources.rpc()::health);
+    engine.watch("appeals", resources.appeals()::health);
     if (resources.parts().store() instanceof SharedStore shared) {
       shared.holdWhile(engine::isDeciding);
     }
@@ -70,6 +78,49 @@ class OracleApplication {
         resources.appeals(),
         config.dataFolder());
     return engine;
+  }
+
+  @Bean
+  Watchdog watchdog(OracleEngine engine) throws IOException {
+    RetryingSigner signer = resources.signer();
+    // A pair's store is elsewhere, so nothing may have created the folder yet.
+    DiskHealth disk = new DiskHealth(Files.createDirectories(config.dataFolder()));
+    Watchdog watchdog = new Watchdog(signer, disk, engine::isDeciding);
+    engine.watch("disk", watchdog::diskHealth);
+    engine.watch("signer", signer::health);
+    signer.onError(() -> engine.metrics().count("signer_errors"));
+    return watchdog;
+  }
+
+  @Bean
+  DescribedOracles describedOracles() {
+    return resources.addresses().described();
+  }
+
+  @Bean
+  PeerMonitor peerMonitor(OracleEngine engine) {
+    PeerMonitor peers = new PeerMonitor(resources.addresses(), engine.inside().links(), resources.parts().chain());
+    watchReachability(engine, "peers", peers::health);
+    engine.metrics().gauge("peers_missing", () -> peers.missing().size());
+    return peers;
+  }
+
+  @Bean
+  PublishedAddress publishedAddress(OracleEngine engine) {
+    watchReachability(engine, "address", resources.published()::health);
+    return resources.published();
+  }
+
+  /**
+   * A pair's load balancer may route by {@code /health}. It would cut off the active node for another
+   * oracle's outage, and never restore an address that does not answer. So a pair only raises alerts.
+   */
+  private void watchReachability(OracleEngine engine, String name, Supplier<HealthReading> reading) {
+    if (resources.isOneOfTwo()) {
+      engine.metrics().shared().component(name, reading);
+    } else {
+      engine.watch(name, reading);
+    }
   }
 
   /** Part of liveness too, because only a restart revives a halted event loop. */
@@ -110,7 +161,7 @@ class OracleApplication {
     resources
         .disputes()
         .ifPresent(disputes -> {
-          engine.watch(disputes::health);
+          engine.watch("disputes", disputes::health);
           disputes.start();
         });
     return resources.disputes().orElse(null);
@@ -136,14 +187,8 @@ class OracleApplication {
   }
 
   @Bean
-  OperatorService operatorService(OracleEngine engine, Optional<ModelLoader> models) {
-    return new OperatorService(
-        engine.inside(),
-        engine::status,
-        resources.account(),
-        resources.appeals(),
-        models,
-        engine::auditBacklog);
+  OperatorService operatorService(OracleEngine engine, PeerMonitor peers, Optional<ModelLoader> models) {
+    return new OperatorService(engine, peers, resources.account(), resources.appeals(), models);
   }
 
   @Bean

@@ -91,13 +91,17 @@ public final class OracleNode implements AutoCloseable {
     return engine;
   }
 
+  <T> T bean(Class<T> type) {
+    return context.getBean(type);
+  }
+
   public Address address() {
     return engine.address();
   }
 
   /** SHA-256 of the TLS key's SubjectPublicKeyInfo, as registered on chain. */
   public Bytes32 pin() {
-    return context.getBean(NodeResources.class).pin();
+    return bean(NodeResources.class).pin();
   }
 
   /** For agents and readers. */
@@ -135,13 +139,20 @@ public final class OracleNode implements AutoCloseable {
     return engine.job(jobId);
   }
 
-  /**
-   * Whether this process has had its turn: it shares its store with another node, and cannot decide
-   * any more. The other one does, or does so soon.
-   */
-  public boolean isOver() {
-    NodeResources parts = context.getBean(NodeResources.class);
-    return parts.isOneOfTwo() && (parts.isLeaseLost() || engine.haltedBy() != null);
+  /** Why this process must exit and be restarted. Empty while it should keep running. */
+  public Optional<String> exitReason() {
+    NodeResources parts = bean(NodeResources.class);
+    Optional<String> failure =
+        bean(Watchdog.class)
+            .failure()
+            .or(() -> Optional.ofNullable(engine.haltedBy()).map(Throwable::toString));
+    if (parts.isOneOfTwo()) {
+      return failure
+          .or(() -> parts.isLeaseLost() ? Optional.of("Its lease has ended.") : Optional.empty())
+          .map(cause -> cause + " The other node of this oracle takes over.");
+    }
+    // An alarm is only in memory. A restart would hide it, and sign from a store that may be corrupt.
+    return engine.inside().committees().alarm() == null ? failure : Optional.empty();
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import network.assay.contracts.client.assay.AssayContracts;
@@ -280,11 +281,21 @@ public final class InitCommand implements Callable<Integer> {
                   + configFile()
                   + " instead.");
     }
-    checked.write(configFile(), config.forNetwork(checked, models, engines(checked)));
+    checked.write(configFile(), config.forNetwork(checked, followed(checked), models, engines(checked)));
     return (seat < 0 ? "This key is not in the committee yet. " : "")
         + (stake == null ? "Stake with assay oracle bond stake, then run" : "Now run")
         + ": assay oracle up --config "
         + configFile();
+  }
+
+  private String followed(CheckedNetwork checked) {
+    String followed = NetworkAddress.parse(Objects.requireNonNull(network)).toFollow(checked.description());
+    if (!NetworkAddress.parse(followed).isUrl()) {
+      spec.commandLine()
+          .getErr()
+          .println("This node follows a file. To learn new addresses by itself, it needs the coordinator's URL#ID in \"network\".");
+    }
+    return followed;
   }
 
   /** Writes a template unless only keys were asked for, and returns the next step. */

@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.protocol.Address;
@@ -30,23 +28,21 @@ record InitialConfig(Address key, Optional<HostPort> address, Optional<Path> pas
   /** An entry of {@code inference.vllm}. */
   record Engine(String name, String url) {}
 
-  private record Entry(Address oracle, String address) {}
-
   /** A template without peers. */
   String template(String addressBook, List<String> rpc) {
-    return ConfigReference.template(local(address, addressBook, rpc));
+    Map<String, String> values = local(address, addressBook, rpc);
+    values.put("peers", "[]");
+    return ConfigReference.template(values);
   }
 
   /** A configuration that needs no editing. */
-  String forNetwork(CheckedNetwork network, List<String> named, List<Engine> engines) {
+  String forNetwork(CheckedNetwork network, String followed, List<String> named, List<Engine> engines) {
     List<Oracle> all = network.description().oracles();
-    List<Oracle> others = all.stream().filter(oracle -> !oracle.key().equals(key)).toList();
     Optional<HostPort> published =
         all.stream().filter(oracle -> oracle.key().equals(key)).map(Oracle::ingress).findFirst();
     Map<String, String> values =
         local(address.or(() -> published), CheckedNetwork.ADDRESS_BOOK, network.rpc());
-    values.put("peers", entries(others, Oracle::peer));
-    values.put("disputes", "{\"oracles\": " + entries(others, Oracle::ingress) + "}");
+    values.put("network", Json.write(followed));
     if (network.description().deployment().find(InferenceCalls.CONTRACT).isPresent()) {
       List<String> models =
           Stream.concat(Stream.of(ModelCatalog.OF_NETWORK), named.stream()).distinct().toList();
@@ -69,7 +65,6 @@ record InitialConfig(Address key, Optional<HostPort> address, Optional<Path> pas
     values.put("tlsFile", Json.write("tls.pem"));
     values.put("rpcUrls", Json.write(rpc));
     values.put("deploymentFile", Json.write(addressBook));
-    values.put("peers", "[]");
     passwordFile
         .map(file -> Json.write(file.toAbsolutePath().normalize().toString()))
         .ifPresent(file -> values.put("oracleKeyPasswordFile", file));
@@ -83,11 +78,5 @@ record InitialConfig(Address key, Optional<HostPort> address, Optional<Path> pas
         "telemetry",
         "{\"listen\": " + Json.write(host + ":" + telemetryPort) + ", \"perMinute\": 30000}");
     return values;
-  }
-
-  private static String entries(List<Oracle> oracles, Function<Oracle, HostPort> port) {
-    return oracles.stream()
-        .map(oracle -> Json.write(new Entry(oracle.key(), port.apply(oracle).toString())))
-        .collect(Collectors.joining(",\n    ", "[\n    ", "\n  ]"));
   }
 }

@@ -12,6 +12,7 @@ import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.error.OracleProblem;
 import network.assay.oracle.node.operate.StartMarker;
 import network.assay.oracle.node.preflight.Preflight;
+import network.assay.oracle.node.preflight.SigningHistory;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingInitializationContext;
 import org.springframework.boot.logging.LoggingSystem;
@@ -40,11 +41,11 @@ public final class UpCommand implements Callable<Integer> {
       names = "--trust-file",
       paramLabel = "SENTENCE",
       description =
-          "Start although the key sent transactions that the node's database does not "
-              + "record. Use this only if you sent them yourself, and confirm with \""
+          "Start once although the node's database lacks the key's earlier use. Use this only "
+              + "if that use was a transaction of your own, and confirm with \""
               + NEWEST
               + "\". "
-              + "With a restored backup, this can cost the whole stake.")
+              + "With a lost or restored database, this can cost the whole stake.")
   private String trustFile = "";
 
   private boolean isNewest() {
@@ -69,28 +70,42 @@ public final class UpCommand implements Callable<Integer> {
                     told.countDown();
                     await(closed);
                   }));
-      var out = spec.commandLine().getOut();
-      out.println("oracle   " + node.address());
-      out.println("TLS pin  " + node.pin());
-      out.println("agents   port " + node.ingressPort());
-      out.println("oracles  port " + node.peerPort());
-      node.apiPort().ifPresent(port -> out.println("readers  port " + port));
-      out.println("health   http://127.0.0.1:" + node.healthPort() + "/health");
-      settings
-          .managementListen()
-          .ifPresent(_ -> out.println("probes   port " + node.managementPort()));
-      out.flush();
+      SigningHistory.markUsed(settings, node.address());
+      print(node, settings);
       while (!told.await(1, TimeUnit.SECONDS)) {
-        if (node.isOver()) {
-          throw new OracleProblem(
-              "The other node of this oracle takes over. Restart this one as the standby"
-                  + " (systemd: Restart=always).");
-        }
+        node.exitReason().ifPresent(reason -> exit(reason, closed));
       }
     } finally {
       closed.countDown();
     }
     return 0;
+  }
+
+  private void print(OracleNode node, OracleConfig settings) {
+    var out = spec.commandLine().getOut();
+    out.println("oracle   " + node.address());
+    out.println("TLS pin  " + node.pin());
+    out.println("agents   port " + node.ingressPort());
+    out.println("oracles  port " + node.peerPort());
+    node.apiPort().ifPresent(port -> out.println("readers  port " + port));
+    out.println("health   http://127.0.0.1:" + node.healthPort() + "/health");
+    settings.managementListen().ifPresent(_ -> out.println("probes   port " + node.managementPort()));
+    out.flush();
+  }
+
+  /** Whatever stopped the node may also block its shutdown, which therefore has a time limit. */
+  private static void exit(String reason, CountDownLatch closed) {
+    String message = "The node cannot go on, and must be restarted (systemd: Restart=always). " + reason;
+    Thread.ofPlatform()
+        .daemon()
+        .start(() -> {
+          await(closed);
+          if (closed.getCount() > 0) {
+            System.err.println("assay: " + message);
+            Runtime.getRuntime().exit(1);
+          }
+        });
+    throw new OracleProblem(message);
   }
 
   private OracleNode start(OracleConfig settings) {

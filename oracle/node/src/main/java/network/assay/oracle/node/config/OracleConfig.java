@@ -49,7 +49,10 @@ public record OracleConfig(
             value = "serves only the probes and Prometheus metrics; may be on any interface",
             orElse = "on healthListen")
         Optional<Listen> managementListen,
-    @Help("the peerListen of all other committee members; assay oracle reload applies changes")
+    @Help("URL#ID or file of the network's description, which gives the other oracles' addresses")
+        Optional<String> network,
+    @Help("other oracles' peerListen, in place of the description's; assay oracle reload applies changes")
+        @DefaultValue
         List<Peer> peers,
     @Help("shortest opening window; also how long replicas wait for a silent one")
         @DefaultValue("60000")
@@ -318,7 +321,7 @@ public record OracleConfig(
 
   /** The node's part in disputes. */
   public record Disputes(
-      @Help("the ingressListen of the oracles that a panel member asks for evidence") @DefaultValue
+      @Help("other oracles' ingressListen, in place of the description's; a panel member asks them for evidence") @DefaultValue
           List<Peer> oracles,
       @Help("keys of watchtowers that may read the inputs of reported jobs") @DefaultValue
           List<Address> watchers,
@@ -407,6 +410,7 @@ public record OracleConfig(
         peerListen,
         healthListen,
         managementListen,
+        network.map(address -> address.contains("://") ? address : folder.resolve(address).toString()),
         peers,
         openTimeoutMs,
         openingWindowS,

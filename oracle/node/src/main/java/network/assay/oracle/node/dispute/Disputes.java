@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayEvent;
@@ -16,6 +17,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.service.dispute.CaseSteps;
+import network.assay.contracts.service.dispute.EvidenceClient;
 import network.assay.contracts.service.dispute.JobRounds;
 import network.assay.contracts.service.dispute.Retries;
 import network.assay.oracle.node.chain.ChainException;
@@ -51,6 +53,7 @@ public final class Disputes implements AutoCloseable {
    */
   public record Parts(
       OracleConfig.Disputes config,
+      Supplier<List<EvidenceClient.Source>> sources,
       FollowedChain chain,
       AssayContracts contracts,
       RpcEndpoints rpc,
@@ -86,7 +89,7 @@ public final class Disputes implements AutoCloseable {
             steps.voteWindowS(), parts.config().evidenceWindowS(), chain.liabilityWindowS() > 0);
     due = new DueTransactions(parts.sender(), parts.purse(), chain, self);
     equivocations = new Equivocations(contracts, parts.rpc(), chain, self);
-    member = new PanelMember(tools, contracts, parts.sender(), rule, parts.config().sources());
+    member = new PanelMember(tools, contracts, parts.sender(), rule, parts.sources());
     keeper = new CaseKeeper(tools, contracts, due, policy, member);
     service = new EvidenceService(tools, policy, parts.pin());
     FileAccess files = new ProgramFileAccess(tools, policy);

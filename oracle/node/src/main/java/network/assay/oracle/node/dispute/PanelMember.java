@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayEvent;
@@ -33,14 +34,14 @@ final class PanelMember {
   private final AssayContracts contracts;
   private final Retries sender;
   private final PanelRule rule;
-  private final List<EvidenceClient.Source> oracles;
+  private final Supplier<List<EvidenceClient.Source>> oracles;
   private final Map<Long, Hearing> hearings = new ConcurrentHashMap<>();
 
   /**
    * The work on one case. It is not stored: after a restart the member asks again, and gives the
    * parties the whole evidence window again.
    *
-   * @param unknown the committee members without a configured address
+   * @param unknown the committee members without an address
    */
   private record Hearing(
       long number, Inquiry inquiry, long sinceS, boolean isJoined, List<Address> unknown) {}
@@ -50,12 +51,12 @@ final class PanelMember {
       AssayContracts contracts,
       Retries sender,
       PanelRule rule,
-      List<EvidenceClient.Source> oracles) {
+      Supplier<List<EvidenceClient.Source>> oracles) {
     this.tools = tools;
     this.contracts = contracts;
     this.sender = sender;
     this.rule = rule;
-    this.oracles = List.copyOf(oracles);
+    this.oracles = oracles;
   }
 
   /** One round of an open case. Does nothing if this key has no vote in it. */
@@ -91,7 +92,9 @@ final class PanelMember {
 
   private Hearing hearing(ReportedVerdict verdict, Case open, Committee committee) {
     Hearing known = hearings.get(verdict.jobId());
-    if (known != null && known.number() == open.number()) {
+    List<Address> unknown = withoutAddress(committee);
+    // A member whose address has just arrived gets the whole evidence window.
+    if (known != null && known.number() == open.number() && known.unknown().equals(unknown)) {
       return known;
     }
     List<AssayEvent.VerdictChallenged> challenges = contracts.panel().challenges(verdict.jobId());
@@ -100,11 +103,6 @@ final class PanelMember {
     }
     List<ResultComplaint> complaints =
         challenges.stream().flatMap(each -> each.complaint().stream()).distinct().toList();
-    List<Address> unknown =
-        committee.keys().stream()
-            .filter(key -> !tools.chain().removedKeys().contains(key))
-            .filter(key -> oracles.stream().noneMatch(source -> source.oracle().equals(key)))
-            .toList();
     Inquiry inquiry = new Inquiry(tools, verdict, complaints);
     Hearing fresh =
         new Hearing(
@@ -117,8 +115,15 @@ final class PanelMember {
     return fresh;
   }
 
+  private List<Address> withoutAddress(Committee committee) {
+    return         committee.keys().stream()
+            .filter(key -> !tools.chain().removedKeys().contains(key))
+            .filter(key -> oracles.get().stream().noneMatch(source -> source.oracle().equals(key)))
+            .toList();
+  }
+
   private List<EvidenceClient.Source> sources(Committee committee, List<Address> members) {
-    return oracles.stream()
+    return oracles.get().stream()
         .filter(source -> !source.oracle().equals(tools.key().address()))
         .filter(
             source -> committee.indexOf(source.oracle()) >= 0 || members.contains(source.oracle()))
@@ -169,7 +174,7 @@ final class PanelMember {
         .findFirst()
         .map(each ->
             HealthReading.degraded(
-                "This key is on the panel of job %s, but disputes.oracles has no address for %s. Add them and restart."
+                "This key is on the panel of job %s, but disputes.oracles has no address for %s. Add them and restart, or ask the team to add them to the network's description."
                     .formatted(JobIds.text(each.getKey()), each.getValue().unknown())))
         .orElse(HealthReading.up("Appeals are judged automatically."));
   }

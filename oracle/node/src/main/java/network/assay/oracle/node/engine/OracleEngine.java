@@ -33,6 +33,7 @@ import network.assay.oracle.node.evidence.Rounds;
 import network.assay.oracle.node.evidence.Upkeep;
 import network.assay.oracle.node.evidence.Verifications;
 import network.assay.oracle.node.inference.InferenceAudits;
+import network.assay.oracle.node.inference.StopCost;
 import network.assay.oracle.node.ingress.AttestationService;
 import network.assay.oracle.node.ingress.IngressService;
 import network.assay.oracle.node.ingress.JobViews;
@@ -193,6 +194,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
     inference = audits.map(each -> new InferenceAudits(node, each, links::channel, metrics));
     metrics.gauge("inference_backlog", this::auditBacklog);
     metrics.gauge("inference_lag_seconds", () -> inference.map(InferenceAudits::lagS).orElse(0));
+    metrics.gauge("inference_overdue_windows", () -> inference.map(InferenceAudits::overdueWindows).orElse(0));
     learnKnownPins();
     servers =
         Servers.start(
@@ -210,7 +212,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
             sight);
     inside = new EngineState(parts, loop, links, sight, committees, cases, metrics);
     health = new OracleHealth(inside);
-    inference.ifPresent(each -> health.watch(each::health));
+    inference.ifPresent(each -> health.watch("audits", each::health));
     metrics.gauge("loop_backlog", loop::backlog);
     metrics.gauge("height", committees::height);
   }
@@ -384,6 +386,11 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
     return inference.map(InferenceAudits::backlog).orElse(0);
   }
 
+  /** What a stop means for inference, if this node audits any. It asks the peers. */
+  public Optional<StopCost> stopCost() {
+    return inference.map(InferenceAudits::stopCost);
+  }
+
   /** For the operator's tools and the read interface. */
   public EngineState inside() {
     return inside;
@@ -400,8 +407,8 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
   }
 
   /** Further readings that belong to this node's health; each answers from memory. */
-  public void watch(Supplier<HealthReading> reading) {
-    health.watch(reading);
+  public void watch(String name, Supplier<HealthReading> reading) {
+    health.watch(name, reading);
   }
 
   @Override

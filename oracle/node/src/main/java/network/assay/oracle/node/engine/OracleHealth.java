@@ -8,12 +8,14 @@ import java.util.function.Supplier;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.HealthReading.Level;
 import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.service.Health;
 import network.assay.contracts.wire.OracleStatus;
 import network.assay.oracle.node.chain.Chain;
 import network.assay.oracle.node.chain.ChainException;
 import network.assay.oracle.node.committee.CommitteeManager;
 import network.assay.oracle.node.evidence.Cases;
 import network.assay.oracle.node.loop.EventLoop;
+import network.assay.oracle.node.metrics.Metrics;
 import network.assay.oracle.node.peer.PeerLinks;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ final class OracleHealth {
   private final PeerLinks links;
   private final CommitteeManager committees;
   private final Cases cases;
+  private final Metrics metrics;
   private final List<Supplier<HealthReading>> watched = new CopyOnWriteArrayList<>();
 
   OracleHealth(EngineState inside) {
@@ -38,9 +41,15 @@ final class OracleHealth {
     this.links = inside.links();
     this.committees = inside.committees();
     this.cases = inside.cases();
+    this.metrics = inside.metrics();
+    watch("chain", parts.chain()::health);
+    watch("loop", this::loopReading);
+    watch("committee", this::committee);
+    watch("duties", this::duties);
   }
 
-  void watch(Supplier<HealthReading> reading) {
+  void watch(String name, Supplier<HealthReading> reading) {
+    metrics.shared().component(name, reading);
     watched.add(reading);
   }
 
@@ -70,18 +79,14 @@ final class OracleHealth {
 
   private List<HealthReading> readings() {
     List<HealthReading> out = new ArrayList<>();
-    out.add(parts.chain().health());
-    out.add(loopReading());
-    out.add(committee());
+    watched.forEach(reading -> out.add(Health.read(reading)));
     String alarm = committees.alarm();
     if (alarm != null) {
       out.add(HealthReading.down("an operator must investigate: " + alarm));
     }
-    out.add(duties());
     if (cases.draining()) {
       out.add(HealthReading.degraded("draining: accepts no new jobs"));
     }
-    watched.forEach(reading -> out.add(reading.get()));
     return out;
   }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.spring.RoleMetrics;
 
 /**
  * Counters, gauges and histograms of one node, by Micrometer, in Prometheus' text format 0.0.4.
@@ -124,6 +125,11 @@ public final class Metrics {
   /** Adds a duration to the histogram {@code assay_oracle_NAME}, which ends in {@code _seconds}. */
   public void took(String name, long nanos) {
     timers.computeIfAbsent(name, this::timer).record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /** The gauges that every role exports. */
+  public RoleMetrics shared() {
+    return new RoleMetrics(registry, "oracle");
   }
 
   public String text() {

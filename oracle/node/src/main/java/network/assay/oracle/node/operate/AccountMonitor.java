@@ -9,6 +9,7 @@ import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.OracleParams;
 import network.assay.contracts.client.assay.OracleStakeCalls.Bond;
+import network.assay.contracts.client.internal.GasOutlook;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.GasReserve;
 import network.assay.contracts.client.store.Transactions;
@@ -33,11 +34,6 @@ public final class AccountMonitor implements GasAllowance {
   public interface Eye {
     BigInteger coinsWei();
 
-    /** The same balance, but never from a cache. */
-    default BigInteger coinsNowWei() {
-      return coinsWei();
-    }
-
     Bond bond();
 
     OracleParams params();
@@ -50,9 +46,6 @@ public final class AccountMonitor implements GasAllowance {
     static Eye on(RpcEndpoints rpc, AssayContracts contracts, Address key, Address payer) {
       Deployment at = contracts.deployment();
       List<Address> stake = at.find("OracleStake").stream().toList();
-      Supplier<BigInteger> balance =
-          () -> rpc.read("this node's gas balance", node -> node.balance(payer.hex()));
-      Supplier<BigInteger> coins = rpc.watch(List.of(at.settlement()), balance);
       Supplier<Bond> bond = rpc.watch(stake, () -> contracts.oracleStake().bond(key));
       Supplier<OracleParams> params = rpc.watch(stake, () -> contracts.oracleStake().params());
       Supplier<Boolean> removed =
@@ -60,13 +53,7 @@ public final class AccountMonitor implements GasAllowance {
       return new Eye() {
         @Override
         public BigInteger coinsWei() {
-          BigInteger known = coins.get();
-          return known.signum() > 0 ? known : balance.get(); // A transfer logs no event.
-        }
-
-        @Override
-        public BigInteger coinsNowWei() {
-          return balance.get();
+          return rpc.read("this node's gas balance", node -> node.balance(payer.hex()));
         }
 
         @Override
@@ -100,6 +87,7 @@ public final class AccountMonitor implements GasAllowance {
   private final Address payer;
   private final Optional<BigInteger> perDayMaxWei;
   private final Supplier<HealthReading> sender;
+  private final Supplier<Optional<GasOutlook>> outlook;
   private volatile Optional<Look> last = Optional.empty();
   private volatile int senderTroubles;
 
@@ -114,18 +102,19 @@ public final class AccountMonitor implements GasAllowance {
       Transactions store,
       Address payer,
       Optional<BigInteger> perDayMaxWei,
-      Supplier<HealthReading> sender) {
+      Supplier<HealthReading> sender, Supplier<Optional<GasOutlook>> outlook) {
     this.eye = eye;
     this.store = store;
     this.payer = payer;
     this.perDayMaxWei = perDayMaxWei;
     this.sender = sender;
+    this.outlook = outlook;
   }
 
   @Scheduled(fixedDelay = 30_000)
   void look() {
     try {
-      BigInteger balance = eye.coinsWei();
+      BigInteger balance = outlook().map(GasOutlook::balanceWei).orElseGet(eye::coinsWei);
       long nowS = System.currentTimeMillis() / 1_000;
       GasStore.Spent spent =
           store.inTransaction(tx -> {
@@ -144,6 +133,11 @@ public final class AccountMonitor implements GasAllowance {
       LOG.debug("this node's account could not be read: {}", e.getMessage());
     }
     senderTroubles = sender.get().isUp() ? 0 : senderTroubles + 1;
+  }
+
+  /** What the balance pays for. Empty until the sender has read it. */
+  Optional<GasOutlook> outlook() {
+    return outlook.get();
   }
 
   /** Empty before the first look, and after five minutes without one. */
@@ -187,13 +181,20 @@ public final class AccountMonitor implements GasAllowance {
                 "This oracle has spent "
                     + percent
                     + " % of today's gas, and keeps the rest for job verdicts.")
-            .or(this::closed);
+            .or(this::closed)
+            .or(() -> isEmpty() ? Optional.of("This oracle has too little ETH for gas.") : Optional.empty());
+  }
+
+  private boolean isEmpty() {
+    return outlook()
+        .map(GasOutlook::isShort)
+        .orElseGet(() -> last().filter(look -> look.gas().balanceWei().signum() == 0).isPresent());
   }
 
   /** As {@link #share}, with what was spent since the last look. Asks the chain, and may throw. */
   public boolean isWithinShareNow(int percent) {
     return share(percent).closed().isEmpty()
-        && last().filter(look -> exceeds(percent, look.gas(), eye.coinsNowWei())).isEmpty();
+        && last().filter(look -> exceeds(percent, look.gas(), eye.coinsWei())).isEmpty();
   }
 
   private boolean exceeds(int percent, Gas gas, BigInteger balanceNowWei) {
@@ -219,15 +220,13 @@ public final class AccountMonitor implements GasAllowance {
       if (GasReserve.isShort(sender.get())) {
         return sender.get();
       }
-      if (look.get().gas().balanceWei().signum() == 0) {
-        return HealthReading.degraded("no ETH for gas: send some to " + payer);
-      }
-      if (look.get().gas().runwayDays().filter(days -> days < 2).isPresent()) {
-        BigInteger weekWei = look.get().gas().perDayWei().multiply(BigInteger.valueOf(7));
-        return HealthReading.degraded(
-            "The gas balance lasts less than 2 days. Send %s to %s for another week."
-                .formatted(GasReserve.eth(weekWei), payer));
-      }
+    }
+    Optional<GasOutlook> low = outlook().filter(GasOutlook::isLow);
+    if (low.isPresent()) {
+      return low.get().health();
+    }
+    if (isEmpty()) {
+      return HealthReading.degraded("no ETH for gas: send some to " + payer);
     }
     Optional<String> closed = closed();
     if (closed.isPresent()) {

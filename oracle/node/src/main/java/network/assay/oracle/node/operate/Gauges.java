@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import network.assay.contracts.client.HealthReading.Level;
 import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.service.spring.RoleMetrics;
 import network.assay.contracts.wire.OracleStatus;
 import network.assay.oracle.node.chain.Chain;
 import network.assay.oracle.node.chain.ChainException;
@@ -18,7 +19,6 @@ import network.assay.oracle.node.metrics.Metrics;
 public final class Gauges {
   private static final double GWEI = 1e9;
   private static final double DOLLAR = 1e6;
-  private static final double DAY_S = 86_400;
 
   private Gauges() {}
 
@@ -29,7 +29,7 @@ public final class Gauges {
       AppealMonitor appeals,
       Path dataFolder) {
     Metrics metrics = inside.metrics();
-    metrics.gauge("health", () -> rank(Level.valueOf(health.get().getHealth())));
+    metrics.gauge("health", () -> RoleMetrics.number(Level.valueOf(health.get().getHealth())));
     metrics.measure(
         "chain_head_age_seconds",
         () ->
@@ -42,16 +42,11 @@ public final class Gauges {
     metrics.measure(
         "seated",
         () -> ofCommittee(inside, c -> c.indexOf(inside.parts().key().address()) < 0 ? 0 : 1));
-    metrics.gauge("data_free_bytes", () -> dataFolder.toFile().getUsableSpace());
+    metrics.shared().disk(dataFolder);
     metrics.measure("gas_balance_gwei", () -> of(watch, look -> gwei(look.gas().balanceWei())));
     metrics.measure(
         "gas_spent_today_gwei", () -> of(watch, look -> gwei(look.gas().spentTodayWei())));
-    metrics.measure(
-        "gas_runway_seconds",
-        () ->
-            of(
-                watch,
-                look -> look.gas().runwayDays().map(days -> days * DAY_S).orElse(Double.NaN)));
+    metrics.shared().gas(watch::outlook);
     metrics.measure(
         "stake_dollars", () -> of(watch, look -> look.bond().active().doubleValue() / DOLLAR));
     metrics.measure(
@@ -68,14 +63,6 @@ public final class Gauges {
                 .flatMap(all -> all.stream().findFirst())
                 .map(first -> first.voteUntil() - System.currentTimeMillis() / 1e3)
                 .orElse(Double.NaN));
-  }
-
-  private static long rank(Level level) {
-    return switch (level) {
-      case UP -> 2;
-      case DEGRADED -> 1;
-      case DOWN -> 0;
-    };
   }
 
   private static double gwei(BigInteger wei) {

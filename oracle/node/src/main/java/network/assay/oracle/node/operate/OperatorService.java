@@ -1,5 +1,7 @@
 package network.assay.oracle.node.operate;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,8 +12,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 import network.assay.contracts.client.assay.AssayEvent.VerdictChallenged;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Committee;
@@ -21,13 +21,16 @@ import network.assay.oracle.node.chain.Chain;
 import network.assay.oracle.node.chain.ChainException;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.engine.EngineState;
+import network.assay.oracle.node.engine.OracleEngine;
 import network.assay.oracle.node.error.OracleProblem;
 import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.evidence.Cases.UnderWay;
+import network.assay.oracle.node.inference.StopCost;
 import network.assay.oracle.node.inference.engines.ModelLoader;
 import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.node.operate.OperatorStatus.Role;
 import network.assay.oracle.node.peer.PeerLinks;
+import network.assay.oracle.node.peer.PeerMonitor;
 import network.assay.oracle.node.peer.PeerProgress.Sighting;
 import network.assay.oracle.node.store.CaseStore;
 import network.assay.oracle.node.store.CommitteeStore;
@@ -38,31 +41,29 @@ public final class OperatorService {
   private static final long LOOP_MS_MAX = 5_000;
 
   private final EngineState inside;
-  private final Supplier<OracleStatus> health;
+  private final OracleEngine engine;
+  private final PeerMonitor peers;
   private final AccountMonitor watch;
   private final AppealMonitor appeals;
   private final Optional<ModelLoader> models;
-  private final IntSupplier auditBacklog;
 
   public OperatorService(
-      EngineState inside,
-      Supplier<OracleStatus> health,
+OracleEngine engine, PeerMonitor peers,
       AccountMonitor watch,
       AppealMonitor appeals,
-      Optional<ModelLoader> models,
-      IntSupplier auditBacklog) {
-    this.inside = inside;
-    this.health = health;
+      Optional<ModelLoader> models) {
+    this.inside = engine.inside();
+    this.engine = engine;
+    this.peers = peers;
     this.watch = watch;
     this.appeals = appeals;
     this.models = models;
-    this.auditBacklog = auditBacklog;
   }
 
   private record Stored(CaseStore.Judged judged, CommitteeStore.SignOnceState signed) {}
 
   public OperatorStatus status() {
-    OracleStatus now = health.get();
+    OracleStatus now = engine.status();
     Address self = inside.parts().key().address();
     long chainTimeS = chainTimeS();
     Optional<Committee> committee = committee();
@@ -98,7 +99,7 @@ public final class OperatorService {
             Objects.requireNonNullElse(inside.committees().alarm(), "")),
         models.map(ModelLoader::status),
         watch.credit(),
-        models.map(_ -> auditBacklog.getAsInt()),
+        models.map(_ -> engine.auditBacklog()),
         models.map(_ -> OperatorStatus.Questions.of(inside.metrics())));
   }
 
@@ -210,17 +211,31 @@ public final class OperatorService {
   /** Peers as a configuration names them. */
   public record Peers(List<OracleConfig.Peer> peers) {}
 
-  /** Speaks with these peers from now on, and with no other. */
+  /** Replaces the configured peers. */
   PeerLinks.Change reload(Peers now) {
-    return inside.links().connect(PeerLinks.endpoints(now.peers()));
+    return peers.reload(now.peers());
   }
 
   /**
    * Whether the node may be stopped without anybody waiting for it.
    *
    * @param why a sentence, also where it is safe
+   * @param costs what a stop means for inference; absent in the response of an older node
    */
-  public record Drained(boolean draining, boolean safeToStop, String why) {}
+  public record Drained(boolean draining, boolean safeToStop, String why, @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> costs) {
+    private static Drained of(boolean draining, boolean safeToStop, String why) {
+      return new Drained(draining, safeToStop, why, List.of());
+    }
+
+    Drained with(StopCost cost) {
+      if (!safeToStop || cost.costs().isEmpty()) {
+        return new Drained(draining, safeToStop, why, cost.costs());
+      }
+      return cost.stopsSales()
+          ? new Drained(draining, false, "sales of a model would stop", cost.costs())
+          : new Drained(draining, true, "no job waits for this node", cost.costs());
+    }
+  }
 
   /** Takes no further job from now on, or takes them again. */
   public Drained drain(boolean noMore) {
@@ -229,6 +244,11 @@ public final class OperatorService {
   }
 
   public Drained drained() {
+    Drained jobs = drainedOfJobs();
+    return engine.stopCost().map(jobs::with).orElse(jobs);
+  }
+
+  private Drained drainedOfJobs() {
     boolean draining = inside.cases().draining();
     Optional<Committee> committee = committee();
     if (committee.isPresent() && !sits(committee)) {
@@ -236,8 +256,8 @@ public final class OperatorService {
       int jobs = left.judging() + left.reporting();
       Optional<Instant> until = inside.committees().answersUntil();
       return jobs == 0 && until.isEmpty()
-          ? new Drained(draining, true, "the current committee does not need this node")
-          : new Drained(
+          ? Drained.of(draining, true, "the current committee does not need this node")
+          : Drained.of(
               draining,
               false,
               jobs
@@ -246,7 +266,7 @@ public final class OperatorService {
     }
     UnderWay left = underWay();
     if (left.judging() + left.reporting() > 0) {
-      return new Drained(
+      return Drained.of(
           draining,
           false,
           left.judging()
@@ -257,8 +277,8 @@ public final class OperatorService {
     int others = committee.map(inside.links()::connected).orElse(0);
     int quorum = committee.map(Committee::quorum).orElse(1);
     return others >= quorum
-        ? new Drained(draining, draining, draining ? "nothing waits for this node" : "not draining")
-        : new Drained(
+        ? Drained.of(draining, draining, draining ? "nothing waits for this node" : "not draining")
+        : Drained.of(
             draining,
             false,
             "the committee would stall: "

@@ -106,14 +106,24 @@ public final class PeerLinks
     int opened = 0;
     for (Map.Entry<Address, Endpoint> each : wanted.entrySet()) {
       if (!links.containsKey(each.getKey())) {
-        PeerLink link = open(each.getKey(), each.getValue());
-        links.put(each.getKey(), link);
-        link.start();
-        opened++;
+        opened += start(each.getKey(), each.getValue()) ? 1 : 0;
       }
     }
+    wanted.keySet().retainAll(links.keySet());
     endpoints = wanted;
     return new Change(wanted.size(), opened, ended);
+  }
+
+  /** A description may name a host that gRPC refuses. That must not keep out the other peers. */
+  private boolean start(Address oracle, Endpoint endpoint) {
+    try {
+      PeerLink link = open(oracle, endpoint);
+      links.put(oracle, link);
+      link.start();
+      return true;
+    } catch (IllegalArgumentException invalidHost) {
+      return false;
+    }
   }
 
   /** Where the peers listen now. */

@@ -2,10 +2,12 @@ package network.assay.oracle.node.peer;
 
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.ServerBuilder;
+import io.grpc.ServerInterceptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -32,11 +34,14 @@ public final class PinnedTls implements PeerTransport {
 
   private final NodeCertificate own;
   private final Executor executor;
+  private final List<ServerInterceptor> onIngress;
 
   /**
    * @param executor runs what calls ask for; may block
+   * @param onIngress see every call on the ingress port
    */
-  public PinnedTls(NodeCertificate own, Executor executor) {
+  public PinnedTls(NodeCertificate own, Executor executor, ServerInterceptor... onIngress) {
+    this.onIngress = List.of(onIngress);
     this.own = own;
     this.executor = executor;
   }
@@ -60,8 +65,9 @@ public final class PinnedTls implements PeerTransport {
   @Override
   public ServerBuilder<?> forAgents(String host, int port, Runnable crowdedOut) {
     // A key that an agent shows is neither asked for nor believed: its messages are signed.
-    return PendingHandshakeLimiter.before(
-        server(host, port, Tls.serverForAll(own, pin -> true)), AGENTS_WAITING_MAX, crowdedOut);
+    NettyServerBuilder ingress = server(host, port, Tls.serverForAll(own, pin -> true));
+    onIngress.forEach(ingress::intercept);
+    return PendingHandshakeLimiter.before(ingress, AGENTS_WAITING_MAX, crowdedOut);
   }
 
   private NettyServerBuilder server(String host, int port, SslContext context) {

@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -15,10 +16,13 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.service.NodeCertificate;
+import network.assay.contracts.service.network.HostPort;
+import network.assay.contracts.service.network.OracleProbe;
 import network.assay.contracts.service.preflight.Finding;
 import network.assay.contracts.wire.DecisionQuery;
 import network.assay.contracts.wire.OraclePeerGrpc;
 import network.assay.oracle.node.config.OracleConfig;
+import network.assay.oracle.node.peer.PeerAddresses;
 import network.assay.oracle.node.peer.PinnedTls;
 
 /**
@@ -30,41 +34,82 @@ final class PeerChecks {
   /** The first TLS handshake of a new process can take several seconds on a busy machine. */
   private static final long ANSWER_MS = 10_000;
 
-  private PeerChecks() {}
+  private final OracleConfig config;
+  private final PeerAddresses addresses;
+  private final Committee committee;
+  private final Address self;
 
-  static List<Finding> configured(OracleConfig config, Committee committee, Address self) {
-    if (committee.indexOf(self) < 0) {
-      return List.of();
-    }
-    List<Address> without =
-        committee.keys().stream()
-            .filter(key -> !key.equals(self))
-            .filter(key -> config.peers().stream().noneMatch(peer -> peer.oracle().equals(key)))
-            .toList();
-    if (without.isEmpty()) {
-      return List.of(Finding.good("peers", "all " + (committee.n() - 1) + " have an address"));
-    }
-    int named = committee.n() - 1 - without.size();
-    String found = "peers lacks " + without;
-    String todo = "ask those operators where they listen, and add them";
-    return List.of(
-        named < 2 * committee.f()
-            ? Finding.stop("peers", found, todo)
-            : Finding.look("peers", found, todo));
+  PeerChecks(OracleConfig config, PeerAddresses addresses, Committee committee, Address self) {
+    this.config = config;
+    this.addresses = addresses;
+    this.committee = committee;
+    this.self = self;
   }
 
-  static List<Finding> reachable(
-      OracleConfig config, Committee committee, Address self, NodeCertificate own) {
+  /** Connects to every member's address. */
+  List<Finding> all(NodeCertificate own) {
+    List<Finding> found = new ArrayList<>(List.of(description()));
+    configured().ifPresent(found::add);
+    found.addAll(reachable(own));
+    addresses
+        .staleOverrides(committee.keys())
+        .forEach(stale -> found.add(Finding.look("override", stale, "keep it only for a private route")));
+    addresses.described().published(self).ifPresent(entry -> found.add(published(entry.ingress(), own.pin())));
+    return found;
+  }
+
+  private Finding description() {
+    if (config.network().isEmpty()) {
+      return Finding.look(
+          "network", "not set, so this node learns no new addresses and cannot test its own", "set it to the network's URL#ID");
+    }
+    return addresses
+        .described()
+        .problem()
+        .map(problem -> Finding.look("network", problem, "check the setting; the known addresses stay in use"))
+        .orElseGet(() -> Finding.good("network", "the description is readable"));
+  }
+
+  private static Finding published(HostPort address, Bytes32 pin) {
+    return OracleProbe.dial(address, pin)
+        ? Finding.good("published address", "this node answers at " + address)
+        : Finding.look(
+            "published address",
+            "this node does not answer at " + address,
+            "start it, open the port, or send the team its new address. Behind a router without"
+                + " hairpin NAT this test always fails, so rely on assay oracle status");
+  }
+
+  Optional<Finding> configured() {
+    if (committee.indexOf(self) < 0) {
+      return Optional.empty();
+    }
+    Set<Address> known = addresses.peers(committee.keys()).keySet();
+    List<Address> without = committee.keys().stream().filter(key -> !key.equals(self) && !known.contains(key)).toList();
+    if (without.isEmpty()) {
+      return Optional.of(Finding.good("peers", "all " + (committee.n() - 1) + " have an address"));
+    }
+    String found = "peers lacks " + without;
+    if (config.network().isPresent()) {
+      return Optional.of(Finding.look("peers", found, "ask the team to add them to the network's description"));
+    }
+    int named = committee.n() - 1 - without.size();
+    String todo = "ask those operators where they listen, and add them";
+    return Optional.of(
+        named < 2 * committee.f() ? Finding.stop("peers", found, todo) : Finding.look("peers", found, todo));
+  }
+
+  private List<Finding> reachable(NodeCertificate own) {
     List<Future<Finding>> asked = new ArrayList<>();
     try (ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor()) {
       PinnedTls tls = new PinnedTls(own, calls);
-      for (OracleConfig.Peer peer : config.peers()) {
-        int index = committee.indexOf(peer.oracle());
-        if (index >= 0 && !peer.oracle().equals(self)) {
-          Bytes32 pin = committee.pins().get(index);
-          asked.add(calls.submit(() -> ask(tls, peer, pin)));
+      addresses.peers(committee.keys()).forEach((oracle, at) -> {
+        int index = committee.indexOf(oracle);
+        if (index >= 0 && !oracle.equals(self)) {
+          var peer = new OracleConfig.Peer(oracle, new OracleConfig.Listen(at.host(), at.port()));
+          asked.add(calls.submit(() -> ask(tls, peer, committee.pins().get(index))));
         }
-      }
+      });
     } // waits for all of them
     return asked.stream().map(Future::resultNow).toList();
   }

@@ -14,11 +14,13 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.NodeCertificate;
+import network.assay.contracts.service.Web3SignerTx;
 import network.assay.contracts.service.preflight.Finding;
 import network.assay.contracts.service.preflight.HostChecks;
 import network.assay.contracts.service.preflight.RpcChecks;
 import network.assay.oracle.node.config.ConfiguredFiles;
 import network.assay.oracle.node.config.OracleConfig;
+import network.assay.oracle.node.peer.PeerAddresses;
 
 /**
  * Looks at all that a node needs, in the order in which it is mended: what fails first is named
@@ -40,13 +42,13 @@ public final class Preflight {
   /**
    * Without the RPC plan, and without the peers, which may all be starting at this moment.
    *
-   * @param fileIsNewest the operator says so: transactions that the file does not know are his own
+   * @param fileIsNewest the operator says so: transactions that the file does not know were sent by hand
    */
   public static List<Finding> beforeStart(OracleConfig config, boolean fileIsNewest) {
     return new Preflight(config)
         .run(false).stream()
             .map(one ->
-                fileIsNewest && one.stops() && one.check().equals(MachineChecks.FILE)
+                fileIsNewest && one.stops() && one.check().equals(SigningHistory.FILE)
                     ? Finding.look(one.check(), one.found(), "you confirmed that it is the newest")
                     : one)
             .toList();
@@ -77,6 +79,19 @@ public final class Preflight {
         "compare them with assay models ls, and watch the log of assay oracle up");
   }
 
+  private static Finding signer(OracleConfig.Payer payer) {
+    try {
+      return Finding.good(
+          "payer",
+          Web3SignerTx.open(payer.signerUrl(), payer.address()).address() + " at its signer");
+    } catch (ConfigProblem e) {
+      return Finding.look(
+          "payer",
+          String.valueOf(e.getMessage()),
+          "start the signer, or correct the setting payer; other oracles send the reports meanwhile");
+    }
+  }
+
   private <T> Optional<T> file(String check, Supplier<T> opened) {
     try {
       T value = opened.get();
@@ -94,7 +109,7 @@ public final class Preflight {
 
   private void onChain(Deployment at, Address key, NodeCertificate tls, boolean everything) {
     Address payer = config.payer().map(OracleConfig.Payer::address).orElse(key);
-    config.payer().ifPresent(other -> found.add(MachineChecks.signer(other)));
+    config.payer().ifPresent(other -> found.add(signer(other)));
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(config.rpcUrls(), at.chainId()))) {
       found.add(HostChecks.clock(rpc));
       EndpointChecks.stagger(rpc, config.staggerMs()).ifPresent(found::add);
@@ -103,20 +118,28 @@ public final class Preflight {
       if (code.stops()) {
         return;
       }
-      SeatChecks seat = new SeatChecks(rpc, new AssayContracts(rpc, at), key, payer);
+      AssayContracts contracts = new AssayContracts(rpc, at);
+      found.add(new SigningHistory(config, contracts, key).check());
+      SeatChecks seat = new SeatChecks(rpc, contracts, key, payer);
       found.addAll(seat.run(tls.pin(), config.retentionS()));
-      if (payer.equals(key)) { // another account's transactions say nothing about votes
-        found.add(MachineChecks.memory(rpc, config, key));
-      }
-      found.addAll(PeerChecks.configured(config, seat.committee(), key));
+      PeerAddresses addresses =
+          everything ? PeerAddresses.preview(config, contracts) : PeerAddresses.saved(config, contracts);
+      PeerChecks peers = new PeerChecks(config, addresses, seat.committee(), key);
       if (everything) {
-        found.addAll(PeerChecks.reachable(config, seat.committee(), key, tls));
+        found.addAll(peers.all(tls));
         found.addAll(RpcChecks.plan(rpc, RpcNeeds.Role.ORACLE));
+      } else {
+        peers.configured().ifPresent(found::add);
       }
     } catch (RpcException | ProtocolException e) {
-      found.add(
-          Finding.look(
-              "chain", String.valueOf(e.getMessage()), "try again, or add an endpoint to rpcUrls"));
+      found.add(interrupted(e));
     }
+  }
+
+  /** An endpoint's error must not let a node start whose signing history is unchecked. */
+  private Finding interrupted(RuntimeException cause) {
+    return found.stream().anyMatch(one -> one.check().equals(SigningHistory.FILE))
+        ? Finding.look("chain", String.valueOf(cause.getMessage()), "try again, or add an endpoint to rpcUrls")
+        : SigningHistory.unchecked(cause);
   }
 }

@@ -40,7 +40,8 @@ public final class GasStore {
             .query((row, _) -> new BigInteger(row.getString(1)))
             .optional();
     BigInteger spent = before.map(was -> was.subtract(balanceWei)).orElse(BigInteger.ZERO);
-    if (spent.signum() > 0) {
+    // Gas always leaves change. Counting a withdrawal would use up today's budget after the refill.
+    if (spent.signum() > 0 && balanceWei.signum() > 0) {
       long day = nowS / DAY_S;
       BigInteger all = ofDay(tx, day).add(spent);
       sql(

@@ -24,7 +24,7 @@ import network.assay.oracle.report.telemetry.BatchExchange;
 import network.assay.oracle.report.telemetry.HourStatus;
 import network.assay.oracle.report.telemetry.Peers;
 
-/** The other oracles' telemetry ports. It follows {@code assay oracle reload}. */
+/** The other oracles' telemetry ports. They follow the addresses of the peer links. */
 final class HttpPeers implements Peers, AutoCloseable {
   /** Rounds spend at most one part in this many waiting for one peer's lists and manifests. */
   private static final int WAIT_SHARE = 20;

@@ -16,6 +16,8 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.LoopbackPorts;
+import network.assay.contracts.service.dispute.EvidenceClient;
+import network.assay.contracts.service.network.DescribedOracles;
 import network.assay.contracts.service.network.HostPort;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.network.NetworkDescription.Oracle;
@@ -57,7 +59,7 @@ class MovedOracleTest {
     Files.write(
         folder.resolve("team.json"),
         NetworkDescription.of(at, List.of(committee.anvil().url()), described, Optional.empty()).toJson());
-    //REFRESH
+    nodes.forEach(node -> node.bean(DescribedOracles.class).refresh());
   }
 
   private void init(int oracle, String option, String value) {
@@ -115,7 +117,8 @@ class MovedOracleTest {
     described.set(3, new Oracle(committee.keys().get(3), "127.0.0.1:" + port));
     publish();
     WholeCommittee.ALL.forEach(this::awaitUp);
-    //SOURCES
+    assertThat(nodes.getFirst().bean(NodeResources.class).addresses().evidenceSources())
+        .contains(new EvidenceClient.Source(committee.keys().get(3), "127.0.0.1", port));
   }
 
   private void overrideWith(HostPort stale) throws IOException {

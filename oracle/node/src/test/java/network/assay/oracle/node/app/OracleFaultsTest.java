@@ -3,6 +3,7 @@ package network.assay.oracle.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigInteger;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +23,9 @@ import network.assay.contracts.service.NewFiles;
 import network.assay.contracts.service.preflight.Finding;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.preflight.Preflight;
+import network.assay.oracle.node.preflight.SigningHistory;
 import network.assay.oracle.node.store.Jdbc;
+import network.assay.oracle.node.testing.OracleProcess;
 import network.assay.oracle.node.testing.TestSigner;
 import network.assay.oracle.node.testing.WholeCommittee;
 import org.junit.jupiter.api.AfterAll;
@@ -78,17 +81,19 @@ class OracleFaultsTest {
         Bytes32 digest = Keccak.hashUtf8("a vote");
         signer.refuse(2);
         assertThat(node.engine().inside().parts().key().sign(digest)).isEqualTo(key(0).sign(digest));
+        assertThat(node.engine().metrics().counted("signer_errors")).isPositive();
+        assertThat(node.exitReason()).isEmpty();
       }
     }
   }
 
   @Test
-  void aSingleNodeThatHaltsIsOver() {
+  void aSingleNodeThatHaltsMustExit() {
     try (OracleNode node = OracleNode.start(config(0, Map.of()))) {
-      assertThat(node.isOver()).isFalse();
+      assertThat(node.exitReason()).isEmpty();
       boolean _ = node.engine().inside().loop().offer(turn -> Jdbc.sql(turn.tx(), "DELETE FROM missing").update());
       Await.until("halted", () -> node.engine().haltedBy() != null);
-      assertThat(node.isOver()).isTrue();
+      assertThat(node.exitReason().orElseThrow()).contains("missing");
     }
   }
 
@@ -121,10 +126,34 @@ class OracleFaultsTest {
     assertThat(refusals(config)).as("--trust-file is needed only once").isEmpty();
   }
 
+  @Tag("deep")
   @Test
-  void aKeyThatOnlySignedAReportNeedsItsDatabase() throws Exception {
+  void anIdleNodeExitsWithoutItsSignerAndDoesNotStartWithoutItsData() throws Exception {
+    try (WholeCommittee own = new WholeCommittee(data, _ -> Map.of());
+        TestSigner signer = new TestSigner()) {
+      Path keyFile = own.home(0).resolve("oracle.key");
+      signer.add(KeyFiles.load(keyFile, Optional.empty()));
+      Files.writeString(keyFile, Json.write(Map.of("web3signer", signer.url(), "address", own.keys().getFirst())));
+      Path log = data.resolve("oracle.log");
+      try (OracleProcess process = new OracleProcess(own.file(0), log, Map.of())) {
+        Await.polling("started", 200).until(() -> Files.readString(log).contains("health   http"));
+        signer.refuse(Integer.MAX_VALUE);
+        assertThat(process.awaitEnd()).contains("is retried for 30 s", "cannot go on", "HTTP 503");
+      }
+      signer.refuse(0);
+      assertThat(refusals(own.read(0))).isEmpty();
+      Files.move(own.home(0).resolve("data"), data.resolve("unmounted"));
+      assertThat(refusals(own.read(0))).singleElement().asString().contains("has run a node");
+    }
+  }
+
+  @Test
+  void aKeyThatSignedWithoutSendingNeedsItsDatabase() throws Exception {
     OracleConfig config = config(1, Map.of());
     assertThat(refusals(config)).isEmpty();
+    SigningHistory.markUsed(config(2, Map.of()), key(2).address());
+    assertThat(refusals(config(2, Map.of()))).singleElement().asString().contains("has run a node");
+
     Bytes32 any = Keccak.hashUtf8("any");
     var verdict = new PackedVerdict(committee.jobs().fixed(1, _ -> {}), VerdictCode.OK, BigInteger.ONE, any);
     committee.jobs().report(verdict, any, Map.of(0, key(0), 1, key(1), 2, key(2)));

@@ -9,6 +9,7 @@ import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.HealthReading.Level;
 import network.assay.contracts.client.assay.OracleParams;
 import network.assay.contracts.client.assay.OracleStakeCalls.Bond;
+import network.assay.contracts.client.internal.GasOutlook;
 import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Keccak;
@@ -63,13 +64,14 @@ class AccountMonitorTest {
   private final Seen seen = new Seen();
   private SqliteStore store;
   private HealthReading sender = HealthReading.up("sends");
+  private Optional<GasOutlook> outlook = Optional.empty();
   private AccountMonitor watch;
 
   @BeforeEach
   void open() {
     store = SqliteStore.open(folder.resolve("watch.db"));
     store.migrate(GasStore.COMPONENT, GasStore.STEPS);
-    watch = new AccountMonitor(seen, store, PAYER, Optional.of(BOUND), () -> sender);
+    watch = new AccountMonitor(seen, store, PAYER, Optional.of(BOUND), () -> sender, () -> outlook);
   }
 
   @AfterEach
@@ -119,6 +121,18 @@ class AccountMonitorTest {
     seen.coins = BigInteger.ZERO;
     watch.look();
     assertThat(watch.share(80).closed()).isPresent();
+  }
+
+  @Test
+  void warnsDaysAheadWithAnAmountThatEndsTheWarning() {
+    BigInteger perDay = BigInteger.TEN.pow(15);
+    GasOutlook low = new GasOutlook(PAYER, perDay.shiftLeft(1), BigInteger.ZERO, BigInteger.ONE, 1, perDay);
+    outlook = Optional.of(low);
+    assertThat(looked().reason()).contains("Send 0.012 ETH");
+    assertThat(watch.share(80).closed()).isEmpty();
+    BigInteger refilled = low.balanceWei().add(low.topUpWei());
+    outlook = Optional.of(new GasOutlook(PAYER, refilled, BigInteger.ZERO, BigInteger.ONE, 1, perDay));
+    assertThat(looked().isUp()).isTrue();
   }
 
   @Test
