@@ -78,6 +78,7 @@ import network.assay.oracle.node.inference.market.Market;
 import network.assay.oracle.node.inference.market.Opening;
 import network.assay.oracle.node.peer.PeerLinks;
 import network.assay.oracle.node.peer.PinnedTls;
+import network.assay.oracle.node.store.Jdbc;
 import network.assay.oracle.node.testing.AnvilJobs;
 import network.assay.oracle.report.Timings;
 
@@ -132,9 +133,24 @@ public final class AnvilCommittee {
   }
 
   public void restartLastOracle() throws IOException {
+    stopLastOracle();
+    startOracle(engines.size());
+  }
+
+  /** Deletes the windows from a stopped oracle's store. */
+  public void forgetWindows(int oracle) {
+    try (Store store = SqliteStore.open(folder.resolve("oracle-" + oracle + ".db"))) {
+      store.inTransaction(tx -> Jdbc.sql(tx, "DELETE FROM inference_window").update());
+    }
+  }
+
+  public void stopLastOracle() {
     ingresses.removeLast().shutdownNow();
     engines.removeLast().close();
-    startOracle(engines.size());
+  }
+
+  public OracleEngine engine(int oracle) {
+    return engines.get(oracle);
   }
 
   public void startOracles() throws IOException {
@@ -261,6 +277,12 @@ public final class AnvilCommittee {
   public Bytes32 commit(
       List<Integer> certifiers, List<Opening> served, UnaryOperator<InferenceWindow> edit)
       throws Exception {
+    return certify(certifiers, served, edit).call();
+  }
+
+  /** Collects a certificate. The result commits the window, and returns its id. */
+  public Callable<Bytes32> certify(
+      List<Integer> certifiers, List<Opening> served, UnaryOperator<InferenceWindow> edit) {
     List<WindowEntry> entries = served.stream().map(each -> each.claim().entry()).toList();
     List<InferenceResponse> responses = TestDevice.responses(entries);
     InferenceWindow window =
@@ -286,8 +308,10 @@ public final class AnvilCommittee {
           keys.get(oracle).address(),
           new SignedMessage<>(WindowAck.fromWords(ack.words()), ack.signature()));
     }
-    send(List.of(id -> calls.commit(id, window, Windows.charges(responses), certificate)));
-    return window.digest(calls.domain());
+    return () -> {
+      send(List.of(id -> calls.commit(id, window, Windows.charges(responses), certificate)));
+      return window.digest(calls.domain());
+    };
   }
 
   private static <T> T accepted(Callable<T> call) {

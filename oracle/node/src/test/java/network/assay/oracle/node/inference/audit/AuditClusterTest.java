@@ -241,6 +241,7 @@ class AuditClusterTest {
 
   @Test
   void anOracleWithoutTheModelVotesOnlyAfterFPlusOneOthers() {
+    device.issuedAt = committee.market.nowS();
     Opening cheap = device.serve(OTHER_WEIGHTS);
     Committed window = committee.commit(ZERO, cheap);
     CountDownLatch secondRerun = new CountDownLatch(1);

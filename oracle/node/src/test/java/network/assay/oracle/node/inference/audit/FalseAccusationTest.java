@@ -28,6 +28,7 @@ import network.assay.contracts.wire.AccusationAnswer;
 import network.assay.contracts.wire.OracleAuditsGrpc.OracleAuditsBlockingStub;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.WindowEntry;
+import network.assay.contracts.wire.WindowProposal;
 import network.assay.oracle.node.evidence.Wire;
 import network.assay.oracle.node.inference.AuditCommittee;
 import network.assay.oracle.node.inference.AuditCommittee.Committed;
@@ -188,22 +189,54 @@ class FalseAccusationTest {
 
   @Test
   void aCertifierThatRestartsWithASmallerContextEndorsesNoPenalty() {
+    device.issuedAt = committee.market.nowS() - 3_600; // While the oracle was up.
     Opening served = device.serve(HONEST);
     Committed window = committee.commit(ZERO, served);
-    var failure =
-        new AuditFailure(
-            window.id(), served.claim().id(), AuditFailure.SAMPLED, FakeAuditor.PROMPT_TAG);
-    Accusation accusation =
-        accusation(window, served)
-            .setOpening(served.message())
-            .addVotes(TestDevice.signed(failure, committee.nodes.key(1)))
-            .addVotes(TestDevice.signed(failure, committee.nodes.key(3)))
-            .build();
+    Accusation accusation = withTwoVotes(window, served);
     FakeAuditor engine = committee.auditors.getFirst();
     engine.contextTokens = OptionalInt.of(29);
     engine.gate = new CountDownLatch(1);
     committee.restart(0);
 
     assertThat(committee.fromLiar(0).accuse(accusation).getPending()).contains("no longer re-run");
+  }
+
+  @Test
+  void anOracleWithoutTheModelEndorsesNoPenaltyForWhatWasSoldWhileItWasDown() {
+    committee.auditors.getFirst().loaded = false;
+    Accusation before = accusedSale();
+    committee.nodes.stop(0);
+    Accusation during = accusedSale();
+    committee.restart(0);
+    Accusation after = accusedSale();
+    committee.restart(0);
+
+    OracleAuditsBlockingStub returned = committee.fromLiar(0);
+    assertThat(returned.accuse(during).hasFailure()).isFalse();
+    assertThat(returned.accuse(before).hasFailure()).isTrue();
+    assertThat(returned.accuse(after).hasFailure()).isTrue();
+  }
+
+  /** A sale in the middle of the next two hours, with f+1 votes. Oracle 0 does not certify it. */
+  private Accusation accusedSale() {
+    device.issuedAt = committee.market.nowS() + 3_600;
+    committee.pass(7_200);
+    Opening served = device.serve(HONEST);
+    WindowProposal proposal = TestDevice.propose(served);
+    var sampling = new AuditSampling(List.of(committee.certify(1, proposal)), ZERO, false);
+    var window = new Committed(proposal, TestDevice.id(proposal), sampling);
+    committee.market.commit(window.id(), sampling);
+    return withTwoVotes(window, served);
+  }
+
+  private Accusation withTwoVotes(Committed window, Opening served) {
+    var failure =
+        new AuditFailure(
+            window.id(), served.claim().id(), AuditFailure.SAMPLED, FakeAuditor.PROMPT_TAG);
+    return accusation(window, served)
+        .setOpening(served.message())
+        .addVotes(TestDevice.signed(failure, committee.nodes.key(1)))
+        .addVotes(TestDevice.signed(failure, committee.nodes.key(3)))
+        .build();
   }
 }
