@@ -37,6 +37,7 @@ import network.assay.oracle.node.chain.ChainException;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.Wire;
 import network.assay.oracle.node.inference.audit.FollowedWindow;
+import network.assay.oracle.node.inference.engines.Downtime;
 import network.assay.oracle.node.inference.market.AuditContext;
 import network.assay.oracle.node.inference.market.Messages;
 import network.assay.oracle.node.inference.questions.Questions;
@@ -53,8 +54,10 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
   private final AuditContext context;
   private final List<MarketAudits> markets;
   private final Optional<Questions> questions;
+  private final Downtime downtime;
 
-  AuditService(List<MarketAudits> markets, Optional<Questions> questions) {
+  AuditService(List<MarketAudits> markets, Optional<Questions> questions, Downtime downtime) {
+    this.downtime = downtime;
     this.questions = questions;
     this.context = markets.getFirst().context;
     this.markets = markets;
@@ -84,6 +87,7 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
             .setVersion(AssayVersion.NUMBER)
             .setSamplesByBlock(true)
             .setAuditLagS(MarketAudits.lagS(markets))
+            .addAllDownModels(Messages.bytes(downtime.models()))
             .setOutOfGas(!context.market().hasGas())
             .setServesSecondRouter(questions.filter(Questions::servesSecondRouter).isPresent());
     for (Bytes32 id : context.auditors().loaded()) {

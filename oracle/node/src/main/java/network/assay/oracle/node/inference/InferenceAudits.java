@@ -9,11 +9,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 import network.assay.contracts.client.HealthReading;
+import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.client.store.Store;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.node.chain.Chain;
+import network.assay.oracle.node.chain.ChainException;
 import network.assay.oracle.node.inference.engines.Auditors;
+import network.assay.oracle.node.inference.engines.Downtime;
 import network.assay.oracle.node.inference.market.AuditContext;
 import network.assay.oracle.node.inference.market.Market;
 import network.assay.oracle.node.inference.market.MarketView;
@@ -54,13 +58,16 @@ public final class InferenceAudits implements AutoCloseable {
   private final List<MarketAudits> markets = new ArrayList<>();
   private final Optional<Questions> questions;
   private final Auditors auditors;
+  private final Downtime downtime;
+  private final Peers peers;
 
   /** Migrates the store and resumes what it holds. Work starts with the first block. */
   public InferenceAudits(
       Node node, Parts parts, Function<Address, Optional<Channel>> channels, Metrics metrics) {
     node.store().migrate(InferenceSchema.COMPONENT, InferenceSchema.STEPS);
     auditors = parts.auditors();
-    Peers peers = new Peers(node.key().address(), channels);
+    downtime = new Downtime(node.store(), auditors, parts.clock());
+    peers = new Peers(node.key().address(), channels);
     for (Market market : parts.markets()) {
       AuditContext context =
           new AuditContext(
@@ -73,7 +80,7 @@ public final class InferenceAudits implements AutoCloseable {
               metrics,
               executor,
               parts.confirmations());
-      markets.add(new MarketAudits(context, peers, node.hardware(), parts.clock()));
+      markets.add(new MarketAudits(context, peers, node.hardware(), parts.clock(), downtime));
       markets.getLast().reruns.start();
     }
     questions =
@@ -93,8 +100,44 @@ public final class InferenceAudits implements AutoCloseable {
     return MarketAudits.lagS(markets);
   }
 
-  /** Degraded once the re-runs outlast the hold, because they then delay providers' pay. */
+  /** How many windows this oracle's committee should have cleared by now. */
+  public int overdueWindows() {
+    return overdue().size();
+  }
+
+  private List<Bytes32> overdue() {
+    return markets.stream().flatMap(market -> market.overdue.all()).toList();
+  }
+
+  /** Records that agents cannot use this oracle at the moment. Does not wait. */
+  public void noteOutage() {
+    downtime.noteOutage();
+  }
+
+  /** Asks the other members, which takes up to five seconds. */
+  public StopCost stopCost() {
+    long windows = markets.stream().mapToLong(market -> market.windows.awaitingReport()).sum();
+    try {
+      return new StopForecast(markets.getFirst().context, peers::models).cost(windows);
+    } catch (ChainException | RpcException e) {
+      return new StopCost(false, List.of("The cost for inference is unknown: " + e.getMessage()));
+    }
+  }
+
+  /** Degraded while providers' pay is late. */
   public HealthReading health() {
+    HealthReading reruns = rerunHealth();
+    List<Bytes32> overdue = overdue();
+    if (!reruns.isUp() || overdue.isEmpty()) {
+      return reruns;
+    }
+    return HealthReading.degraded(
+        ("the pay of %d windows is overdue, such as %s: check that 2f+1 oracles of its epoch are"
+                + " connected and have gas, and run assay doctor")
+            .formatted(overdue.size(), overdue.getFirst()));
+  }
+
+  private HealthReading rerunHealth() {
     int lagS = lagS();
     if (lagS == 0 || lagS <= markets.getFirst().context.market().params().holdS()) {
       return HealthReading.up("audits are on time");
@@ -105,13 +148,14 @@ public final class InferenceAudits implements AutoCloseable {
   }
 
   public Servers.LargeServices services() {
-    AuditService ingress = new AuditService(markets, questions);
+    AuditService ingress = new AuditService(markets, questions, downtime);
     return new Servers.LargeServices(
         ingress, new PeerService(markets, questions, ingress), Messages.BYTES_MAX);
   }
 
   /** Starts whatever is due. It does not wait, so the chain follower may call it. */
   public void onHead(Chain.Head head) {
+    executor.execute(downtime::beat);
     questions.ifPresent(Questions::onBlock);
     auditors.loaded().stream()
         .flatMap(model -> auditors.find(model).stream())
@@ -125,6 +169,7 @@ public final class InferenceAudits implements AutoCloseable {
 
   @Override
   public void close() {
+    downtime.beat();
     markets.forEach(market -> market.reruns.close());
     questions.ifPresent(Questions::close);
     executor.shutdownNow();

@@ -3,8 +3,6 @@ package network.assay.oracle.node.inference;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.inference.AuditReport;
 import network.assay.contracts.wire.Accusation;
 import network.assay.contracts.wire.AccusationAnswer;
 import network.assay.contracts.wire.WindowEntry;
@@ -12,7 +10,6 @@ import network.assay.oracle.node.inference.audit.Ballot;
 import network.assay.oracle.node.inference.audit.Certifier;
 import network.assay.oracle.node.inference.audit.Debts;
 import network.assay.oracle.node.inference.audit.Enclaves;
-import network.assay.oracle.node.inference.audit.FollowedWindow;
 import network.assay.oracle.node.inference.audit.FollowedWindows;
 import network.assay.oracle.node.inference.audit.GasRations;
 import network.assay.oracle.node.inference.audit.LessPreciseAnswers;
@@ -23,6 +20,8 @@ import network.assay.oracle.node.inference.audit.Voter;
 import network.assay.oracle.node.inference.audit.WindowAudit;
 import network.assay.oracle.node.inference.clearance.ClearanceVoter;
 import network.assay.oracle.node.inference.clearance.Clearances;
+import network.assay.oracle.node.inference.clearance.OverdueWindows;
+import network.assay.oracle.node.inference.engines.Downtime;
 import network.assay.oracle.node.inference.market.AuditContext;
 import network.assay.oracle.node.inference.market.Claim;
 import network.assay.oracle.node.inference.market.Openings;
@@ -44,10 +43,10 @@ final class MarketAudits {
   final Debts debts;
   final ClearanceVoter clearanceVoter;
   final Clearances clearances;
+  final OverdueWindows overdue;
 
   MarketAudits(
-      AuditContext context, Peers peers, Optional<HardwareRules> hardware, InstantSource clock) {
-    long startedMs = clock.millis();
+      AuditContext context, Peers peers, Optional<HardwareRules> hardware, InstantSource clock, Downtime downtime) {
     GasRations rations = new GasRations(context.view()::nowS);
     this.context = context;
     openings = new Openings(context);
@@ -71,20 +70,17 @@ final class MarketAudits {
             debts,
             new SplitVotes(context, voters),
             lessPrecise,
-            () -> (clock.millis() - startedMs) / 1_000);
+            downtime);
     certifier =
         new Certifier(context, windows, rations, new Enclaves(context.domain(), hardware, clock));
     intake = new OpeningIntake(context, openings, reruns, windows);
-    clearanceVoter = new ClearanceVoter(context, this::report);
-    clearances = new Clearances(context, windows, clearanceVoter, peers);
+    clearanceVoter = new ClearanceVoter(context, windows, downtime);
+    overdue = new OverdueWindows(context);
+    clearances = new Clearances(context, windows, clearanceVoter, peers, overdue);
   }
 
   private AccusationAnswer vote(Accusation accusation) {
     return voter.vote(accusation);
-  }
-
-  private Optional<AuditReport> report(Bytes32 window) {
-    return windows.find(window).flatMap(FollowedWindow::report);
   }
 
   static int lagS(List<MarketAudits> markets) {

@@ -53,7 +53,15 @@ CREATE TABLE inference_warning(
   market BLOB NOT NULL, provider BLOB NOT NULL, model BLOB NOT NULL, held_since_s INTEGER NOT NULL,
   message BLOB NOT NULL, PRIMARY KEY(market, provider, model)
 ) STRICT\
-""");
+""",
+          // The model is zero where the whole node was down.
+          """
+          CREATE TABLE inference_downtime(
+            model BLOB NOT NULL, from_s INTEGER NOT NULL, until_s INTEGER NOT NULL
+          ) STRICT\
+          """,
+          "CREATE TABLE inference_heartbeat(at_s INTEGER NOT NULL) STRICT",
+          "INSERT INTO inference_heartbeat VALUES(0)");
 
   private InferenceSchema() {}
 }

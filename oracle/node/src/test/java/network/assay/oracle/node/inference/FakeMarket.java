@@ -180,6 +180,11 @@ public final class FakeMarket implements Market {
   }
 
   @Override
+  public List<Address> providers() {
+    throw new AssertionError("This market has no clearance.");
+  }
+
+  @Override
   public ClearingCalls.Certifiers certifiers(Bytes32 window) {
     throw new AssertionError("This market has no clearance.");
   }

@@ -80,13 +80,23 @@ public final class Certifier {
             .addAllEntries(claims.stream().map(Claim::entry).toList())
             .build()
             .toByteArray();
+    return storeAndFollow(fresh, encoded, claims);
+  }
+
+  private Acknowledged storeAndFollow(Acknowledged fresh, byte[] encoded, List<Claim> claims) {
+    Bytes32 id = fresh.id();
     Acknowledged stored =
         context
             .store()
             .inTransaction(tx ->
                 WindowStore.window(tx, id).orElseGet(() -> insert(tx, fresh, encoded, claims)));
-    if (stored.seed().equals(seed)) {
+    boolean isNew = stored.seed().equals(fresh.seed());
+    // An earlier attempt may have stored the window, and failed before it was followed.
+    if (isNew
+        || context.store().inTransaction(tx -> WindowStore.proposal(tx, id)).isPresent()) {
       windows.follow(stored);
+    }
+    if (isNew) {
       context.metrics().count("inference_windows");
     }
     return stored;

@@ -64,6 +64,12 @@ public final class FollowedWindow {
     return confirmed != null;
   }
 
+  /** False once this oracle has stopped waiting for the commit, or the commit lacks its seed. */
+  public boolean mayReport() {
+    CommittedAudits now = confirmed;
+    return now == null ? !isFinished() : now.isCertifier();
+  }
+
   boolean isFinished() {
     return dueS == NEVER;
   }

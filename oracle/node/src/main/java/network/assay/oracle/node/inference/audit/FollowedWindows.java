@@ -13,7 +13,9 @@ import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.node.inference.market.AuditContext;
+import network.assay.oracle.node.inference.market.Claim;
 import network.assay.oracle.node.inference.market.MarketView;
+import network.assay.oracle.node.inference.market.Messages;
 import network.assay.oracle.node.inference.market.Openings;
 import network.assay.oracle.node.store.OpeningStore.Held;
 import network.assay.oracle.node.store.WindowStore;
@@ -35,7 +37,7 @@ public final class FollowedWindows {
   private final AuditContext context;
   private final Openings openings;
   private final Map<Bytes32, FollowedWindow> windows = new ConcurrentHashMap<>();
-  private final Queue<Map.Entry<Address, Long>> confirmed = new ConcurrentLinkedQueue<>();
+  private final Queue<Map.Entry<Address, Long>> clearances = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean cleaning = new AtomicBoolean();
   private volatile long cleanAtS;
   private volatile long archiveAtS;
@@ -60,21 +62,37 @@ public final class FollowedWindows {
   }
 
   private void follow(Acknowledged window, long firstStepS) {
-    windows.put(
+    // A late commit must be cleared too, although this oracle no longer follows it.
+    clearances.add(Map.entry(window.provider(), window.chargeableUntilS()));
+    windows.putIfAbsent(
         window.id(),
         new FollowedWindow(
-            tools, window, firstStepS, (provider, atS) -> confirmed.add(Map.entry(provider, atS))));
+            tools, window, firstStepS, (provider, atS) -> clearances.add(Map.entry(provider, atS))));
   }
 
-  /** Hands over the provider of each newly confirmed window, and when its audits should be over. */
-  public void takeConfirmed(ObjLongConsumer<Address> receiver) {
-    for (Map.Entry<Address, Long> each; (each = confirmed.poll()) != null; ) {
+  /** Hands over the provider of each new or newly confirmed window, and when to try clearing it. */
+  public void takeClearances(ObjLongConsumer<Address> receiver) {
+    for (Map.Entry<Address, Long> each; (each = clearances.poll()) != null; ) {
       receiver.accept(each.getKey(), each.getValue());
     }
   }
 
   public Optional<FollowedWindow> find(Bytes32 id) {
     return Optional.ofNullable(windows.get(id));
+  }
+
+  /** The window in which this oracle acknowledged this very response. */
+  Optional<Bytes32> acknowledgedIn(Claim claim) {
+    return context
+        .store()
+        .inTransaction(tx -> WindowStore.request(tx, claim.id()))
+        .filter(request -> Messages.isResponse(request, claim.response()))
+        .map(WindowStore.Request::window);
+  }
+
+  /** How many windows may still need this oracle's report. */
+  public long awaitingReport() {
+    return windows.values().stream().filter(each -> !each.isFinished() && each.mayReport()).count();
   }
 
   long uncommitted(Address provider) {

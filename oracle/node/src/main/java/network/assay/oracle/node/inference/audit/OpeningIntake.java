@@ -16,13 +16,11 @@ import network.assay.oracle.node.evidence.Wire;
 import network.assay.oracle.node.inference.market.AuditContext;
 import network.assay.oracle.node.inference.market.Claim;
 import network.assay.oracle.node.inference.market.MarketView;
-import network.assay.oracle.node.inference.market.Messages;
 import network.assay.oracle.node.inference.market.Opening;
 import network.assay.oracle.node.inference.market.Openings;
 import network.assay.oracle.node.inference.rerun.RerunQueue;
 import network.assay.oracle.node.inference.rerun.Reruns;
 import network.assay.oracle.node.store.OpeningStore.Held;
-import network.assay.oracle.node.store.WindowStore;
 import network.assay.oracle.verify.Finding;
 
 /** Takes openings from devices and complaints from anybody. Thread-safe. */
@@ -63,7 +61,7 @@ public final class OpeningIntake {
     }
     authenticate(claim);
     requireDemand(window, claim);
-    Optional<Bytes32> acknowledged = acknowledgedIn(claim);
+    Optional<Bytes32> acknowledged = windows.acknowledgedIn(claim);
     if (acknowledged.isEmpty()) {
       requireRoom(opening);
     }
@@ -149,28 +147,19 @@ public final class OpeningIntake {
   }
 
   private void keepComplaint(Opening opening) {
-    if (acknowledgedIn(opening.claim()).isEmpty()) {
+    if (windows.acknowledgedIn(opening.claim()).isEmpty()) {
       requireRoom(opening);
     }
     openings.keepComplaint(opening);
     // Looked up after the write, so that a window that arrives meanwhile finds the complaint
     // itself.
-    acknowledgedIn(opening.claim()).flatMap(windows::find).ifPresent(FollowedWindow::onComplaint);
+    windows.acknowledgedIn(opening.claim()).flatMap(windows::find).ifPresent(FollowedWindow::onComplaint);
   }
 
   /** A session on chain shows that the device's provider was bonded when the session opened. */
   private void authenticate(Claim claim) {
     claim.requireDeviceSignature(context.domain());
     long _ = context.view().epoch(claim.request().session());
-  }
-
-  /** The window in which this oracle acknowledged this very response. */
-  private Optional<Bytes32> acknowledgedIn(Claim claim) {
-    return context
-        .store()
-        .inTransaction(tx -> WindowStore.request(tx, claim.id()))
-        .filter(request -> Messages.isResponse(request, claim.response()))
-        .map(WindowStore.Request::window);
   }
 
   /**

@@ -2,7 +2,6 @@ package network.assay.oracle.node.inference.audit;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Bytes32;
@@ -15,6 +14,7 @@ import network.assay.contracts.wire.AccusationAnswer;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.Wire;
+import network.assay.oracle.node.inference.engines.Downtime;
 import network.assay.oracle.node.inference.market.AuditContext;
 import network.assay.oracle.node.inference.market.Claim;
 import network.assay.oracle.node.inference.market.Market;
@@ -26,7 +26,6 @@ import network.assay.oracle.node.inference.rerun.RerunQueue;
 import network.assay.oracle.node.inference.rerun.Reruns;
 import network.assay.oracle.node.store.OpeningStore.Held;
 import network.assay.oracle.node.store.OpeningStore.Verdict;
-import network.assay.oracle.node.store.WindowStore;
 import network.assay.oracle.verify.Finding;
 
 /** Answers accusations, this oracle's own included. It trusts nothing in them. Thread-safe. */
@@ -34,13 +33,13 @@ public final class Voter {
   private static final String NO_ENGINE = "This oracle is waiting for its engine.";
 
   private static final String CANNOT_RERUN =
-      "This oracle acknowledged the response, but can no longer re-run it.";
+      "The provider counted on this oracle for the response, but it can no longer re-run it.";
 
   private final AuditContext context;
   private final Openings openings;
   private final Reruns reruns;
   private final FollowedWindows windows;
-  private final LongSupplier uptimeS;
+  private final Downtime downtime;
   private final Debts debts;
   private final SplitVotes splits;
   private final LessPreciseAnswers lessPrecise;
@@ -53,7 +52,7 @@ public final class Voter {
       Debts debts,
       SplitVotes splits,
       LessPreciseAnswers lessPrecise,
-      LongSupplier uptimeS) {
+      Downtime downtime) {
     this.debts = debts;
     this.splits = splits;
     this.lessPrecise = lessPrecise;
@@ -61,7 +60,7 @@ public final class Voter {
     this.context = context;
     this.openings = openings;
     this.reruns = reruns;
-    this.uptimeS = uptimeS;
+    this.downtime = downtime;
   }
 
   public AccusationAnswer vote(Accusation accusation) {
@@ -99,7 +98,7 @@ public final class Voter {
       // Without an opening there is nothing to re-run, and the demand's deadline decides.
       boolean isOpened =
           accusation.hasOpening() || openings.find(claim.response().leaf()).isPresent();
-      if (supported.isPresent() && (isOpened || !canRun(claim))) {
+      if (supported.isPresent() && isOpened) {
         return onOverdue(id, claim, accusation, supported.get());
       }
     }
@@ -193,19 +192,22 @@ public final class Voter {
   private AccusationAnswer onWithheld(
       Bytes32 window, Claim claim, AuditSampling sampling, Bytes32 seed) {
     long nowS = context.view().nowS();
-    if (context
-        .view()
-        .demand(window, seed)
-        .filter(demand -> nowS > demand.answerUntil())
-        .isEmpty()) {
+    if (context.view().demand(window, seed).filter(each -> nowS > deadlineS(each)).isEmpty()) {
       return pending("No demand with this seed has passed its deadline.");
     }
     // The device could not deliver while this oracle was down.
     InferenceParams params = context.market().params();
-    if (uptimeS.getAsLong() < Math.min(params.answerS(), params.voteS() / 4)) {
+    if (downtime.uptimeS() < Math.min(params.answerS(), params.voteS() / 4)) {
       return pending("This oracle has just started and is waiting for the opening.");
     }
     return signed(failures(window, claim).ofWithheld(sampling, seed));
+  }
+
+  /** Downtime extends the deadline, unless the market would release the pay meanwhile. */
+  private long deadlineS(InferenceState.Demand demand) {
+    InferenceParams params = context.market().params();
+    long demandedAtS = demand.answerUntil() - params.answerS();
+    return demand.answerUntil() + (params.clears() ? downtime.secondsSince(demandedAtS) : 0);
   }
 
   /**
@@ -284,18 +286,15 @@ public final class Voter {
   }
 
   /**
-   * Whether this oracle acknowledged the response and has not re-run it. The provider counted on
-   * that re-run, so losing the context, the rules or the model must not turn it into an
+   * Whether this oracle has not re-run a response that it acknowledged, or that was sold while it
+   * was down. The provider counted on that re-run, so lacking the context, the rules or the model must not turn it into an
    * endorsement.
    */
   private boolean owesRerun(Claim claim) {
     Verdict own = openings.find(claim.response().leaf()).map(Held::verdict).orElse(Verdict.PENDING);
     return own.equals(Verdict.PENDING)
-        && context
-            .store()
-            .inTransaction(tx -> WindowStore.request(tx, claim.id()))
-            .filter(request -> Messages.isResponse(request, claim.response()))
-            .isPresent();
+        && (windows.acknowledgedIn(claim).isPresent()
+            || downtime.covers(claim.session().model(), claim.request()));
   }
 
   private AccusationAnswer signed(AuditFailure failure) {

@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.IntPredicate;
 import network.assay.contracts.client.assay.ClearingCalls;
 import network.assay.contracts.client.assay.InferenceParams;
@@ -24,6 +23,9 @@ import network.assay.contracts.wire.WindowReports;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.SignedWords;
 import network.assay.oracle.node.evidence.Wire;
+import network.assay.oracle.node.inference.audit.FollowedWindow;
+import network.assay.oracle.node.inference.audit.FollowedWindows;
+import network.assay.oracle.node.inference.engines.Downtime;
 import network.assay.oracle.node.inference.market.AuditContext;
 import network.assay.oracle.node.inference.market.MarketView;
 import network.assay.oracle.node.inference.market.Messages;
@@ -31,7 +33,8 @@ import network.assay.oracle.node.inference.market.Messages;
 /** Issues this oracle's audit reports, and judges those of others. Thread-safe. */
 public final class ClearanceVoter {
   private final AuditContext context;
-  private final Function<Bytes32, Optional<AuditReport>> ownReports;
+  private final FollowedWindows windows;
+  private final Downtime downtime;
 
   /**
    * How far the audits of a window have come.
@@ -42,19 +45,50 @@ public final class ClearanceVoter {
    */
   record Progress(Optional<WindowUsage> usage, List<Bytes32> demanded) {}
 
-  public ClearanceVoter(AuditContext context, Function<Bytes32, Optional<AuditReport>> ownReports) {
+  public ClearanceVoter(AuditContext context, FollowedWindows windows, Downtime downtime) {
     this.context = context;
-    this.ownReports = ownReports;
+    this.windows = windows;
+    this.downtime = downtime;
   }
 
   public WindowReports report(WindowReports query) {
     return WindowReports.newBuilder()
         .addAllReports(
             Messages.hashes(query.getWindowsList()).stream()
-                .flatMap(id -> ownReports.apply(id).stream())
+                .flatMap(id -> ownReport(id).stream())
                 .map(context::sign)
                 .toList())
         .build();
+  }
+
+  private Optional<AuditReport> ownReport(Bytes32 id) {
+    Optional<FollowedWindow> followed = windows.find(id).filter(FollowedWindow::mayReport);
+    return followed.isPresent() ? followed.get().report() : waiver(id);
+  }
+
+  /**
+   * A certifier that has lost a window's seed gives up its sample, at the time when a silent one
+   * would be skipped. A demanded seed is not lost, so the others must take over that sample.
+   */
+  private Optional<AuditReport> waiver(Bytes32 id) {
+    MarketView view = context.view();
+    InferenceState.Window state = view.window(id);
+    if (state.phase() != InferenceState.Phase.OPEN || !view.isVoteOverdue(state)) {
+      return Optional.empty();
+    }
+    ClearingCalls.Certifiers certifiers = context.market().certifiers(id);
+    Committee committee = context.chain().committee(certifiers.epoch());
+    int own = certifiers.keys(committee).indexOf(context.key().address());
+    if (own < 0 || demanded(id, state, own).isPresent()) {
+      return Optional.empty();
+    }
+    // An outage of the whole committee must not use up the wait for the other certifiers.
+    long finishedAt = Math.max(state.committedAt(), view.nowS() - downtime.uptimeS());
+    return Optional.of(new AuditReport(noUsage(id), 1L << own, finishedAt));
+  }
+
+  private static WindowUsage noUsage(Bytes32 id) {
+    return WindowUsage.of(id, List.of());
   }
 
   /** The market checks the order of the windows. */
@@ -79,13 +113,32 @@ public final class ClearanceVoter {
     if (state.phase() != InferenceState.Phase.OPEN) {
       return new Progress(Optional.empty(), List.of());
     }
+    if (context.view().isEmpty(id, state)) {
+      return new Progress(Optional.of(noUsage(id)), List.of());
+    }
     ClearingCalls.Certifiers certifiers = context.market().certifiers(id);
     Committee committee = context.chain().committee(certifiers.epoch());
     List<Address> keys = certifiers.keys(committee);
     Map<Integer, AuditReport> byPosition = byPosition(id, keys, reports);
     int own = keys.indexOf(context.key().address());
-    ownReports.apply(id).ifPresent(report -> byPosition.merge(own, report, AuditReport::merge));
+    ownReport(id).ifPresent(report -> byPosition.merge(own, report, AuditReport::merge));
     ClearanceRule rule = new ClearanceRule(committee.f(), byPosition);
+    Optional<WindowUsage> usage = decide(id, state, rule, own);
+    if (usage.isEmpty() && context.view().isVoteOverdue(state)) {
+      usage = decide(id, state, withoutUsage(id, rule), own);
+    }
+    return new Progress(
+        usage,
+        rule.unfinished().stream().anyMatch(position -> demanded(id, state, position).isPresent())
+            ? context.view().demands(id).stream()
+                .filter(demand -> mayTakeOver(state, demand))
+                .map(InferenceState.Demand::seed)
+                .toList()
+            : List.of());
+  }
+
+  private Optional<WindowUsage> decide(
+      Bytes32 id, InferenceState.Window state, ClearanceRule rule, int own) {
     InferenceParams params = context.market().params();
     // An oracle without gas must assume that a silent certifier could not send its demand either.
     IntPredicate mayBeSkipped =
@@ -93,18 +146,15 @@ public final class ClearanceVoter {
             position != own
                 && context.market().hasSpareGas()
                 && demanded(id, state, position).isEmpty();
-    return new Progress(
-        rule.decide(
-            state.committedAt() + params.holdS(),
-            params.voteS(),
-            context.view().nowS(),
-            mayBeSkipped),
-        rule.unfinished().stream().anyMatch(position -> demanded(id, state, position).isPresent())
-            ? context.view().demands(id).stream()
-                .filter(demand -> mayTakeOver(state, demand))
-                .map(InferenceState.Demand::seed)
-                .toList()
-            : List.of());
+    return rule.decide(
+        state.committedAt() + params.holdS(), params.voteS(), context.view().nowS(), mayBeSkipped);
+  }
+
+  /** Reports that differ only about the usage must not hold the pay. */
+  private static ClearanceRule withoutUsage(Bytes32 id, ClearanceRule rule) {
+    Map<Integer, AuditReport> reports = new HashMap<>(rule.reports());
+    reports.replaceAll((_, each) -> new AuditReport(noUsage(id), each.samples(), each.finishedAt()));
+    return new ClearanceRule(rule.f(), reports);
   }
 
   /**

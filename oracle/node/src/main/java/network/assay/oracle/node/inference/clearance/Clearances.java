@@ -47,29 +47,37 @@ public final class Clearances {
 
   private static final BigInteger BPS = BigInteger.valueOf(10_000);
   private static final long NEVER = Long.MAX_VALUE;
+  private static final long SEARCH_RETRY_S = 3_600;
 
   private final AuditContext context;
   private final FollowedWindows windows;
   private final ClearanceVoter voter;
   private final Peers peers;
+  private final OverdueWindows overdue;
   private final Map<Address, Long> dueS = new ConcurrentHashMap<>();
 
   /** Waiting for a turn in this committee needs no reads of the chain. */
   private final Map<Address, Committee> awaited = new ConcurrentHashMap<>();
 
   private final Set<Address> running = ConcurrentHashMap.newKeySet();
+  private volatile long searchAtS;
 
   public Clearances(
-      AuditContext context, FollowedWindows windows, ClearanceVoter voter, Peers peers) {
+      AuditContext context, FollowedWindows windows, ClearanceVoter voter, Peers peers, OverdueWindows overdue) {
     this.context = context;
     this.windows = windows;
     this.voter = voter;
     this.peers = peers;
+    this.overdue = overdue;
   }
 
   /** Starts whatever is due. Does not wait. */
   public void onHead(Chain.Head head) {
-    windows.takeConfirmed(this::schedule);
+    windows.takeClearances(this::schedule);
+    if (head.timestampS() >= searchAtS) {
+      searchAtS = NEVER;
+      context.executor().execute(() -> searchProviders(head.timestampS()));
+    }
     dueS.forEach((provider, atS) -> {
       Committee committee = awaited.get(provider);
       if (head.timestampS() >= atS
@@ -80,6 +88,18 @@ public final class Clearances {
         context.executor().execute(() -> step(provider, head));
       }
     });
+  }
+
+  /** Runs once after the start, to find the windows of which this oracle has no record. */
+  private void searchProviders(long nowS) {
+    try {
+      if (context.market().params().clears()) {
+        context.market().providers().forEach(provider -> schedule(provider, 0));
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("The search for uncleared windows failed and will be retried: {}", e.getMessage());
+      searchAtS = nowS + SEARCH_RETRY_S;
+    }
   }
 
   private void schedule(Address provider, long atS) {
@@ -106,10 +126,13 @@ public final class Clearances {
       return NEVER;
     }
     List<Bytes32> ids = context.market().uncleared(provider);
-    if (ids.isEmpty()) {
-      return NEVER;
-    }
+    overdue.update(provider, ids);
     long nowS = context.view().nowS();
+    if (ids.isEmpty()) {
+      // A bonded provider can commit an old certificate at any time.
+      boolean bonded = context.market().account(provider).bonded();
+      return bonded ? nowS + context.market().params().voteS() : NEVER;
+    }
     long worthwhileS = worthwhileAtS(ids);
     if (nowS < worthwhileS) {
       return worthwhileS;

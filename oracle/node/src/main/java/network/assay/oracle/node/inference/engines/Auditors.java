@@ -2,10 +2,14 @@ package network.assay.oracle.node.inference.engines;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Bytes32;
 
 /** The models that this oracle can re-run. Answers from memory. */
 public interface Auditors {
+  /** Stands for every model. */
+  Bytes32 ALL = Bytes32.ZERO;
+
   /** A loaded model, even while its engine is down. */
   Optional<SupervisedAuditor> find(Bytes32 model);
 
@@ -20,6 +24,17 @@ public interface Auditors {
   }
 
   Set<Bytes32> loaded();
+
+  /** The models that are expected, or whose engine is down. May contain {@link #ALL}. */
+  default Set<Bytes32> down() {
+    return loaded().stream()
+        .filter(model -> findWorking(model).isEmpty())
+        .collect(Collectors.toSet());
+  }
+
+  default String name(Bytes32 model) {
+    return model.hex();
+  }
 
   /** How many re-runs can take place at once. */
   default int workers() {

@@ -186,6 +186,21 @@ public final class ModelLoader implements Auditors, AutoCloseable {
     return Set.copyOf(auditors.keySet());
   }
 
+  @Override
+  public Set<Bytes32> down() {
+    if (!catalogRead) {
+      return Set.of(ALL);
+    }
+    return models.keySet().stream()
+        .filter(id -> isExpected(id) && findWorking(id).isEmpty())
+        .collect(Collectors.toSet());
+  }
+
+  @Override
+  public String name(Bytes32 id) {
+    return Optional.ofNullable(models.get(id)).map(Model::name).orElseGet(id::hex);
+  }
+
   /** Every configured model, by name. */
   public List<Model> status() {
     List<Model> all = new ArrayList<>(models.values());

@@ -1,18 +1,21 @@
 package network.assay.oracle.node.inference.market;
 
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import network.assay.contracts.bindings.abi.InferenceMarketAbi.ProviderJoined;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.ClearingCalls;
 import network.assay.contracts.client.assay.DeviceCalls;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.rpc.LogFilter;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.Address;
@@ -28,6 +31,9 @@ import org.springframework.util.function.SingletonSupplier;
 /** The InferenceMarket of a deployment. Transactions go through the node's journalled sender. */
 public final class DeployedMarket implements Market {
   private static final int ATTEMPTS_MAX = 32;
+
+  /** An endpoint that is behind can use up those attempts, so one more follows in each period. */
+  private static final Duration RETRY_PERIOD = Duration.ofMinutes(5);
 
   /** Shares of the daily gas. The difference is for windows that are already certified. */
   public static final int SPARE_PERCENT = 60;
@@ -114,6 +120,23 @@ public final class DeployedMarket implements Market {
   }
 
   @Override
+  public List<Address> providers() {
+    LogFilter joins =
+        LogFilter.of(List.of(domain().verifyingContract())).events(ProviderJoined.TYPE);
+    return contracts
+        .rpc()
+        .logs()
+        .uncompared()
+        .allIfAffordable(joins, contracts.deployment().deployBlock())
+        .orElseThrow(() -> new ChainException("No endpoint serves logs of 500 blocks at once."))
+        .stream()
+        .flatMap(log -> log.decode(ProviderJoined.TYPE).stream())
+        .map(ProviderJoined::provider)
+        .distinct()
+        .toList();
+  }
+
+  @Override
   public ClearingCalls.Certifiers certifiers(Bytes32 window) {
     return calls.clearing().certifiers(window);
   }
@@ -176,8 +199,9 @@ public final class DeployedMarket implements Market {
     if (closed.isPresent()) {
       throw new ChainException(closed.get());
     }
-    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      String id = name + "-" + attempt;
+    long period = System.currentTimeMillis() / RETRY_PERIOD.toMillis();
+    for (int attempt = 0; attempt <= ATTEMPTS_MAX; attempt++) {
+      String id = name + "-" + (attempt < ATTEMPTS_MAX ? attempt : period);
       Optional<TransactionSender.Status> before = sender.status(id);
       if (before.isEmpty()) {
         sender.enqueue(intent.apply(id));
@@ -190,6 +214,6 @@ public final class DeployedMarket implements Market {
         case FINAL, REFUSED, DISPLACED -> {}
       }
     }
-    throw new ChainException("The chain refused " + name + " " + ATTEMPTS_MAX + " times.");
+    throw new ChainException("The chain refused " + name + " over " + ATTEMPTS_MAX + " times.");
   }
 }

@@ -60,8 +60,11 @@ public interface Market {
   /** Whether it is also well below that limit. */
   boolean hasSpareGas();
 
-  /** This and the next two methods require {@link InferenceParams#clears}. */
+  /** This and the next three methods require {@link InferenceParams#clears}. */
   List<Bytes32> uncleared(Address provider);
+
+  /** Every provider that has ever joined. Searches the chain's logs. */
+  List<Address> providers();
 
   ClearingCalls.Certifiers certifiers(Bytes32 window);
 

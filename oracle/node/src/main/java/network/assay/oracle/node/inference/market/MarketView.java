@@ -32,6 +32,7 @@ public final class MarketView {
   private final ConcurrentLruCache<Stamped<Address>, InferenceState.Account> accounts;
   private final ConcurrentLruCache<Bytes32, Long> epochs;
   private final ConcurrentLruCache<Stamped<Commit>, Bytes32> commitBlocks;
+  private final ConcurrentLruCache<Commit, Boolean> emptyCommits;
   private final ConcurrentLruCache<Stamped<Bytes32>, InferenceState.Window> windows;
   private final ConcurrentLruCache<Stamped<Bytes32>, List<InferenceState.Demand>> demands;
   private final ConcurrentLruCache<Bytes32, AtomicReference<List<Bytes32>>> certificates =
@@ -53,6 +54,9 @@ public final class MarketView {
     commitBlocks =
         new ConcurrentLruCache<>(
             ENTRIES_MAX, at -> market.commitBlock(at.key().window(), at.key().committedAt()));
+    emptyCommits =
+        new ConcurrentLruCache<>(
+            ENTRIES_MAX, commit -> market.charges(commit.window(), commit.committedAt()).isEmpty());
     epochs = new ConcurrentLruCache<>(ENTRIES_MAX, this::readEpoch);
     windows = new ConcurrentLruCache<>(ENTRIES_MAX, at -> market.window(at.key()));
     demands = new ConcurrentLruCache<>(ENTRIES_MAX, at -> market.demands(at.key()));
@@ -112,6 +116,17 @@ public final class MarketView {
     return params.clears() && nowS() > window.committedAt() + params.holdS() + params.voteS();
   }
 
+  /**
+   * Whether an open window's commit charged no session, and is too old to be reorganised into one
+   * that does. The pay alone does not show that, because refunds and the audit fees of skipped
+   * sessions lower it.
+   */
+  public boolean isEmpty(Bytes32 id, InferenceState.Window window) {
+    return window.pay().signum() == 0
+        && nowS() >= deadlines().demandAtS(window)
+        && emptyCommits.get(new Commit(id, window.committedAt()));
+  }
+
   /** When a certifier that is busy with its re-runs sends its demand. */
   public long busyDemandAtS(InferenceState.Window window) {
     return deadlines().demandAtS(window) + market.params().voteS() / 2;
@@ -154,6 +169,10 @@ public final class MarketView {
   }
 
   private boolean isOverAt(long timeS, InferenceState.Window window) {
+    if (market.params().clears()
+        && window.holdUntil() > window.committedAt() + market.params().holdS()) {
+      return false; // It is uncleared, however far behind the endpoint is.
+    }
     return window.phase() == InferenceState.Phase.CLOSED
         || (window.phase() == InferenceState.Phase.OPEN && timeS > deadlines().abandonAtS(window));
   }
