@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.oracle.node.store.CommitteeStore;
+import network.assay.oracle.node.store.DowntimeStore;
 import network.assay.oracle.node.store.InferenceSchema;
 import network.assay.oracle.node.store.OpeningStore;
 import network.assay.oracle.node.store.OpeningStore.Held;
@@ -65,6 +66,7 @@ class InferenceStoreTest {
       readRelease040(tx);
       useWindows(tx);
       useOpenings(tx);
+      useDowntime(tx);
       return true;
     });
   }
@@ -123,6 +125,13 @@ class InferenceStoreTest {
     WindowStore.prune(tx, 101);
     assertThat(WindowStore.window(tx, WINDOW)).isEmpty();
     assertThat(WindowStore.request(tx, REQUEST)).isEmpty();
+  }
+
+  private static void useDowntime(Connection tx) {
+    DowntimeStore.add(tx, Bytes32.ZERO, DowntimeStore.beat(tx, 10));
+    DowntimeStore.add(tx, Bytes32.ZERO, DowntimeStore.beat(tx, 20));
+    assertThat(DowntimeStore.since(tx, LEAF, 20)).containsExactly(new DowntimeStore.Period(0, 20));
+    assertThat(DowntimeStore.prune(tx, 21)).isOne();
   }
 
   private static void useOpenings(Connection tx) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.client.store.StoreException;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceResponse;
@@ -148,7 +149,17 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
 
   @Override
   public void open(ResponseOpening opening, StreamObserver<Accepted> reply) {
-    accept(reply, () -> marketOf(opening.getEntry()).intake.open(opening));
+    accept(reply, () -> keep(opening));
+  }
+
+  /** A nearly full disk may still take heartbeats, but this opening was not withheld. */
+  private void keep(ResponseOpening opening) {
+    try {
+      marketOf(opening.getEntry()).intake.open(opening);
+    } catch (StoreException e) {
+      downtime.noteOutage();
+      throw e;
+    }
   }
 
   @Override

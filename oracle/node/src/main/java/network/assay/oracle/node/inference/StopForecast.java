@@ -89,7 +89,7 @@ final class StopForecast {
     }
     long spares = unknown.size() + listing(model).count() - committee.quorum();
     return ("Sales of %s go on, except at providers with spareOracles above %d and without"
-            + " sellDuringOutages. Release 0.5.0 writes spareOracles 1, and lacks the other.")
+            + " sellDuringOutages. An agent that release 0.5.0 set up has only spareOracles 1.")
         .formatted(name, spares);
   }
 

@@ -96,10 +96,13 @@ class ModelLoaderTest {
     try (ModelLoader all = loader("*");
         ModelLoader named = loader("@network")) {
       assertThat(all.isExpected(id)).isTrue();
+      assertThat(all.down()).containsExactly(Auditors.ALL);
       all.poll();
       named.poll();
       assertThat(all.isExpected(id)).isFalse();
+      assertThat(all.down()).isEmpty();
       assertThat(named.isExpected(id)).isTrue();
+      assertThat(named.down()).containsExactly(id);
       assertThat(named.isExpected(Bytes32.ZERO)).isFalse();
     }
   }
