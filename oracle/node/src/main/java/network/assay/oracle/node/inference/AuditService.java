@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.client.store.StoreException;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceResponse;
@@ -37,6 +38,7 @@ import network.assay.oracle.node.chain.ChainException;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.Wire;
 import network.assay.oracle.node.inference.audit.FollowedWindow;
+import network.assay.oracle.node.inference.engines.Downtime;
 import network.assay.oracle.node.inference.market.AuditContext;
 import network.assay.oracle.node.inference.market.Messages;
 import network.assay.oracle.node.inference.questions.Questions;
@@ -53,8 +55,10 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
   private final AuditContext context;
   private final List<MarketAudits> markets;
   private final Optional<Questions> questions;
+  private final Downtime downtime;
 
-  AuditService(List<MarketAudits> markets, Optional<Questions> questions) {
+  AuditService(List<MarketAudits> markets, Optional<Questions> questions, Downtime downtime) {
+    this.downtime = downtime;
     this.questions = questions;
     this.context = markets.getFirst().context;
     this.markets = markets;
@@ -84,6 +88,7 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
             .setVersion(AssayVersion.NUMBER)
             .setSamplesByBlock(true)
             .setAuditLagS(MarketAudits.lagS(markets))
+            .addAllDownModels(Messages.bytes(downtime.models()))
             .setOutOfGas(!context.market().hasGas())
             .setServesSecondRouter(questions.filter(Questions::servesSecondRouter).isPresent());
     for (Bytes32 id : context.auditors().loaded()) {
@@ -144,7 +149,17 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
 
   @Override
   public void open(ResponseOpening opening, StreamObserver<Accepted> reply) {
-    accept(reply, () -> marketOf(opening.getEntry()).intake.open(opening));
+    accept(reply, () -> keep(opening));
+  }
+
+  /** A nearly full disk may still take heartbeats, but this opening was not withheld. */
+  private void keep(ResponseOpening opening) {
+    try {
+      marketOf(opening.getEntry()).intake.open(opening);
+    } catch (StoreException e) {
+      downtime.noteOutage();
+      throw e;
+    }
   }
 
   @Override
