@@ -2,11 +2,13 @@ package network.assay.agent.app.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.foreign.Arena;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -14,6 +16,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -204,6 +207,40 @@ class AgentNodeTest {
         assertThat(faults(node, "--clear")).contains("There is no GPU fault.");
         Agents.await("a new offer", offered);
       }
+    }
+  }
+
+  @Test
+  void withoutGasNoJobIsOfferedUntilTheAdvisedAmountArrives() throws Exception {
+    List<Address> oracles =
+        IntStream.range(0, 4).mapToObj(i -> FakeNet.key("oracle " + i).address()).toList();
+    List<Bytes32> pins = NetServers.oraclePins(certificates);
+    try (AnvilMarket market = new AnvilMarket(folder, oracles, pins)) {
+      Domains domains =
+          Domains.of(31337, market.deployment().market(), market.deployment().committee());
+      FakeNet net = new FakeNet(new WordRuntime(), WordRuntime.MODEL, domains, pins);
+      market.anvil.fund(providerKey.address());
+      market.giveTokens(providerKey.address(), STAKE);
+      try (NetServers servers = new NetServers(net, certificates)) {
+        LoadedAgent config = config(market, net, servers);
+        AgentNode.start(config).close();
+        market.anvil.ask("anvil_setBalance", providerKey.address().hex(), "0x0");
+        refillAsAdvised(market, net, config);
+      }
+    }
+  }
+
+  private void refillAsAdvised(AnvilMarket market, FakeNet net, LoadedAgent config) {
+    try (AgentNode node = AgentNode.start(config)) {
+      var wait = await().atMost(Duration.ofMinutes(1));
+      wait.until(() -> !net.offers.isEmpty() && net.offers.getLast().message().concurrentMax() == 0);
+      String eth = node.status().trouble().replaceAll(".*Send ([0-9.]+) ETH.*", "$1");
+      BigInteger wei = new BigDecimal(eth).movePointRight(18).toBigIntegerExact();
+
+      market.anvil.ask("anvil_setBalance", providerKey.address().hex(), "0x" + wei.toString(16));
+
+      wait.until(() -> net.offers.getLast().message().concurrentMax() > 0);
+      wait.untilAsserted(() -> assertThat(get(node, "/health").body()).doesNotContain("DEGRADED"));
     }
   }
 
