@@ -12,7 +12,16 @@ tests:
       - {series: 'assay_agent_jobs_closed_total{instance="a", outcome="unpaid"}', values: '0x9 1+1x50'}
       - {series: 'assay_agent_inference_suspended{instance="a"}', values: '0x9 1x50'}
       - {series: 'assay_agent_inference_audits_failed_total{instance="a"}', values: '0x9 1x50'}
+      - {series: 'assay_agent_gas_runway_seconds{instance="a"}', values: '900000x9 0x50'}
+      - {series: 'assay_agent_inference_stopped_models{instance="a"}', values: '0x9 1x50'}
+      - {series: 'assay_agent_inference_overdue_windows{instance="a"}', values: '0x9 1x50'}
+      - {series: 'assay_agent_inference_expired_dollars_total{instance="a"}', values: '0x9 1x50'}
     alert_rule_test:
+      - {eval_time: 5m, alertname: AgentPayExpired, exp_alerts: []}
+      - {eval_time: 5m, alertname: AgentPayOverdue, exp_alerts: []}
+      - {eval_time: 5m, alertname: AgentModelNotOnSale, exp_alerts: []}
+      - {eval_time: 5m, alertname: AgentOutOfGas, exp_alerts: []}
+      - {eval_time: 5m, alertname: AgentGasLow, exp_alerts: []}
       - {eval_time: 5m, alertname: AgentAuditFailed, exp_alerts: []}
       - {eval_time: 5m, alertname: AgentGone, exp_alerts: []}
       - {eval_time: 5m, alertname: AgentDown, exp_alerts: []}
@@ -24,34 +33,83 @@ tests:
         alertname: AgentGone
         exp_alerts:
           - exp_labels: {severity: page, instance: b}
-            exp_annotations: {summary: "An agent does not respond; a missed opening costs stake"}
+            exp_annotations:
+              summary: "An agent does not respond; a missed opening costs stake"
+              runbook_url: docs/provide/alerts.md#the-agent-is-gone
       - eval_time: 30m
         alertname: AgentDown
         exp_alerts:
           - exp_labels: {severity: page, instance: a, component: rpc}
-            exp_annotations: {summary: "A component is DOWN; /health gives the reason"}
+            exp_annotations:
+              summary: "A component is DOWN; /health gives the reason"
+              runbook_url: docs/provide/alerts.md#a-component-is-not-up
       - eval_time: 30m
         alertname: AgentDegraded
         exp_alerts:
           - exp_labels: {severity: ticket, instance: a, component: agent}
-            exp_annotations: {summary: "A component is DEGRADED; /health gives the reason"}
+            exp_annotations:
+              summary: "A component is DEGRADED; /health gives the reason"
+              runbook_url: docs/provide/alerts.md#a-component-is-not-up
       - eval_time: 30m
         alertname: AgentJobContested
         exp_alerts:
           - exp_labels: {severity: page, instance: a}
-            exp_annotations: {summary: "A job has a FRAUD verdict or an open dispute; keep the agent running"}
+            exp_annotations:
+              summary: "A job has a FRAUD verdict or an open dispute; keep the agent running"
+              runbook_url: docs/provide/alerts.md#a-job-is-contested-or-unpaid
       - eval_time: 30m
         alertname: AgentJobsUnpaid
         exp_alerts:
           - exp_labels: {severity: ticket, instance: a, outcome: unpaid}
-            exp_annotations: {summary: "Several jobs ended without pay; assay agent status gives the reasons"}
+            exp_annotations:
+              summary: "Several jobs ended without pay; assay agent status gives the reasons"
+              runbook_url: docs/provide/alerts.md#a-job-is-contested-or-unpaid
       - eval_time: 30m
         alertname: AgentAuditFailed
         exp_alerts:
           - exp_labels: {severity: ticket, instance: a}
-            exp_annotations: {summary: "An inference response failed its audit; the log gives the reason and the cost"}
+            exp_annotations:
+              summary: "An inference response failed its audit; the log gives the reason and the cost"
+              runbook_url: docs/provide/alerts.md#an-audit-failed
       - eval_time: 30m
         alertname: AgentInferenceSuspended
         exp_alerts:
           - exp_labels: {severity: page, instance: a}
-            exp_annotations: {summary: "The provider is suspended from the inference market"}
+            exp_annotations:
+              summary: "The provider is suspended from the inference market"
+              runbook_url: docs/provide/alerts.md#an-audit-failed
+      - eval_time: 30m
+        alertname: AgentGasLow
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: "The gas balance lasts less than three days; /health gives the amount to send"
+              runbook_url: docs/provide/alerts.md#gas-is-running-out
+      - eval_time: 30m
+        alertname: AgentOutOfGas
+        exp_alerts:
+          - exp_labels: {severity: page, instance: a}
+            exp_annotations:
+              summary: "The agent has no gas for further sales; /health gives the amount to send"
+              runbook_url: docs/provide/alerts.md#gas-is-running-out
+      - eval_time: 30m
+        alertname: AgentModelNotOnSale
+        exp_alerts:
+          - exp_labels: {severity: page, instance: a}
+            exp_annotations:
+              summary: "A loaded model is not on sale; /health says who must act"
+              runbook_url: docs/provide/alerts.md#a-model-is-not-on-sale
+      - eval_time: 30m
+        alertname: AgentPayOverdue
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: "Inference pay is overdue; /health says who must act"
+              runbook_url: docs/provide/alerts.md#pay-is-overdue
+      - eval_time: 30m
+        alertname: AgentPayExpired
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: "Responses were not claimed in time, and their pay is lost"
+              runbook_url: docs/provide/alerts.md#pay-has-expired

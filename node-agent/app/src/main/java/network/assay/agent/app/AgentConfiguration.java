@@ -52,6 +52,7 @@ import network.assay.agent.runtime.ModelsRuntime;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayErrors;
+import network.assay.contracts.client.internal.GasOutlook;
 import network.assay.contracts.client.internal.LastKnown;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
@@ -65,8 +66,11 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.DiskHealth;
 import network.assay.contracts.service.FollowedSetting;
 import network.assay.contracts.service.Health;
+import network.assay.contracts.service.network.CommitteePins;
+import network.assay.contracts.service.network.OracleProbe;
 import network.assay.contracts.service.program.ProgramFiles;
 import network.assay.contracts.service.spring.HealthIndicators;
 import network.assay.oracle.inference.catalog.ModelCatalog;
@@ -264,9 +268,9 @@ class AgentConfiguration {
   }
 
   @Bean
-  GrpcOracles oracles(LoadedAgent config, Channels channels) {
+  GrpcOracles oracles(LoadedAgent config, Channels channels, NetworkAddresses addresses) {
     return new GrpcOracles(
-        config.settings().oracleEndpoints(), channels, config.deviceKey().address());
+        addresses.oraclesWith(config.settings().oracleEndpoints()), channels, config.deviceKey().address());
   }
 
   @Bean
@@ -288,7 +292,7 @@ class AgentConfiguration {
         new ChallengeAnswer(matrixEngine(settings), link, signer, committee),
         signer,
         currentCommittee(contracts),
-        settings.oracleEndpoints().keySet(),
+        oracles.endpoints().keySet(),
         said -> coordinator.confirmed(said.profile(), said.results()),
         () ->
             gpu.uuids().stream()
@@ -303,22 +307,27 @@ class AgentConfiguration {
   }
 
   @Bean
-  DescribedOracles describedOracles(AgentSettings settings) {
-    return new DescribedOracles(settings.network(), settings.dataFolder());
+  NetworkAddresses addresses(AgentSettings settings, AssayContracts contracts) {
+    var pins = contracts.rpc().watch(List.of(contracts.deployment().committee()), new CommitteePins(contracts.committee()));
+    return new NetworkAddresses(settings, pins, OracleProbe::dial);
+  }
+
+  @Bean
+  SalesGate salesGate(AgentSettings settings, TransactionSender sender) {
+    return new SalesGate(sender::gas, new DiskHealth(settings.dataFolder(), SalesGate.FREE_MIB_MIN), settings.offer().concurrentMax());
   }
 
   /** The committee can rotate while the agent runs. */
   @Bean
   FollowedSetting<Map<Address, Endpoint>> followedOracles(
-      AgentSettings settings,
       OracleBook book,
-      DescribedOracles described,
+      NetworkAddresses addresses,
       GrpcOracles oracles,
       Optional<ChallengeLoop> challenges) {
     return new FollowedSetting<>(
         "oracles",
-        settings.oracleEndpoints(),
-        () -> described.with(book.read()),
+        oracles.endpoints(),
+        () -> addresses.oraclesWith(book.read()),
         now -> {
           oracles.listenAt(now);
           challenges.ifPresent(loop -> loop.listenTo(now.keySet()));
@@ -337,10 +346,10 @@ class AgentConfiguration {
   }
 
   @Bean
-  GrpcCoordinator coordinator(LoadedAgent config, Channels channels, DeviceSigner signer) {
+  GrpcCoordinator coordinator(LoadedAgent config, NetworkAddresses addresses, Channels channels, DeviceSigner signer) {
     return new GrpcCoordinator(
-        () -> config.openCoordinator(channels),
-        config::openServiceRelay,
+        () -> addresses.openCoordinator(channels),
+        addresses::openServiceRelay,
         signer,
         new SystemClock(),
         config.settings().name());
@@ -385,6 +394,7 @@ class AgentConfiguration {
       AssayContracts contracts,
       TransactionSender sender,
       GpuFaults faults,
+      SalesGate gate,
       Optional<ChallengeLoop> challenges)
       throws PortException, InterruptedException {
     return AgentService.start(
@@ -396,6 +406,7 @@ class AgentConfiguration {
         new Onboarding(contracts, sender, config.deviceKey(), config.provider()),
         contracts.market().params().bucketS(),
         faults,
+        gate,
         () -> challenges.map(ChallengeLoop::standing).orElse("challenges are not answered"));
   }
 
@@ -403,6 +414,7 @@ class AgentConfiguration {
   @Bean
   @Nullable SessionLoop sessions(
       LoadedAgent config,
+      NetworkAddresses addresses,
       Channels channels,
       DeviceSigner signer,
       Ports plain,
@@ -419,7 +431,7 @@ class AgentConfiguration {
       return null;
     }
     return SessionLoop.start(
-        config.openCoordinator(channels),
+        addresses.openCoordinator(channels),
         config.offer(),
         signer,
         ports.chain(),
@@ -459,6 +471,9 @@ class AgentConfiguration {
   @Bean
   Health agentHealth(
       HealthContributorRegistry actuator,
+      AgentSettings settings,
+      SalesGate gate,
+      NetworkAddresses addresses,
       AgentService service,
       RpcEndpoints rpc,
       TransactionSender sender,
@@ -470,6 +485,9 @@ class AgentConfiguration {
     parts.put("rpc", rpc::health);
     parts.put("transactions", sender::health);
     parts.put("oracles", oracles::health);
+    parts.put("addresses", addresses::health);
+    parts.put("gas", () -> gate.gas().map(GasOutlook::health).orElseGet(sender::gasHealth));
+    parts.put("disk", new DiskHealth(settings.dataFolder()));
     inference.ifPresent(selling -> parts.put("inference", selling::health));
     readings.ifPresent(publisher -> parts.put("readings", publisher::health));
     Health health = new Health();

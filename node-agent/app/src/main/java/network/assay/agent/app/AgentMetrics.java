@@ -5,7 +5,6 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.math.BigInteger;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,17 +13,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import network.assay.agent.app.inference.InferenceService;
 import network.assay.agent.app.inference.InferenceStatus;
+import network.assay.agent.app.inference.journal.ExpiredPay;
 import network.assay.agent.execute.Chain;
 import network.assay.agent.execute.Phase;
-import network.assay.contracts.client.HealthReading.Level;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.service.Health;
+import network.assay.contracts.service.spring.RoleMetrics;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** The agent's Prometheus metrics. A scrape reads only memory. */
 class AgentMetrics {
   private static final String PREFIX = "assay.agent.";
-  private static final List<Level> LEVELS = List.of(Level.DOWN, Level.DEGRADED, Level.UP);
   private static final double UNITS_PER_DOLLAR = 1e6;
 
   private final MeterRegistry registry;
@@ -36,6 +35,7 @@ class AgentMetrics {
       MeterRegistry registry,
       AgentService service,
       Health health,
+      SalesGate gate,
       Optional<InferenceService> inference) {
     this.registry = registry;
     this.service = service;
@@ -44,10 +44,11 @@ class AgentMetrics {
       gauge(
           "health",
           "2 is UP, 1 DEGRADED, 0 DOWN",
-          () -> LEVELS.indexOf(health.level(name)),
+          () -> RoleMetrics.number(health.level(name)),
           "component",
           name);
     }
+    new RoleMetrics(registry, "agent").gas(gate::gas);
     gauge("draining", "1 while no jobs are accepted", () -> service.isDraining() ? 1 : 0);
     gauge("offers", "Active job offers", () -> service.offers().size());
     gauge("jobs.contested", "Unfinished jobs with a FRAUD verdict or a dispute", this::contested);
@@ -58,6 +59,7 @@ class AgentMetrics {
     earnings("claimable", Chain.Earnings::claimable);
     earnings("pending", Chain.Earnings::pending);
     inference.ifPresent(this::registerInference);
+    inference.ifPresent(this::registerOutcomes);
   }
 
   /** Counts closed jobs by the note with which they end. */
@@ -114,6 +116,14 @@ class AgentMetrics {
             inference,
             selling ->
                 selling.status().models().stream().mapToLong(InferenceStatus.Model::served).sum())
+        .register(registry);
+  }
+
+  private void registerOutcomes(InferenceService inference) {
+    gauge("inference.stopped.models", "Loaded models that are not on sale", inference::stoppedModels);
+    gauge("inference.overdue.windows", "Windows whose pay is late", inference::overdueWindows);
+    FunctionCounter.builder(PREFIX + "inference.expired.dollars", inference,
+            selling -> dollars(ExpiredPay.total(selling.status().expired())))
         .register(registry);
   }
 

@@ -14,6 +14,7 @@ record AgentPolicy(
     AcceptancePolicy others,
     DrainSwitch drainSwitch,
     GpuFaults faults,
+    SalesGate gate,
     Optional<StakeReserve> reserve,
     Optional<Evictions> evictions)
     implements AcceptancePolicy {
@@ -24,6 +25,9 @@ record AgentPolicy(
     }
     if (drainSwitch.isOn()) {
       return Optional.of("this agent is being drained");
+    }
+    if (gate.obstacle().isPresent()) {
+      return Optional.of("this agent lacks gas or disk space");
     }
     return others
         .decline(ticket)

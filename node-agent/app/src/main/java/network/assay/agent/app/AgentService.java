@@ -59,6 +59,7 @@ final class AgentService implements AgentControl, AutoCloseable {
   private final DeviceSigner signer;
   private final DrainSwitch drain;
   private final GpuFaults faults;
+  private final SalesGate gate;
   private final Supplier<String> challenge;
 
   private AgentService(
@@ -69,6 +70,7 @@ final class AgentService implements AgentControl, AutoCloseable {
       DeviceSigner signer,
       DrainSwitch drain,
       GpuFaults faults,
+      SalesGate gate,
       Supplier<String> challenge) {
     this.config = config;
     this.ports = ports;
@@ -77,6 +79,7 @@ final class AgentService implements AgentControl, AutoCloseable {
     this.signer = signer;
     this.drain = drain;
     this.faults = faults;
+    this.gate = gate;
     this.challenge = challenge;
   }
 
@@ -96,10 +99,11 @@ final class AgentService implements AgentControl, AutoCloseable {
       Onboarding onboarding,
       long bucketS,
       GpuFaults faults,
+      SalesGate gate,
       Supplier<String> challenge)
       throws PortException, InterruptedException {
     DrainSwitch drain = new DrainSwitch(config.settings().dataFolder());
-    BooleanSupplier withdrawn = () -> drain.isOn() || faults.isActive();
+    BooleanSupplier withdrawn = () -> drain.isOn() || faults.isActive() || gate.obstacle().isPresent();
     Ports wrapped = attestedOnlyIfAccepted(wrap.apply(plain));
     Optional<RentalSales> rentals = RentalSales.of(config, wrapped);
     Ports ports =
@@ -108,6 +112,7 @@ final class AgentService implements AgentControl, AutoCloseable {
                 wrapped.acceptance(),
                 drain,
                 faults,
+                gate,
                 rentals.flatMap(RentalSales::reserve),
                 rentals.flatMap(RentalSales::evictions)));
     onboarding.stake(config.settings().stake(), config.settings().dataFolder());
@@ -136,7 +141,7 @@ final class AgentService implements AgentControl, AutoCloseable {
     if (ports.containers().isPresent()) {
       loop.publish(keys);
     }
-    return new AgentService(config, ports, loop, offers, signer, drain, faults, challenge);
+    return new AgentService(config, ports, loop, offers, signer, drain, faults, gate, challenge);
   }
 
   private static Availability availability(Ports ports) {
@@ -278,7 +283,7 @@ final class AgentService implements AgentControl, AutoCloseable {
   }
 
   private String trouble() {
-    return faults.isActive() ? faults.summary() : loop.trouble();
+    return faults.isActive() ? faults.summary() : gate.obstacle().orElseGet(loop::trouble);
   }
 
   /** A failed self-test leaves the other offers working. */

@@ -31,7 +31,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The configuration file {@code agent.json}, with its paths resolved against the file's folder.
  * docs/reference/configuration.md explains each key. Amounts are token base units.
  *
- * @param network the network address whose description names further oracles
+ * @param network where the description is, which supplies every address that is not set here
  * @param deviceClass a name; its keccak256 is the class on chain
  * @param healthPort on loopback; 0 picks a free port
  * @param managementListen a separate {@code host:port} for probes and metrics
@@ -48,7 +48,7 @@ public record AgentSettings(
     Optional<Address> provider,
     Optional<Path> passwordFile,
     CoordinatorAt coordinator,
-    List<OracleAt> oracles,
+    @DefaultValue List<OracleAt> oracles,
     Optional<String> network,
     List<String> models,
     String deviceClass,
@@ -74,9 +74,9 @@ public record AgentSettings(
       @DefaultValue("auto") String engine, @DefaultValue("0") int card) {}
 
   /** Where the coordinator listens ({@code host:port}) and the SHA-256 of its TLS key. */
-  public record CoordinatorAt(String address, Bytes32 pin) {
+  public record CoordinatorAt(Optional<String> address, Bytes32 pin) {
     public CoordinatorAt {
-      var _ = Endpoint.parse(address);
+      var _ = address.map(Endpoint::parse);
     }
   }
 
@@ -133,7 +133,8 @@ public record AgentSettings(
         providerKeyFile.isPresent() != provider.isPresent(),
         "Set either 'providerKeyFile', or 'provider' to keep that key offline.");
     require(!rpc.isEmpty(), "'rpc' must list at least one endpoint.");
-    require(!oracles.isEmpty(), "'oracles' must list at least one oracle.");
+    require(network.isPresent() || !oracles.isEmpty(), "'oracles' must list at least one oracle, unless 'network' is set.");
+    require(network.isPresent() || coordinator.address().isPresent(), "Set 'coordinator.address' or 'network'.");
     require(!models.isEmpty() || inference.isPresent(), "Set 'inference' or list some 'models'.");
     require(healthPort >= 0 && healthPort <= 65_535, "'healthPort' must be from 0 to 65535.");
     require(

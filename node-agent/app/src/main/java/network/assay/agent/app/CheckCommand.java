@@ -135,6 +135,7 @@ final class CheckCommand implements Callable<Integer> {
     add(DriverChecks.forVllm(gpu.driverVersion(), LocalServer.of(settings.configuredModels())));
     add(OfferChecks.deviceClass(settings.deviceClass(), gpu.cards().size()));
     add(List.of(HostChecks.disk(settings.dataFolder())));
+    settings.network().ifPresent(network -> add(AddressOverride.check(settings, network)));
     Optional<ModelSelection> models =
         load("keys, offer and address book", () -> LoadedAgent.of(settings))
             .flatMap(this::checkChain);

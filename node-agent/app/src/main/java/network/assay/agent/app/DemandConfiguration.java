@@ -43,8 +43,8 @@ class DemandConfiguration {
 
   @Bean
   DemandReports demandReports(
-      LoadedAgent config, Channels channels, CardBook book, AgentService service) {
+      NetworkAddresses addresses, Channels channels, CardBook book, AgentService service) {
     return new DemandReports(
-        () -> config.openCoordinator(channels), book, service.ports().gpu()::cards);
+        () -> addresses.openCoordinator(channels), book, service.ports().gpu()::cards);
   }
 }

@@ -6,7 +6,9 @@ import static network.assay.contracts.service.Amounts.eth;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import network.assay.agent.app.inference.journal.ExpiredPay;
 import network.assay.contracts.client.assay.AccountBalance;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
@@ -33,6 +35,7 @@ import tools.jackson.databind.json.JsonMapper;
     mixinStandardHelpOptions = true)
 final class EarningsCommand implements Runnable {
   private static final int DAYS_MAX = 366;
+  private static final String NO_AGENT = "not known: only a running agent can tell";
   private static final String NO_HISTORY =
       "history       not known: the RPC endpoint cannot search so many --days";
 
@@ -69,6 +72,7 @@ final class EarningsCommand implements Runnable {
       BigInteger gasWei,
       BigInteger inferenceDebt,
       Optional<BigInteger> served,
+      Optional<BigInteger> expired,
       Optional<PayHistory> history) {
 
     private static String servedText(BigInteger amount) {
@@ -85,6 +89,7 @@ final class EarningsCommand implements Runnable {
       inference     %s in the reserve, and %s under audit
       owed          %s in penalties, which later pay covers first
       served        %s
+      expired       %s
       %s\
       """
           .formatted(
@@ -97,7 +102,8 @@ final class EarningsCommand implements Runnable {
               dollars(inferenceReserve),
               inferenceWindowsHeld == 1 ? "1 window" : inferenceWindowsHeld + " windows",
               dollars(inferenceDebt),
-              served.map(Earnings::servedText).orElse("not known: only a running agent can tell"),
+              served.map(Earnings::servedText).orElse(NO_AGENT),
+ expired.map(amount -> dollars(amount) + " in all, which this device did not claim in time").orElse(NO_AGENT),
               history.map(PayHistory::text).orElse(NO_HISTORY));
     }
   }
@@ -121,6 +127,8 @@ final class EarningsCommand implements Runnable {
     Optional<InferenceCalls> market =
         at.find(InferenceCalls.CONTRACT).map(_ -> new AssayContracts(rpc, at).inference());
     Optional<InferenceState.Account> inference = market.map(calls -> calls.account(provider));
+    Optional<JsonNode> status = status();
+    Optional<List<ExpiredPay.Day>> expired = status.map(EarningsCommand::expired);
     return new Earnings(
         provider,
         balance.withdrawable(),
@@ -131,16 +139,21 @@ final class EarningsCommand implements Runnable {
         balance.wallet(),
         balance.gasWei(),
         inference.map(InferenceState.Account::debt).orElse(BigInteger.ZERO),
-        served(),
-        new PayHistoryReader(rpc, at, market, provider).read(days));
+        status.map(agent -> new BigInteger(agent.at("/inference/unclaimed").asString("0"))),
+ expired.map(ExpiredPay::total),
+        new PayHistoryReader(rpc, at, market, provider).read(days).map(history -> history.with(expired.orElse(List.of()))));
+  }
+
+  static List<ExpiredPay.Day> expired(JsonNode status) {
+    return status.at("/inference/expired").valueStream()
+        .map(day -> Json.mapper().treeToValue(day, ExpiredPay.Day.class))
+        .toList();
   }
 
   /** The chain knows a response only once its window is committed. */
-  private Optional<BigInteger> served() {
+  private Optional<JsonNode> status() {
     try {
-      JsonNode status =
-          JsonMapper.shared().readTree(ControlCommands.Running.configuredBy(file).ask("/status"));
-      return Optional.of(new BigInteger(status.at("/inference/unclaimed").asString("0")));
+      return Optional.of(JsonMapper.shared().readTree(ControlCommands.Running.configuredBy(file).ask("/status")));
     } catch (IOException | ConfigProblem | JacksonException _) {
       return Optional.empty();
     }

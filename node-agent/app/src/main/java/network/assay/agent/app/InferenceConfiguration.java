@@ -72,6 +72,8 @@ class InferenceConfiguration {
       @Qualifier("inferenceStore") Optional<SqliteStore> store,
       AgentService registered,
       DeviceSigner signer,
+      SalesGate gate,
+      NetworkAddresses addresses,
       Channels channels,
       Tee tee,
       RpcEndpoints rpc,
@@ -91,16 +93,17 @@ class InferenceConfiguration {
     GpuPlan plan = config.settings().gpuPlan(registered.ports().gpu());
     EngineOpener onOwnGpus =
         (model, options) -> engines.open(model, options.with(plan.assign(options.chat())));
-    return InferenceService.start(
+    InferenceService service = InferenceService.start(
         config.inference().orElseThrow(),
         new InferenceService.Host(
             config.deviceKey(),
             signer,
-            () -> config.openCoordinator(channels),
+            () -> addresses.openCoordinator(channels),
             store.get(),
             tee,
             new SystemClock(),
             registered::isWithdrawn,
+ gate::obstacle,
             gpus),
         new ContractMarket(
             rpc,
@@ -115,5 +118,7 @@ class InferenceConfiguration {
             config.deviceKey(),
             config.providerKey().orElse(config.deviceKey()),
             sender));
+    gate.reserve(service::gasOwed);
+    return service;
   }
 }

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import network.assay.agent.app.AgentSettings.OracleAt;
 import network.assay.agent.app.trial.TrialCost;
 import network.assay.contracts.client.assay.AssayContracts;
@@ -135,35 +135,14 @@ final class InitCommand implements Callable<Integer> {
     return CheckedNetwork.check(description, rpc, spec.commandLine().getErr()::println);
   }
 
-  /** The team's file names only a coordinator's URL. That coordinator knows its own TLS pin. */
   private static NetworkDescription withAgentEndpoint(NetworkDescription given) {
-    Optional<AgentEndpoint> endpoint =
-        given
-            .agentEndpoint()
-            .or(() ->
-                given
-                    .coordinator()
-                    .map(url -> new NetworkAddress("" + url.resolve("/"), Optional.of(given.id())))
-                    .flatMap(coordinator -> coordinator.load().agentEndpoint()));
+    Optional<AgentEndpoint> endpoint = NetworkAddresses.agentEndpoint(given);
     if (endpoint.isEmpty()) {
       throw new ConfigProblem(
           "This description names no coordinator for agents. Use --network 'COORDINATOR_URL#%s'."
               .formatted(given.id()));
     }
     return given.withAgentEndpoint(endpoint.get());
-  }
-
-  /** A file names its coordinator, whose description stays current. */
-  private String followed(NetworkDescription description) {
-    String given = NetworkAddress.parse(Objects.requireNonNull(network)).location();
-    String location =
-        given.contains("://")
-            ? given
-            : description
-                .coordinator()
-                .map(url -> "" + url.resolve("/"))
-                .orElseGet(() -> "" + Path.of(given).toAbsolutePath());
-    return location + "#" + description.id();
   }
 
   private String config(
@@ -173,19 +152,17 @@ final class InitCommand implements Callable<Integer> {
       BigInteger stake,
       Map<String, String> hosting)
       throws IOException {
-    List<OracleAt> oracles =
-        checked.description().oracles().stream()
-            .map(oracle -> new OracleAt(oracle.key(), oracle.ingress().toString()))
-            .toList();
+    NetworkDescription description = checked.description();
+    String followed = NetworkAddress.parse(Objects.requireNonNull(network)).toFollow(description);
     return fill(
         "agent-" + device.hex().substring(2, 8),
         checked.rpc(),
-        checked.description().agentEndpoint().orElseThrow(),
-        oracles,
+        Map.of("pin", description.agentEndpoint().orElseThrow().pin()),
+        List.of(),
         hosting,
         Map.of(
             "network",
-            "\"network\": " + Json.write(followed(checked.description())),
+            "\"network\": " + Json.write(followed),
             "inference",
             sale.map(each -> "\n  \"inference\": " + Json.write(each.section()) + ",").orElse(""),
             "stake",
@@ -196,7 +173,7 @@ final class InitCommand implements Callable<Integer> {
     return fill(
         "my-first-agent",
         rpc.isEmpty() ? List.of(URI.create("http://127.0.0.1:8545")) : rpc,
-        new AgentEndpoint("127.0.0.1:8481", Bytes32.ZERO),
+        new TreeMap<>(Map.of("address", "127.0.0.1:8481", "pin", Bytes32.ZERO)),
         List.of(new OracleAt(Address.ZERO, "127.0.0.1:7701")),
         hosting,
         Map.of(
@@ -212,7 +189,7 @@ final class InitCommand implements Callable<Integer> {
   private static String fill(
       String name,
       List<URI> urls,
-      AgentEndpoint coordinator,
+      Map<String, Object> coordinator,
       List<OracleAt> oracles,
       Map<String, String> hosting,
       Map<String, String> more)
@@ -221,9 +198,8 @@ final class InitCommand implements Callable<Integer> {
         Map.of(
             "name", Json.write(name),
             "rpc", Json.write(urls),
-            "coordinator", Json.write(coordinator.address()),
-            "pin", Json.write(coordinator.pin()),
-            "oracles", oracles.stream().map(Json::write).collect(Collectors.joining(",\n    ")));
+            "coordinator", Json.write(coordinator),
+            "oracles", Json.write(oracles));
     try (InputStream in = InitCommand.class.getResourceAsStream("agent.json")) {
       String template = new String(Objects.requireNonNull(in).readAllBytes(), UTF_8);
       return PLACEHOLDER

@@ -152,6 +152,7 @@ final class InitialSale {
     section.put("cachedPrice", cached.toString());
     section.put("outputPrice", output.toString());
     section.put("spareOracles", 1);
+    section.put("sellDuringOutages", true);
     section.put("trialBeforeFull", true);
     return section;
   }

@@ -1,6 +1,5 @@
 package network.assay.agent.app;
 
-import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,9 +9,6 @@ import java.util.Optional;
 import network.assay.agent.app.inference.InferenceConfig;
 import network.assay.agent.app.inference.InferenceSettings;
 import network.assay.agent.app.job.OfferTerms;
-import network.assay.agent.app.link.Channels;
-import network.assay.agent.app.link.Endpoint;
-import network.assay.agent.app.link.PinnedChannels;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Secp256k1;
@@ -61,17 +57,6 @@ public record LoadedAgent(
 
   public Address provider() {
     return providerKey.map(Secp256k1.PrivateKey::address).or(settings::provider).orElseThrow();
-  }
-
-  ManagedChannel openCoordinator(Channels channels) {
-    return channels.open(
-        Endpoint.parse(settings.coordinator().address()), settings.coordinator().pin());
-  }
-
-  /** The relay of services has another port on the coordinator's host, and the same key. */
-  ManagedChannel openServiceRelay(int port) {
-    String host = Endpoint.parse(settings.coordinator().address()).host();
-    return PinnedChannels.openRelay(new Endpoint(host, port), settings.coordinator().pin());
   }
 
   private static ModelId model(String name) {

@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.List;
+import network.assay.agent.app.inference.journal.ExpiredPay;
 import network.assay.contracts.protocol.Bytes32;
 
 /** A provider's pay and losses in a period, from the contracts' events. */
@@ -23,12 +24,22 @@ record PayHistory(List<Held> held, List<Day> days, List<Failure> failures) {
    *
    * @param inference the pay that was released, after fees and debt
    * @param jobs the pay of jobs and rentals that was credited, after fees
-   * @param lost refunds, penalties and slashed stake
+   * @param lost refunds, penalties, slashed stake and expired pay
    */
-  record Day(LocalDate date, BigInteger inference, BigInteger jobs, BigInteger lost) {}
+  record Day(LocalDate date, BigInteger inference, BigInteger jobs, BigInteger lost) {
+    Day with(List<ExpiredPay.Day> expired) {
+      var ofDay = expired.stream().filter(day -> day.date().equals(date.toString())).toList();
+      return new Day(date, inference, jobs, lost.add(ExpiredPay.total(ofDay)));
+    }
+  }
 
   /** A response that was refunded. {@code lost} is the refund and the penalty. */
   record Failure(LocalDate date, Bytes32 request, BigInteger lost, String reason) {}
+
+  /** Adds the losses that only the agent knows. */
+  PayHistory with(List<ExpiredPay.Day> expired) {
+    return new PayHistory(held, days.stream().map(day -> day.with(expired)).toList(), failures);
+  }
 
   String text() {
     StringBuilder text = new StringBuilder();

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -152,20 +153,42 @@ final class PayHistoryReader {
         date, event.request(), event.forfeit(), AuditFailure.reason(event.kind()));
   }
 
-  /**
-   * Failures reduce a window's pay, so the amount comes from the contract and not from its event.
-   */
-  private List<PayHistory.Held> held(List<ChainLog> windows) {
-    Set<Bytes32> released =
-        released(windows.stream()).map(WindowReleased::id).collect(Collectors.toSet());
-    return windows.stream()
+  /** Looks beyond the period if the market holds more windows than its events show. */
+  private List<PayHistory.Held> held(List<ChainLog> recent) {
+    InferenceCalls calls = market.filter(each -> each.params().clears()).orElse(null);
+    if (calls == null) {
+      return List.of();
+    }
+    Set<Bytes32> ids = new LinkedHashSet<>(unreleased(recent));
+    ids.addAll(calls.clearing().uncleared(provider));
+    if (ids.size() < calls.account(provider).windowsHeld()) {
+      ids.addAll(unreleased(allWindowEvents(calls)));
+    }
+    return ids.stream().flatMap(id -> held(id).stream()).toList();
+  }
+
+  private List<ChainLog> allWindowEvents(InferenceCalls calls) {
+    LogFilter filter =
+        LogFilter.of(List.of(calls.domain().verifyingContract()))
+            .events(WindowQueued.TYPE, WindowReleased.TYPE)
+            .naming(2, provider);
+    try {
+      return rpc.logs().allIfAffordable(filter, at.deployBlock()).orElse(List.of());
+    } catch (RpcException e) {
+      return List.of(); // An endpoint without old logs must not hide the recent history.
+    }
+  }
+
+  private static List<Bytes32> unreleased(List<ChainLog> logs) {
+    Set<Bytes32> released = released(logs.stream()).map(WindowReleased::id).collect(Collectors.toSet());
+    return logs.stream()
         .flatMap(log -> log.decode(WindowQueued.TYPE).stream())
         .map(WindowQueued::id)
         .filter(id -> !released.contains(id))
-        .flatMap(id -> held(id).stream())
         .toList();
   }
 
+  /** Failures reduce a window's pay, so the amount comes from the contract and not its event. */
   private Optional<PayHistory.Held> held(Bytes32 id) {
     return market
         .map(calls -> calls.window(id))

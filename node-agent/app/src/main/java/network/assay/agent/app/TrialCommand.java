@@ -32,6 +32,8 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.KeyFiles;
+import network.assay.contracts.service.network.CommitteePins;
+import network.assay.contracts.service.network.OracleProbe;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.manifest.LocalModel;
@@ -139,7 +141,7 @@ public final class TrialCommand implements Callable<Integer> {
     try (var rpc =
             RpcEndpoints.open(
                 RpcConfig.of(config.settings().rpc(), config.deployment().chainId()));
-        var oracles = new GrpcOracles(endpoints(config.settings()), new PinnedChannels(), device)) {
+        var oracles = new GrpcOracles(endpoints(config, rpc), new PinnedChannels(), device)) {
       var contracts = new AssayContracts(rpc, config.deployment());
       requireEnrolled(config, contracts);
       ListedModel model = chatModel(contracts);
@@ -173,11 +175,12 @@ public final class TrialCommand implements Callable<Integer> {
     }
   }
 
-  private static Map<Address, Endpoint> endpoints(AgentSettings settings) throws IOException {
-    var described =
-        new DescribedOracles(settings.network(), Files.createDirectories(settings.dataFolder()));
-    described.refresh();
-    return described.with(settings.oracleEndpoints());
+  private static Map<Address, Endpoint> endpoints(LoadedAgent config, RpcEndpoints rpc) throws IOException {
+    Files.createDirectories(config.settings().dataFolder());
+    var pins = new CommitteePins(new AssayContracts(rpc, config.deployment()).committee());
+    var addresses = new NetworkAddresses(config.settings(), pins, OracleProbe::dial);
+    addresses.refresh();
+    return addresses.oraclesWith(config.settings().oracleEndpoints());
   }
 
   /** Oracles audit only for a session, and the market opens one only with a bonded provider. */

@@ -37,7 +37,7 @@ public class MonitoringFilesTest {
 
   @Test
   void everyAlertIsDocumented() throws IOException {
-    assertThat(read("../provide/agent.md"))
+    assertThat(read("../provide/alerts.md"))
         .contains(matches("(?<=alert: )\\w+", read("agent-alerts.yml")));
   }
 

@@ -2,6 +2,8 @@ package network.assay.agent.app.inference;
 
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -108,6 +110,18 @@ final class Claims {
         .flatMap(claim -> claim.refusalFor(model).stream())
         .findAny()
         .map(why -> "Sales are paused until a window is certified. " + why);
+  }
+
+  /** Oldest first, because each window delays the later ones. */
+  List<OverdueWindow> overdue() {
+    return running.values().stream()
+        .flatMap(claim -> claim.overdue().stream())
+        .sorted(Comparator.comparingLong(window -> window.dueS()))
+        .toList();
+  }
+
+  long gasOwed(long callGas) {
+    return builder.gasOwed(callGas) + running.values().stream().mapToLong(claim -> claim.gasOwed(callGas)).sum();
   }
 
   int count() {

@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -16,6 +17,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.internal.GasOutlook;
 import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.TransactionSender;
@@ -39,6 +41,7 @@ public final class ContractMarket implements Market {
   private final InferenceCalls calls;
   private final InferenceParams params;
   private final Address provider;
+  private final TransactionSender sender;
   private final ChainTransactions transactions;
   private final Onboarding onboarding;
   private final Supplier<Long> epoch;
@@ -53,6 +56,7 @@ public final class ContractMarket implements Market {
     this.params = calls.params();
     this.provider = onboarding.provider();
     this.transactions = new ChainTransactions(sender, TRANSACTION_TIMEOUT);
+    this.sender = sender;
     this.onboarding = onboarding;
     Deployment at = contracts.deployment();
     this.epoch = rpc.watch(List.of(at.committee()), contracts.committee()::currentEpoch);
@@ -141,6 +145,11 @@ public final class ContractMarket implements Market {
   }
 
   @Override
+  public Set<Bytes32> chargedSessions(Bytes32 window, long committedAt) {
+    return calls.charges(window, committedAt).keySet();
+  }
+
+  @Override
   public Outcome outcome(Bytes32 window, long committedAt) {
     List<ChainLog> logs = calls.outcomeLogs(window, committedAt);
     return new Outcome(
@@ -183,9 +192,22 @@ public final class ContractMarket implements Market {
       List<Charge> charges,
       SortedMap<Address, SignedMessage<WindowAck>> certificate)
       throws PortException, InterruptedException {
-    transactions.send(
-        COMMIT + window.digest(domain()).hex(),
-        id -> calls.commit(id, window, charges, certificate));
+    String purpose = COMMIT + window.digest(domain()).hex();
+    if (!transactions.isPending(purpose)) {
+      requireGas(charges.size());
+    }
+    transactions.send(purpose, id -> calls.commit(id, window, charges, certificate));
+  }
+
+  /** An unfunded commit would be mined after the refill, even if it could then charge nothing. */
+  private void requireGas(int sessions) throws PortException {
+    GasOutlook gas = sender.gas().orElseThrow(() -> new PortException("The gas price is not known yet."));
+    BigInteger commitWei = gas.maxFeeWei().multiply(BigInteger.valueOf(ClaimGas.commit(gas.callGas(), sessions)));
+    // The outlook's balance can be minutes old.
+    BigInteger balanceWei = rpc.read("the gas balance", node -> node.balance(gas.account().hex()));
+    if (balanceWei.compareTo(gas.pendingWei().add(commitWei)) < 0) {
+      throw new PortException("The commit waits for ETH at " + gas.account() + ".");
+    }
   }
 
   @Override

@@ -21,6 +21,7 @@ import network.assay.oracle.inference.workload.EngineOptions;
  * @param reserve token base units that are paid into the reserve once, after joining
  * @param spareOracles how many oracles beyond 2f+1 must have a model before it is sold. With one, a
  *     false failure and f faulty votes bring no penalty.
+ * @param sellDuringOutages whether up to f oracles that are down count as spares
  * @param trialBeforeFull whether a new or changed engine of a checkpoint must pass a trial before
  *     it sells at {@code full}
  */
@@ -30,6 +31,7 @@ public record InferenceConfig(
     Optional<Long> windowS,
     BigInteger reserve,
     int spareOracles,
+    boolean sellDuringOutages,
     boolean trialBeforeFull) {
   private static final int SLOTS_MAX = 1024;
   private static final long WINDOW_MAX_S = 3_600;

@@ -46,6 +46,7 @@ public final class InferenceService implements AutoCloseable {
    * What the service needs from the rest of the agent.
    *
    * @param coordinator opens a new connection each time
+   * @param shortage why the machine could not store or claim further work
    * @param gpus present if models are loaded on demand
    */
   public record Host(
@@ -56,10 +57,12 @@ public final class InferenceService implements AutoCloseable {
       Tee tee,
       Clock clock,
       BooleanSupplier draining,
+      Supplier<Optional<String>> shortage,
       Optional<SharedGpus> gpus) {}
 
   private final Context context;
   private final BooleanSupplier draining;
+  private final Supplier<Optional<String>> shortage;
   private final Membership membership;
   private final OnDemand onDemand;
   private final HostedModels models;
@@ -101,10 +104,11 @@ public final class InferenceService implements AutoCloseable {
             new InferenceJournal(host.store()),
             host.clock());
     this.draining = host.draining();
+    this.shortage = host.shortage();
     this.membership = new Membership(context, config.reserve());
     this.onDemand = new OnDemand(context, host.gpus());
     this.models = new HostedModels(context, config, source, host.tee(), onDemand);
-    this.coverage = new OracleCoverage(context, tasks, config.spareOracles());
+    this.coverage = new OracleCoverage(context, tasks, config);
     Warnings warnings = new Warnings(context, coverage);
     PrecisionStore precision = new PrecisionStore(host.store());
     this.guard = new PrecisionGuard(context, models, warnings, precision, config.trialBeforeFull());
@@ -257,7 +261,7 @@ public final class InferenceService implements AutoCloseable {
   private Optional<String> obstacle() {
     return stopping || draining.getAsBoolean()
         ? Optional.of("The agent is draining.")
-        : membership.obstacle();
+        : membership.obstacle().or(shortage);
   }
 
   /** Joins the market again, or leaves it once all pay is released. Survives a restart. */
@@ -268,6 +272,26 @@ public final class InferenceService implements AutoCloseable {
   /** What was sold since the last call. */
   public List<TokenSale> takeSales() {
     return sales.take();
+  }
+
+  /** The gas that it will take to claim what is served, given that of a typical call. */
+  public long gasOwed(long callGas) {
+    return claims.gasOwed(callGas);
+  }
+
+  public int overdueWindows() {
+    return claims.overdue().size();
+  }
+
+  /** How many loaded models are not on sale, although the operator wants to sell them. */
+  public long stoppedModels() {
+    if (draining.getAsBoolean() || membership.isGivenUp()) {
+      return 0;
+    }
+    return models.wanted().stream()
+        .flatMap(wanted -> models.find(wanted.listing().id()).stream())
+        .filter(model -> offers.anyObstacle(model.id()).or(link::failure).isPresent())
+        .count();
   }
 
   public InferenceStatus status() {
@@ -285,7 +309,8 @@ public final class InferenceService implements AutoCloseable {
         models.wanted().stream().map(this::status).toList(),
         failures.count(),
         failures.forfeited(),
-        claims.unclaimedPay());
+        claims.unclaimedPay(),
+ context.journal().expired().days());
   }
 
   private InferenceStatus.Model status(HostedModels.Wanted wanted) {
@@ -329,13 +354,13 @@ public final class InferenceService implements AutoCloseable {
   private List<String> problems() {
     List<String> problems = new ArrayList<>(tasks.failures());
     failures.problem().ifPresent(problems::add);
-    if (membership.state() == Membership.State.LEAVING
-        || membership.state() == Membership.State.LEFT) {
+    claims.overdue().stream().findFirst().map(OverdueWindow::describe).ifPresent(problems::add);
+    if (membership.isGivenUp()) {
       return problems;
     }
-    membership.obstacle().ifPresent(problems::add);
+    membership.obstacle().or(shortage).ifPresent(problems::add);
     link.failure()
-        .ifPresent(cause -> problems.add("The stream to the coordinator is down: " + cause));
+        .ifPresent(cause -> problems.add("The stream to the coordinator is down: " + cause + ". Ask its operator, unless only this machine cannot reach it."));
     models
         .unlisted()
         .forEach(name ->

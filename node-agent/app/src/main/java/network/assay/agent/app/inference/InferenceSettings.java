@@ -31,6 +31,7 @@ public record InferenceSettings(
     Optional<Long> windowS,
     @DefaultValue("0") long reserve,
     @DefaultValue("0") int spareOracles,
+    @DefaultValue("false") boolean sellDuringOutages,
     @DefaultValue("false") boolean trialBeforeFull,
     Optional<OnDemandSettings> onDemand,
     @DefaultValue("100") int priceMaxPercent) {
@@ -83,6 +84,7 @@ public record InferenceSettings(
         windowS,
         BigInteger.valueOf(reserve),
         spareOracles,
+        sellDuringOutages,
         trialBeforeFull);
   }
 

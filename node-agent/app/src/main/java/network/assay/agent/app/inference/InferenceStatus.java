@@ -2,6 +2,7 @@ package network.assay.agent.app.inference;
 
 import java.math.BigInteger;
 import java.util.List;
+import network.assay.agent.app.inference.journal.ExpiredPay;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
@@ -15,6 +16,7 @@ import network.assay.contracts.protocol.Bytes32;
  * @param failedAudits since the agent started
  * @param forfeited the refunds and penalties of those that are on chain
  * @param unclaimed the price of the responses that are served, but in no committed window
+ * @param expired the price of the responses that were not charged in time
  */
 public record InferenceStatus(
     String membership,
@@ -29,7 +31,8 @@ public record InferenceStatus(
     List<Model> models,
     long failedAudits,
     BigInteger forfeited,
-    BigInteger unclaimed) {
+    BigInteger unclaimed,
+    List<ExpiredPay.Day> expired) {
 
   /**
    * A listed model that the agent is configured to sell.

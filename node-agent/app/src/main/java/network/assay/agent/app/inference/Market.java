@@ -3,6 +3,7 @@ package network.assay.agent.app.inference;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import network.assay.agent.execute.PortException;
 import network.assay.contracts.client.assay.InferenceParams;
@@ -67,6 +68,9 @@ interface Market {
 
   /** The hash of the block that holds a window's commit. */
   Bytes32 commitBlock(Bytes32 window, long committedAt);
+
+  /** The sessions that a commit charged. It skips those that can no longer pay. */
+  Set<Bytes32> chargedSessions(Bytes32 window, long committedAt);
 
   /** Searches the chain's logs. */
   Outcome outcome(Bytes32 window, long committedAt);

@@ -43,6 +43,11 @@ final class Membership {
     return state;
   }
 
+  boolean isGivenUp() {
+    State now = state;
+    return now == State.LEAVING || now == State.LEFT;
+  }
+
   /** Records the operator's decision; {@link #advance} carries it out. */
   synchronized void request(boolean member) {
     change(state, member ? State.JOINING : State.LEAVING);

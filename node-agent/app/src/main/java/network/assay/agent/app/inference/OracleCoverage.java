@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import network.assay.agent.execute.PortException;
 import network.assay.contracts.protocol.Address;
@@ -29,38 +28,17 @@ final class OracleCoverage {
 
   private static final long RENEW_MS = 30_000;
 
-  private record Listing(AuditedModels audited, long readAtMs) {
-    boolean has(Bytes32 model) {
-      return indexOf(model) >= 0;
-    }
-
-    int contextTokens(Bytes32 model) {
-      int index = indexOf(model);
-      int stated = index < audited.getContextTokensCount() ? audited.getContextTokens(index) : 0;
-      return stated > 0 ? stated : Integer.MAX_VALUE;
-    }
-
-    int rules(Bytes32 model) {
-      int index = indexOf(model);
-      return index < audited.getModelRulesCount()
-          ? audited.getModelRules(index)
-          : audited.getRules();
-    }
-
-    private int indexOf(Bytes32 model) {
-      return audited.getModelsList().indexOf(ByteString.copyFrom(model.toArray()));
-    }
-  }
-
   private final Context context;
   private final Executor executor;
   private final int spareOracles;
-  private final Map<Address, Listing> listings = new ConcurrentHashMap<>();
+  private final boolean sellDuringOutages;
+  private final Map<Address, OracleState> states = new ConcurrentHashMap<>();
   private final Set<Address> asking = ConcurrentHashMap.newKeySet();
   private volatile Optional<Committee> committee = Optional.empty();
 
-  OracleCoverage(Context context, Executor executor, int spareOracles) {
-    this.spareOracles = spareOracles;
+  OracleCoverage(Context context, Executor executor, InferenceConfig config) {
+    this.spareOracles = config.spareOracles();
+    this.sellDuringOutages = config.sellDuringOutages();
     this.context = context;
     this.executor = executor;
   }
@@ -82,8 +60,9 @@ final class OracleCoverage {
   private void ask(Committee current, Address oracle) {
     try {
       AuditedModels audited = context.oracles().models(current, oracle);
-      listings.put(oracle, new Listing(audited, context.monotonicMs()));
+      states.put(oracle, state(oracle).answered(new OracleListing(audited, context.monotonicMs())));
     } catch (PortException e) {
+      states.put(oracle, state(oracle).failed(e));
       LOG.debug("Failed to list an oracle's models: {}", e.getMessage());
     } finally {
       asking.remove(oracle);
@@ -101,18 +80,19 @@ final class OracleCoverage {
         listingsOf(current, model).filter(listing -> !listing.audited().getOutOfGas()).count();
     if (loaded < current.quorum()) {
       return Optional.of(
-          "Only %d of the %d required oracles have loaded the model."
-              .formatted(loaded, required(current)));
+          "Only %d of the %d required oracles have loaded the model. Ask the operators of %s, unless only this machine cannot reach them."
+              .formatted(loaded, required(current), lacking(current, model)));
     }
-    if (loaded < required(current)) {
+    if (withSpares(model, listing -> listing.rules(model)).isEmpty()) {
       return Optional.of(
           ("Only %d oracles list the model, and inference.spareOracles requires %d. The oracles %s"
-                  + " are unreachable, have not loaded it, or their engine is down. Ask their operators, or lower that setting.")
-              .formatted(loaded, required(current), lacking(current, model)));
+                  + " are unreachable, have not loaded it, or their engine is down. Ask their operators, or lower that setting.%s")
+              .formatted(loaded, required(current), lacking(current, model),
+                  sellDuringOutages ? "" : " To sell while they are down, set inference.sellDuringOutages."));
     }
     return funded < current.quorum()
         ? Optional.of(
-            "Only %d of the %d required oracles have gas.".formatted(funded, current.quorum()))
+            "Only %d of the %d required oracles have gas. Their operators must refill them.".formatted(funded, current.quorum()))
         : Optional.empty();
   }
 
@@ -131,15 +111,15 @@ final class OracleCoverage {
    * oracles too, because the others do not re-run such requests.
    */
   int rules(Bytes32 model) {
-    Function<Listing, Integer> rules = listing -> listing.rules(model);
-    return reachedBy(this::required, model, rules)
+    Function<OracleListing, Integer> rules = listing -> listing.rules(model);
+    return withSpares(model, rules)
         .filter(version -> version >= InferenceRules.RATIOS)
         .orElseGet(() -> Math.min(agreed(model, rules).orElse(0), InferenceRules.VERSION));
   }
 
   /** The longest prompt and answer that the required number of oracles can audit. */
   int contextTokens(Bytes32 model) {
-    return reachedBy(this::required, model, listing -> listing.contextTokens(model))
+    return withSpares(model, listing -> listing.contextTokens(model))
         .or(() -> agreed(model, listing -> listing.contextTokens(model)))
         .orElse(Integer.MAX_VALUE);
   }
@@ -159,28 +139,47 @@ final class OracleCoverage {
   }
 
   /** The largest value that 2f+1 oracles with the model reach. */
-  private <T extends Comparable<T>> Optional<T> agreed(Bytes32 model, Function<Listing, T> value) {
-    return reachedBy(Committee::quorum, model, value);
+  private <T extends Comparable<T>> Optional<T> agreed(Bytes32 model, Function<OracleListing, T> value) {
+    return committee.flatMap(current -> reachedBy(current.quorum(), listingsOf(current, model).map(value)));
   }
 
-  private <T extends Comparable<T>> Optional<T> reachedBy(
-      ToIntFunction<Committee> count, Bytes32 model, Function<Listing, T> value) {
-    return committee.flatMap(current ->
-        listingsOf(current, model)
-            .map(value)
-            .sorted(Comparator.reverseOrder())
-            .skip(count.applyAsInt(current) - 1L)
-            .findFirst());
+  /** The largest value that the spare oracles reach too. Empty if there are too few. */
+  private Optional<Integer> withSpares(Bytes32 model, Function<OracleListing, Integer> value) {
+    Optional<Integer> counted =
+        committee.flatMap(current ->
+            reachedBy(required(current),
+                current.keys().stream().flatMap(key -> support(state(key), model, value).stream())));
+    return counted.flatMap(most -> agreed(model, value).map(quorum -> Math.min(most, quorum)));
   }
 
-  private Stream<Listing> listingsOf(Committee current, Bytes32 model) {
+  /**
+   * An oracle that is down is a spare, because it signs a penalty for these sales only after its own
+   * re-run. Its known limits stay, so that the offer does not change.
+   */
+  private Optional<Integer> support(OracleState oracle, Bytes32 model, Function<OracleListing, Integer> value) {
+    long oldestMs = context.monotonicMs() - VALID_MS;
+    Optional<Integer> stated = oracle.since(oldestMs).filter(last -> last.has(model)).map(value);
+    if (stated.isPresent() || !sellDuringOutages || !oracle.isDownFor(model, oldestMs)) {
+      return stated;
+    }
+    return Optional.of(oracle.beforeOutage().filter(last -> last.has(model)).map(value).orElse(Integer.MAX_VALUE));
+  }
+
+  private static <T extends Comparable<T>> Optional<T> reachedBy(int count, Stream<T> values) {
+    return values.sorted(Comparator.reverseOrder()).skip(count - 1L).findFirst();
+  }
+
+  private Stream<OracleListing> listingsOf(Committee current, Bytes32 model) {
     return current.keys().stream()
         .flatMap(oracle -> listing(oracle, VALID_MS).stream())
         .filter(listing -> listing.has(model));
   }
 
-  private Optional<Listing> listing(Address oracle, long ageMaxMs) {
-    return Optional.ofNullable(listings.get(oracle))
-        .filter(listing -> context.monotonicMs() - listing.readAtMs() <= ageMaxMs);
+  private Optional<OracleListing> listing(Address oracle, long ageMaxMs) {
+    return state(oracle).since(context.monotonicMs() - ageMaxMs);
+  }
+
+  private OracleState state(Address oracle) {
+    return states.getOrDefault(oracle, OracleState.UNASKED);
   }
 }

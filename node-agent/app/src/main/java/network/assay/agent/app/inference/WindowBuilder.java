@@ -14,6 +14,7 @@ import network.assay.agent.app.inference.journal.InferenceJournal;
 import network.assay.agent.app.inference.journal.ServedResponse;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.contracts.protocol.inference.Windows;
@@ -80,13 +81,20 @@ final class WindowBuilder {
         batches.values().stream().flatMap(batch -> batch.responses.stream()).toList());
   }
 
+  /** The gas that it will take to claim them. */
+  synchronized long gasOwed(long callGas) {
+    return batches.values().stream()
+        .mapToLong(batch -> ClaimGas.commit(callGas, batch.sessions.size()) + ClaimGas.release(callGas))
+        .sum();
+  }
+
   synchronized boolean isEmpty() {
     return batches.isEmpty();
   }
 
   private synchronized void reload() {
-    batches.clear();
     List<ServedResponse> unclaimed = context.journal().unclaimed();
+    batches.clear();
     unclaimed.forEach(this::collect);
     runs.replace(unclaimed);
   }
@@ -163,8 +171,8 @@ final class WindowBuilder {
       }
     }
     if (!lost.isEmpty()) {
-      context.journal().writeOff(lost);
-      LOG.warn("{} responses can no longer be charged.", lost.size());
+      context.journal().writeOff(lost, context.view().timeS());
+      LOG.warn("{} responses can no longer be charged, which loses {}.", lost.size(), Units.dollars(ServedResponse.pay(lost)));
     }
     if (!chosen.isEmpty()) {
       InferenceWindow plain =

@@ -38,12 +38,13 @@ final class WindowClaim {
   private final InferenceWindow window;
   private final Bytes32 id;
   private final Runnable dissolve;
-  private final AuditFailures failures;
+  private final WindowLosses losses;
   private final PrecisionGuard guard;
   private volatile @Nullable Openings openings;
   private volatile Optional<String> refusal = Optional.empty();
   private List<Bytes32> demanded = List.of();
-  private @Nullable BigInteger explainedPay;
+  private volatile Optional<OverdueWindow> overdue = Optional.empty();
+  private volatile int sessions;
   private volatile BigInteger heldPay = BigInteger.ZERO;
   private volatile boolean committed;
 
@@ -56,13 +57,13 @@ final class WindowClaim {
       AuditFailures failures,
       PrecisionGuard guard,
       Runnable dissolve) {
-    this.failures = failures;
     this.guard = guard;
     this.context = context;
     this.certifier = certifier;
     this.executor = executor;
     this.window = window;
     this.id = window.digest(context.domain());
+    this.losses = new WindowLosses(context, failures, id, window.model());
     this.dissolve = dissolve;
   }
 
@@ -81,9 +82,17 @@ final class WindowClaim {
     return committed ? BigInteger.ZERO : ServedResponse.pay(context.journal().responses(id));
   }
 
-  /** Why oracles did not certify this window at the last attempt, if it is for this model. */
+  long gasOwed(long callGas) {
+    return (committed ? 0 : ClaimGas.commit(callGas, sessions)) + ClaimGas.release(callGas);
+  }
+
+  Optional<OverdueWindow> overdue() {
+    return overdue;
+  }
+
+  /** Why the current committee did not certify this window, if it is for this model. */
   Optional<String> refusalFor(Bytes32 model) {
-    return refusal.filter(_ -> window.model().equals(model));
+    return refusal.filter(_ -> window.model().equals(model) && window.epoch() >= context.view().epoch());
   }
 
   /** Whether the window is committed and every oracle has received what it selected. */
@@ -112,8 +121,10 @@ final class WindowClaim {
     List<ServedResponse> responses = context.journal().responses(id);
     List<Charge> charges =
         Windows.charges(responses.stream().map(ServedResponse::response).toList());
+    sessions = charges.size();
     if (isLost(charges)) {
-      LOG.warn("Window {} stays unpaid because its sessions can no longer be charged.", id);
+      context.journal().expired().add(responses, context.market().timeS());
+      LOG.warn("Window {} stays unpaid because its sessions can no longer be charged, which loses {}.", id, Units.dollars(ServedResponse.pay(responses)));
       return finish();
     }
     try {
@@ -168,11 +179,13 @@ final class WindowClaim {
         context.market().demands(id).stream().map(InferenceState.Demand::seed).toList();
     openings(state, !seeds.equals(demanded)).deliver(seeds);
     demanded = seeds;
-    explainPay(state);
+    losses.explainPay(state);
     countFailures(state);
     long nowS = context.market().timeS();
     long dueS = nowS > state.holdUntil() ? context.market().releasableAfter(id) : state.holdUntil();
     long leftS = dueS + 1 - nowS;
+    long expectedS = OverdueWindow.dueS(state.committedAt(), context.params());
+    overdue = Optional.of(new OverdueWindow(id, expectedS, causeOfDelay(leftS))).filter(_ -> nowS > expectedS);
     if (leftS > 0) {
       return Collections.min(List.of(Duration.ofSeconds(leftS), pollInterval(context.params())));
     }
@@ -180,21 +193,15 @@ final class WindowClaim {
     return SOON;
   }
 
-  /** A failure's refund lowers the held pay, so the logs are searched only when that changes. */
-  private void explainPay(InferenceState.Window state) {
-    if (explainedPay == null) {
-      explainedPay =
-          context.journal().responses(id).stream()
-              .map(served -> served.response().amount())
-              .reduce(BigInteger.ZERO, BigInteger::add);
+  private OverdueWindow.Cause causeOfDelay(long leftS) {
+    if (leftS <= 0) {
+      return OverdueWindow.Cause.UNRELEASED;
     }
-    if (!explainedPay.equals(state.pay()) && outcome(state).isPresent()) {
-      explainedPay = state.pay();
-    }
+    return demanded.isEmpty() || isOpened() ? OverdueWindow.Cause.UNCLEARED : OverdueWindow.Cause.DEMANDED;
   }
 
   private Duration paid(InferenceState.Window state) {
-    outcome(state)
+    losses.outcome(state)
         .flatMap(Market.Outcome::paid)
         .ifPresent(paid ->
             LOG.info(
@@ -208,18 +215,6 @@ final class WindowClaim {
   private void countFailures(InferenceState.Window state) {
     Optional.ofNullable(openings)
         .ifPresent(opened -> guard.count(window.model(), id, state.committedAt(), opened));
-  }
-
-  /** Reports the window's failures. An endpoint that serves no logs must not hold up the pay. */
-  private Optional<Market.Outcome> outcome(InferenceState.Window state) {
-    try {
-      Market.Outcome outcome = context.market().outcome(id, state.committedAt());
-      failures.forfeited(window.model(), outcome.forfeits());
-      return Optional.of(outcome);
-    } catch (RuntimeException e) {
-      LOG.warn("The events of window {} cannot be read: {}", id, e.getMessage());
-      return Optional.empty();
-    }
   }
 
   /** A demand may mean that a reorganisation moved the commit, which changes the sample. */

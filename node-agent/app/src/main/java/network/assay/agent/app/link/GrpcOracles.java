@@ -85,7 +85,7 @@ public final class GrpcOracles implements Oracles, AutoCloseable {
               + oracle
               + " of epoch "
               + committee.epoch()
-              + " has no address in this agent's configuration");
+              + " has no address in this agent's configuration or the network's description");
     }
     return open.computeIfAbsent(
         new Peer(endpoint, committee.pins().get(index)),

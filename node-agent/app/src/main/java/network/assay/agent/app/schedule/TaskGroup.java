@@ -91,7 +91,8 @@ public final class TaskGroup implements Executor, AutoCloseable {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (PortException | RuntimeException e) {
+    } catch (PortException | RuntimeException | Error e) {
+      // A task that ended after a lack of memory would leave its work undone, and health UP.
       report(activity, e);
       Duration pause = Collections.min(List.of(retry, retryMax));
       after(pause, () -> round(activity, step, pause.multipliedBy(2), retryMax));
@@ -114,7 +115,7 @@ public final class TaskGroup implements Executor, AutoCloseable {
     }
   }
 
-  private void report(String activity, Exception failure) {
+  private void report(String activity, Throwable failure) {
     String message = "Failed to " + activity + ": " + failure.getMessage();
     if (!message.equals(failures.put(activity, message)) && !threads.isShutdown()) {
       LOG.warn("{}", message);

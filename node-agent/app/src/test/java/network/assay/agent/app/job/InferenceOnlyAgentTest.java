@@ -1,6 +1,7 @@
 package network.assay.agent.app.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -15,13 +16,29 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import network.assay.agent.app.AgentCommand;
 import network.assay.agent.app.AgentNode;
 import network.assay.agent.app.AgentSettings;
 import network.assay.agent.app.LoadedAgent;
 import network.assay.agent.app.MonitoringFilesTest;
+import network.assay.agent.app.chain.Onboarding;
+import network.assay.agent.app.inference.ContractMarket;
+import network.assay.contracts.client.assay.AssayErrors;
+import network.assay.contracts.client.send.SenderConfig;
+import network.assay.contracts.client.send.TransactionSender;
+import network.assay.contracts.client.sign.KeySigner;
+import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.contracts.protocol.inference.InferenceWindow;
+import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.contracts.protocol.inference.WindowAck;
+import network.assay.contracts.protocol.inference.Windows;
+import network.assay.contracts.service.LoopbackPorts;
 import network.assay.contracts.service.NodeCertificate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,6 +100,72 @@ class InferenceOnlyAgentTest {
             "{\"models\": [\"a/b\"], \"inputPrice\": 1, \"outputPrice\": 2, \"reserve\": "
                 + RESERVE
                 + "}"));
+  }
+
+  /** Commits a window whose session does not exist. Nobody clears it. */
+  private static Bytes32 commit(ContractMarket market, Address device) throws Exception {
+    Bytes32 any = Keccak.hashUtf8("any");
+    var responses = List.of(new InferenceResponse(any, any, any, any, 1, 1, BigInteger.ONE, BigInteger.ZERO));
+    InferenceWindow window = Windows.of(device, any, 1, Bytes32.ZERO, responses);
+    Bytes32 id = window.digest(market.domain());
+    SortedMap<Address, SignedMessage<WindowAck>> certificate = new TreeMap<>();
+    for (int i = 0; i < 3; i++) {
+      var key = FakeNet.key("oracle " + i);
+      var ack = new WindowAck(id, Keccak.hashUtf8("seed " + i));
+      certificate.put(key.address(), new SignedMessage<>(ack, ack.sign(market.domain(), key)));
+    }
+    assertThat(market.isCommitting(id)).isFalse();
+    market.commit(window, Windows.charges(responses), certificate);
+    return id;
+  }
+
+  private Bytes32 commitAfterARefill(AnvilMarket chain, LoadedAgent config) throws Exception {
+    var rpc = chain.contracts.rpc();
+    Address device = config.deviceKey().address();
+    try (var store = SqliteStore.open(folder.resolve("device.db"));
+        var sender = new TransactionSender(rpc, KeySigner.of(config.deviceKey()), store, SenderConfig.standard(), AssayErrors.reasons())) {
+      sender.start();
+      await().atMost(TIMEOUT).until(() -> sender.gas().isPresent());
+      var onboarding = new Onboarding(chain.contracts, sender, config.deviceKey(), config.provider());
+      var market = new ContractMarket(rpc, chain.contracts, sender, onboarding);
+      assertThatThrownBy(() -> commit(market, device)).hasMessageContaining("waits for ETH");
+      chain.anvil.fund(device);
+      Bytes32 id = commit(market, device);
+      assertThat(market.chargedSessions(id, market.window(id).committedAt())).isEmpty();
+      return id;
+    }
+  }
+
+  @Test
+  void anUnfundedCommitIsNotQueuedAndOldHeldPayIsShown() throws Exception {
+    List<NodeCertificate> certificates = NetServers.certificates();
+    FakeNet net = new FakeNet(new WordRuntime(), WordRuntime.MODEL);
+    try (AnvilMarket market = new AnvilMarket(folder, net.committee.keys(), NetServers.oraclePins(certificates));
+        NetServers servers = new NetServers(net, certificates)) {
+      BigInteger bond = market.contracts.inference().params().bond();
+      LoadedAgent config = config(market, servers, certificates.get(4).pin(), bond);
+      market.anvil.fund(config.provider());
+      market.giveTokens(config.provider(), bond.longValueExact() + RESERVE);
+      try (AgentNode node = AgentNode.start(config)) {
+        awaitStatus(node, "inference member");
+      }
+      Bytes32 window = commitAfterARefill(market, config);
+
+      market.anvil.ask("evm_increaseTime", Duration.ofDays(5).toSeconds());
+      market.anvil.ask("evm_mine");
+
+      assertThat(earnings(market)).contains(window.hex());
+    }
+  }
+
+  private String earnings(AnvilMarket market) throws IOException {
+    Path file = folder.resolve("agent.json");
+    Files.writeString(file, Files.readString(file).replace("http://127.0.0.1:8545", market.url().toString())
+        .replace("\"healthPort\": 7371", "\"healthPort\": " + LoopbackPorts.reserve()));
+    StringWriter out = new StringWriter();
+    PrintWriter writer = new PrintWriter(out, true);
+    AgentCommand.execute(writer, writer, "agent", "earnings", "--json", "--config=" + file);
+    return out.toString();
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
-import network.assay.agent.app.schedule.TaskGroup;
 import org.junit.jupiter.api.Test;
 
 class TaskGroupTest {

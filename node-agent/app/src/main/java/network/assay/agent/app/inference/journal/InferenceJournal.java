@@ -67,6 +67,7 @@ public final class InferenceJournal {
       " AND id NOT IN (SELECT base FROM content WHERE base IS NOT NULL)";
 
   private final JdbcStore db;
+  private final ExpiredPay expired;
 
   /**
    * A response to store.
@@ -79,6 +80,7 @@ public final class InferenceJournal {
   public InferenceJournal(Store store) {
     this.db = new JdbcStore(store);
     store.migrate("agent_inference", SCHEMA);
+    this.expired = new ExpiredPay(store);
     // Deleted prompts must not linger in the file's free pages.
     var _ = db.list("PRAGMA secure_delete=ON", (row, _) -> row.getInt(1));
   }
@@ -206,8 +208,12 @@ public final class InferenceJournal {
   }
 
   /** Gives up responses that can no longer be charged. */
-  public void writeOff(List<ServedResponse> responses) {
-    db.transaction(tx -> assign(tx, "", responses));
+  public void writeOff(List<ServedResponse> responses, long timeS) {
+    expired.add(responses, timeS, tx -> assign(tx, "", responses));
+  }
+
+  public ExpiredPay expired() {
+    return expired;
   }
 
   private static int assign(JdbcClient tx, String claim, List<ServedResponse> responses) {

@@ -1,0 +1,50 @@
+package network.assay.agent.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.math.BigInteger;
+import java.util.Optional;
+import network.assay.contracts.client.HealthReading;
+import network.assay.contracts.client.internal.GasOutlook;
+import network.assay.contracts.protocol.Address;
+import org.junit.jupiter.api.Test;
+
+class SalesGateTest {
+  private static final long CALL_WEI = 1_000;
+
+  private BigInteger balanceWei = BigInteger.valueOf(100 * CALL_WEI);
+  private HealthReading disk = HealthReading.up("");
+  private final SalesGate gate = new SalesGate(this::outlook, () -> disk, 1);
+
+  private Optional<GasOutlook> outlook() {
+    return Optional.of(new GasOutlook(Address.ZERO, balanceWei, BigInteger.ZERO, BigInteger.ONE, CALL_WEI, BigInteger.valueOf(CALL_WEI)));
+  }
+
+  private boolean sells() {
+    gate.refresh();
+    return gate.obstacle().isEmpty();
+  }
+
+  @Test
+  void theWarningComesBeforeTheStopAndItsAmountCoversOpenClaims() {
+    gate.reserve(callGas -> 94 * callGas);
+    assertThat(sells()).isTrue();
+    assertThat(gate.gas().orElseThrow().health().isUp()).isFalse();
+
+    gate.reserve(callGas -> 500 * callGas);
+    assertThat(sells()).isFalse();
+
+    balanceWei = balanceWei.add(gate.gas().orElseThrow().topUpWei());
+    assertThat(sells()).isTrue();
+    assertThat(gate.gas().orElseThrow().health().isUp()).isTrue();
+  }
+
+  @Test
+  void aFullDiskPausesSales() {
+    disk = HealthReading.degraded("The disk is full.");
+    assertThat(sells()).isFalse();
+
+    disk = HealthReading.up("");
+    assertThat(sells()).isTrue();
+  }
+}
