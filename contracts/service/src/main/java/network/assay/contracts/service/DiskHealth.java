@@ -24,14 +24,21 @@ public final class DiskHealth implements Supplier<HealthReading> {
     this.freeMibMin = freeMibMin;
   }
 
-  @Override
-  public HealthReading get() {
-    // Free space does not show a quota, a lack of inodes or a read-only mount. A write does.
+  /** Free space does not show a quota, a lack of inodes or a read-only mount. A write does. */
+  public boolean canWrite() {
     Path probe = folder.resolve(".write-test-" + UUID.randomUUID());
     try (OutputStream out =
         Files.newOutputStream(probe, StandardOpenOption.CREATE_NEW, StandardOpenOption.DELETE_ON_CLOSE)) {
       out.write(0);
+      return true;
     } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public HealthReading get() {
+    if (!canWrite()) {
       return HealthReading.degraded(
           "Cannot write to the data folder. Free some disk space, and check its permissions.");
     }

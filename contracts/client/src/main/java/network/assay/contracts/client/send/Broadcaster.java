@@ -80,12 +80,12 @@ final class Broadcaster {
     this.balance = balance;
   }
 
-  /** What keeps a transaction of this round from being mined. */
+  /** What keeps a transaction from being mined. */
   @Nullable String trouble() {
     return trouble;
   }
 
-  /** The most that this round's transactions can cost. */
+  /** The most that the unmined transactions can cost. */
   BigInteger unminedWei() {
     return unminedWei;
   }
