@@ -109,11 +109,6 @@ public final class InferenceAudits implements AutoCloseable {
     return markets.stream().flatMap(market -> market.overdue.all()).toList();
   }
 
-  /** Records that agents cannot use this oracle at the moment. Does not wait. */
-  public void noteOutage() {
-    downtime.noteOutage();
-  }
-
   /** Asks the other members, which takes up to five seconds. */
   public StopCost stopCost() {
     long windows = markets.stream().mapToLong(market -> market.windows.awaitingReport()).sum();
