@@ -118,6 +118,7 @@ public final class StandInSeller implements AutoCloseable {
             Optional.of(1L),
             BigInteger.ZERO,
             0,
+            false,
             false);
     InferenceService.Host host =
         new InferenceService.Host(
@@ -131,6 +132,7 @@ public final class StandInSeller implements AutoCloseable {
             Tee.none(),
             new SystemClock(),
             () -> false,
+            Optional::empty,
             Optional.empty());
     ContractMarket contracts =
         new ContractMarket(devnet.rpc(), devnet.contracts(), sender, onboarding);

@@ -64,7 +64,7 @@ class InferenceUpgradeTest {
   void everyBalanceIsAccountedFor(
       String commit, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
     try (ReleasedNetwork network = deploy(commit, folder)) {
-      removeLaterSettings("cachedPrice", "spareOracles");
+      removeLaterSettings("cachedPrice", "spareOracles", "sellDuringOutages");
       Path newBook = network.upgradeFully();
       assertThat(network.doctorNotes(newBook)).anyMatch(note -> note.contains("retire-inference"));
       IntStream.range(0, 4)
@@ -86,7 +86,7 @@ class InferenceUpgradeTest {
   void release040TradesOnItsOwnMarket(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
       throws Exception {
     try (ReleasedNetwork network = deploy(Release.FOURTH, folder)) {
-      removeLaterSettings("spareOracles");
+      removeLaterSettings("spareOracles", "sellDuringOutages");
       tradeWithoutAnUpgrade(network);
     }
   }
