@@ -13,13 +13,13 @@ record Event(Role role, Kind kind) {
 
   enum Kind {
     STOP("Gone"),
-    NO_GAS(".*Gas.*"),
+    NO_GAS("OutOfGas"),
     // A service that cannot write may exit.
-    FULL_DISK("Disk.*|Down|Gone"),
-    LOST_ENDPOINT("Endpoint.*"),
-    LOST_SIGNER("Signer.*|Gone"),
+    FULL_DISK("DiskLow|Down|Gone"),
+    LOST_ENDPOINT("EndpointDown"),
+    LOST_SIGNER("SignerFails|Gone"),
     /** The team publishes the new address a day later. */
-    MOVE("Address.*|Unreachable"),
+    MOVE("AddressUnreachable"),
     /** The new member waits a day for its seat. */
     ROTATION("Degraded");
 
