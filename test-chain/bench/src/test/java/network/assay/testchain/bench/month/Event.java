@@ -20,8 +20,8 @@ record Event(Role role, Kind kind) {
     LOST_SIGNER("SignerFails|Gone"),
     /** The team publishes the new address a day later. */
     MOVE("AddressUnreachable"),
-    /** The new member waits a day for its seat. */
-    ROTATION("Degraded");
+    /** It takes effect a day after its proposal. */
+    ROTATION("SeatChanged");
 
     private final String alerts;
 

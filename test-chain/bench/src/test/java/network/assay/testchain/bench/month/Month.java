@@ -58,13 +58,17 @@ final class Month {
     trade(this::awaitHealth);
     awaitHealth();
     pass(EVENING);
+    operators.topUpGas();
     alerts.expectNone(quietFrom, machines.ahead());
   }
 
   private void eventDay(List<Event> events) throws IOException {
     Duration morning = machines.ahead();
-    // The event finds answers that are not claimed yet.
     await("chats before the event", () -> buyers.chat(RECOVERY_TIME));
+    // The event finds these answers unclaimed, or committed and not yet cleared.
+    if (day() % 3 == 0) {
+      commit();
+    }
     List<Operators.Started> started = new ArrayList<>();
     for (Event event : events) {
       started.add(operators.start(event));
@@ -79,7 +83,7 @@ final class Month {
     pass(EVENING);
     Waiting.pause(PAUSE);
     for (Operators.Started each : started) {
-      alerts.expect(each.event().alerts(), each.node(), morning, machines.ahead());
+      alerts.expect(each.event().alerts(), each.node(), morning, machines.ahead().plus(HOUR));
       each.end().run();
     }
   }
@@ -88,9 +92,7 @@ final class Month {
   private void trade(Runnable beforeMove) {
     await("sales", () -> buyers.chat(RECOVERY_TIME) && buyers.runJob(RECOVERY_TIME));
     beforeMove.run();
-    long earlierWindows = payments.chargedWindows();
-    pass(HOUR);
-    await("the commit", () -> payments.chargedWindows() > earlierWindows);
+    commit();
     Waiting.pause(PAUSE);
     await("the audits", this::areAuditsDone);
     beforeMove.run();
@@ -99,6 +101,12 @@ final class Month {
     beforeMove.run();
     pass(VOTE);
     await("the pay", payments::areAllMade);
+  }
+
+  private void commit() {
+    long earlierWindows = payments.chargedWindows();
+    pass(HOUR);
+    await("the commit", () -> payments.chargedWindows() > earlierWindows);
   }
 
   /** Whatever is sold now must harm nobody. */

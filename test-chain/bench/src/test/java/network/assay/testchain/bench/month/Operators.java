@@ -1,6 +1,7 @@
 package network.assay.testchain.bench.month;
 
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -133,12 +134,20 @@ final class Operators implements AutoCloseable {
     return node.process::startAgain;
   }
 
+  /** The refill is exactly what the node advises. */
   private Runnable takeGas(Node node) {
-    GasChain chain = new GasChain(network.team().chain(), http);
-    String account = node.gasAccount.hex();
-    String balance = chain.ask("eth_getBalance", account, "latest").asString();
-    chain.ask("anvil_setBalance", account, "0x0");
-    return () -> chain.ask("anvil_setBalance", account, balance);
+    setGas(node, 0);
+    return () -> setGas(node, node.metric("gas_top_up_eth"));
+  }
+
+  /** The advised amount lasts only two weeks. */
+  void topUpGas() {
+    affected.values().forEach(node -> setGas(node, 1));
+  }
+
+  private void setGas(Node node, double eth) {
+    String wei = "0x" + BigDecimal.valueOf(eth).movePointRight(18).toBigInteger().toString(16);
+    new GasChain(network.team().chain(), http).ask("anvil_setBalance", node.gasAccount.hex(), wei);
   }
 
   private Runnable fillDisk(Node node) {
