@@ -19,7 +19,7 @@ public final class DiskHealth implements Supplier<HealthReading> {
     this(folder, FREE_MIB_MIN);
   }
 
-  DiskHealth(Path folder, long freeMibMin) {
+  public DiskHealth(Path folder, long freeMibMin) {
     this.folder = folder;
     this.freeMibMin = freeMibMin;
   }

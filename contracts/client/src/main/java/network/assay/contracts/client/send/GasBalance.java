@@ -14,7 +14,10 @@ import network.assay.contracts.protocol.Address;
  */
 final class GasBalance {
   private static final Duration REUSE = Duration.ofMinutes(5);
-  private static final Duration REUSE_WHILE_LOW = Duration.ofSeconds(30);
+  private static final Duration REUSE_WHILE_LOW = Duration.ofMinutes(1);
+
+  /** Below this many calls, a role that keeps a reserve may be waiting for a refill. */
+  private static final int LOW_CALLS = 50;
 
   private final RpcEndpoints rpc;
   private final Address account;
@@ -39,7 +42,8 @@ final class GasBalance {
   }
 
   boolean isStale() {
-    return isOlder(readAtMs, outlook.filter(GasOutlook::isLow).isPresent() ? REUSE_WHILE_LOW : REUSE);
+    boolean isLow = outlook.filter(gas -> gas.isLow() || !gas.affords(LOW_CALLS * callGas)).isPresent();
+    return isOlder(readAtMs, isLow ? REUSE_WHILE_LOW : REUSE);
   }
 
   /** Makes the next use read the balance again. */
