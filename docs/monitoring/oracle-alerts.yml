@@ -109,11 +109,11 @@ groups:
           summary: "This node sees no new blocks, or its clock is wrong"
           runbook_url: docs/operate/oracle-handbook.md#a-connection-fails
       - alert: OracleDiskLow
-        expr: assay_oracle_data_free_bytes < 2e9
+        expr: assay_oracle_data_free_bytes < 2e9 or ignoring (component) assay_oracle_component_health{component="disk"} < 2
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "Less than 2 GB are free: a node that cannot write stops"
+          summary: "Less than 2 GB are free, or writes fail: a node that cannot write stops"
           runbook_url: docs/operate/oracle-handbook.md#the-node-is-unhealthy
       - alert: OracleAuditsBehind
         expr: assay_oracle_inference_lag_seconds > 3600

@@ -66,7 +66,7 @@ class OracleApplication {
             new Metrics(registry));
     models.ifPresent(loader -> engine.watch("models", loader::health));
     engine.watch("account", resources.account()::health);
-    engine.watch("rpc", resources.rpc()::health);
+    warn(engine, "rpc", resources.rpc()::health);
     engine.watch("appeals", resources.appeals()::health);
     if (resources.parts().store() instanceof SharedStore shared) {
       shared.holdWhile(engine::isDeciding);
@@ -86,7 +86,7 @@ class OracleApplication {
     // A pair's store is elsewhere, so nothing may have created the folder yet.
     DiskHealth disk = new DiskHealth(Files.createDirectories(config.dataFolder()));
     Watchdog watchdog = new Watchdog(signer, disk, engine::isDeciding);
-    engine.watch("disk", watchdog::diskHealth);
+    warn(engine, "disk", watchdog::diskHealth);
     engine.watch("signer", signer::health);
     signer.onError(() -> engine.metrics().count("signer_errors"));
     return watchdog;
@@ -100,22 +100,22 @@ class OracleApplication {
   @Bean
   PeerMonitor peerMonitor(OracleEngine engine) {
     PeerMonitor peers = new PeerMonitor(resources.addresses(), engine.inside().links(), resources.parts().chain());
-    watchReachability(engine, "peers", peers::health);
+    warn(engine, "peers", peers::health);
     engine.metrics().gauge("peers_missing", () -> peers.missing().size());
     return peers;
   }
 
   @Bean
   PublishedAddress publishedAddress(OracleEngine engine) {
-    watchReachability(engine, "address", resources.published()::health);
+    warn(engine, "address", resources.published()::health);
     return resources.published();
   }
 
   /**
-   * A pair's load balancer may route by {@code /health}. It would cut off the active node for another
-   * oracle's outage, and never restore an address that does not answer. So a pair only raises alerts.
+   * Watches a fault with which the node keeps working. On a pair it only raises an alert, because a
+   * load balancer that routes by {@code /health} would cut off the active node.
    */
-  private void watchReachability(OracleEngine engine, String name, Supplier<HealthReading> reading) {
+  private void warn(OracleEngine engine, String name, Supplier<HealthReading> reading) {
     if (resources.isOneOfTwo()) {
       engine.metrics().shared().component(name, reading);
     } else {

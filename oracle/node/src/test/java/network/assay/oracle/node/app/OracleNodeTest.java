@@ -21,6 +21,7 @@ import network.assay.contracts.service.Json;
 import network.assay.contracts.service.LoopbackPorts;
 import network.assay.contracts.service.spring.ServiceStartException;
 import network.assay.oracle.node.config.OracleConfig;
+import network.assay.oracle.node.preflight.Preflight;
 import network.assay.oracle.node.store.Jdbc;
 import network.assay.oracle.node.store.SharedStore;
 import network.assay.oracle.node.testing.TestPostgres;
@@ -169,6 +170,10 @@ class OracleNodeTest {
       }
       try (OracleNode _ = standby.get(3, TimeUnit.MINUTES)) {
         Await.until("ready", () -> get(port, READINESS).startsWith("200"));
+        assertThat(get(port, "/metrics")).contains("{component=\"peers\"} 1.0");
+        assertThat(get(port, "/health")).doesNotContain("No connection to oracle");
+        assertThat(Preflight.beforeStart(config, false))
+            .anyMatch(finding -> finding.found().equals("up to date with the chain"));
       }
     }
   }
