@@ -113,3 +113,27 @@ tests:
             exp_annotations:
               summary: "Responses were not claimed in time, and their pay is lost"
               runbook_url: docs/provide/alerts.md#pay-has-expired
+  - interval: 1m
+    input_series:
+      - {series: 'assay_agent_health{instance="a", component="rpc"}', values: '2x9 1x20'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: AgentEndpointDown, exp_alerts: []}
+      - eval_time: 20m
+        alertname: AgentEndpointDown
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a, component: rpc}
+            exp_annotations:
+              summary: "An RPC endpoint fails; /health names it"
+              runbook_url: docs/provide/alerts.md#an-endpoint-is-down
+  - interval: 1m
+    input_series:
+      - {series: 'assay_agent_health{instance="a", component="disk"}', values: '2x9 1x20'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: AgentDiskLow, exp_alerts: []}
+      - eval_time: 20m
+        alertname: AgentDiskLow
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a, component: disk}
+            exp_annotations:
+              summary: "The data folder is nearly full, or cannot be written"
+              runbook_url: docs/provide/alerts.md#the-disk-is-full

@@ -82,3 +82,17 @@ groups:
         annotations:
           summary: "Responses were not claimed in time, and their pay is lost"
           runbook_url: docs/provide/alerts.md#pay-has-expired
+      - alert: AgentEndpointDown
+        expr: assay_agent_health{component="rpc"} < 2
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "An RPC endpoint fails; /health names it"
+          runbook_url: docs/provide/alerts.md#an-endpoint-is-down
+      - alert: AgentDiskLow
+        expr: assay_agent_health{component="disk"} < 2
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The data folder is nearly full, or cannot be written"
+          runbook_url: docs/provide/alerts.md#the-disk-is-full

@@ -308,13 +308,13 @@ class AgentConfiguration {
 
   @Bean
   NetworkAddresses addresses(AgentSettings settings, AssayContracts contracts) {
-    var pins = contracts.rpc().watch(List.of(contracts.deployment().committee()), new CommitteePins(contracts.committee()));
+    var pins = contracts.rpc().watch(List.of(contracts.deployment().committee()), new CommitteePins(contracts));
     return new NetworkAddresses(settings, pins, OracleProbe::dial);
   }
 
   @Bean
   SalesGate salesGate(AgentSettings settings, TransactionSender sender) {
-    return new SalesGate(sender::gas, new DiskHealth(settings.dataFolder(), SalesGate.FREE_MIB_MIN), settings.offer().concurrentMax());
+    return new SalesGate(sender::gas, settings.dataFolder(), settings.offer().concurrentMax());
   }
 
   /** The committee can rotate while the agent runs. */

@@ -1,11 +1,12 @@
 package network.assay.agent.app;
 
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
-import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.internal.GasOutlook;
+import network.assay.contracts.service.DiskHealth;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -13,7 +14,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 /** Stops sales while the agent could not store its work, or pay the gas to claim it. */
 final class SalesGate {
   /** A full disk would be noticed only after an answer has been streamed. */
-  static final long FREE_MIB_MIN = 16;
+  private static final long FREE_MIB_MIN = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(SalesGate.class);
 
@@ -23,14 +24,14 @@ final class SalesGate {
   private static final int JOBS_PER_CALL = 2;
 
   private final Supplier<Optional<GasOutlook>> account;
-  private final Supplier<HealthReading> disk;
+  private final Path dataFolder;
   private final int reservedCalls;
   private volatile LongUnaryOperator claimsGas = _ -> 0;
   private volatile Optional<String> obstacle = Optional.empty();
 
-  SalesGate(Supplier<Optional<GasOutlook>> account, Supplier<HealthReading> disk, int jobsMax) {
+  SalesGate(Supplier<Optional<GasOutlook>> account, Path dataFolder, int jobsMax) {
     this.account = account;
-    this.disk = disk;
+    this.dataFolder = dataFolder;
     this.reservedCalls = NEXT_CLAIM_CALLS + Math.ceilDiv(jobsMax, JOBS_PER_CALL);
     refresh();
   }
@@ -46,12 +47,19 @@ final class SalesGate {
         gas()
             .filter(GasOutlook::isShort)
             .map(gas -> "The gas balance cannot pay for further claims. " + gas.advice())
-            .or(() -> Optional.of(disk.get()).filter(reading -> !reading.isUp()).map(HealthReading::reason))
+            .or(this::diskObstacle)
             .map(why -> "Sales are paused. " + why);
     if (found.isPresent() != obstacle.isPresent()) {
       found.ifPresentOrElse(LOG::warn, () -> LOG.info("There is enough gas and disk space again."));
     }
     obstacle = found;
+  }
+
+  private Optional<String> diskObstacle() {
+    boolean hasRoom = (dataFolder.toFile().getUsableSpace() >> 20) >= FREE_MIB_MIN;
+    return hasRoom && new DiskHealth(dataFolder).canWrite()
+        ? Optional.empty()
+        : Optional.of("The data folder has less than " + FREE_MIB_MIN + " MiB free, or cannot be written.");
   }
 
   Optional<String> obstacle() {

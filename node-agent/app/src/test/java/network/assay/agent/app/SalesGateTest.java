@@ -2,19 +2,27 @@ package network.assay.agent.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
-import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.internal.GasOutlook;
 import network.assay.contracts.protocol.Address;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class SalesGateTest {
   private static final long CALL_WEI = 1_000;
 
   private BigInteger balanceWei = BigInteger.valueOf(100 * CALL_WEI);
-  private HealthReading disk = HealthReading.up("");
-  private final SalesGate gate = new SalesGate(this::outlook, () -> disk, 1);
+  private final Path folder;
+  private final SalesGate gate;
+
+  SalesGateTest(@TempDir Path folder) {
+    this.folder = folder;
+    this.gate = new SalesGate(this::outlook, folder, 1);
+  }
 
   private Optional<GasOutlook> outlook() {
     return Optional.of(new GasOutlook(Address.ZERO, balanceWei, BigInteger.ZERO, BigInteger.ONE, CALL_WEI, BigInteger.valueOf(CALL_WEI)));
@@ -40,11 +48,11 @@ class SalesGateTest {
   }
 
   @Test
-  void aFullDiskPausesSales() {
-    disk = HealthReading.degraded("The disk is full.");
+  void aFolderThatCannotBeWrittenPausesSales() throws IOException {
+    Files.delete(folder);
     assertThat(sells()).isFalse();
 
-    disk = HealthReading.up("");
+    Files.createDirectory(folder);
     assertThat(sells()).isTrue();
   }
 }

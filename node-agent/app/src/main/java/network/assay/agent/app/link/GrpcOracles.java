@@ -31,7 +31,7 @@ import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.TelemetryBatchMessage;
 import network.assay.contracts.wire.TelemetryNonceRequest;
 
-/** Oracles over gRPC: where they listen is configured, who they are stands on chain. */
+/** Oracles over gRPC: their addresses can change, and their TLS pins come from the chain. */
 public final class GrpcOracles implements Oracles, AutoCloseable {
   /** A little below what the wire allows (docs: 256 KiB). */
   private static final int CHUNK_BYTES = 192 * 1024;
