@@ -82,10 +82,15 @@ final class NetworkAddresses {
 
   private void follow(NetworkDescription latest) {
     stale = AddressOverride.find(coordinator.address(), configuredOracles, latest).stream().filter(this::isStale).toList();
-    agentEndpoint(latest)
-        .filter(next -> describedCoordinator.filter(next::equals).isEmpty())
-        .filter(next -> coordinator.address().isEmpty() && answers(next.address(), coordinator.pin()))
-        .ifPresent(next -> describedCoordinator = Optional.of(next));
+    if (coordinator.address().isEmpty()) {
+      agentEndpoint(latest).filter(this::hasMovedTo).ifPresent(next -> describedCoordinator = Optional.of(next));
+    }
+  }
+
+  /** As for an oracle, a description cannot replace an address that works. */
+  private boolean hasMovedTo(AgentEndpoint next) {
+    return describedCoordinator.filter(known -> known.equals(next) || answers(known.address(), coordinator.pin())).isEmpty()
+        && answers(next.address(), coordinator.pin());
   }
 
   private boolean isStale(AddressOverride override) {

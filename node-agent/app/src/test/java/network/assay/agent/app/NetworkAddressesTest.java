@@ -37,7 +37,7 @@ class NetworkAddressesTest {
   private static List<Address> members;
 
   @TempDir Path folder;
-  private Endpoint answering = OLD;
+  private List<Endpoint> answering = List.of(OLD);
 
   @BeforeAll
   static void deploy(@TempDir Path chain) throws IOException {
@@ -69,7 +69,7 @@ class NetworkAddressesTest {
   }
 
   private NetworkAddresses start(AgentSettings settings) {
-    return new NetworkAddresses(settings, () -> Map.of(members.getFirst(), PIN), (at, _) -> at.port() == answering.port());
+    return new NetworkAddresses(settings, () -> Map.of(members.getFirst(), PIN), (at, _) -> answering.contains(Endpoint.parse(at.toString())));
   }
 
   private static void assertUses(NetworkAddresses addresses, AgentSettings settings, Endpoint at) {
@@ -83,9 +83,10 @@ class NetworkAddressesTest {
     AgentSettings settings = init(Map.of());
     NetworkAddresses addresses = start(settings);
     Path published = publish(NEW);
+    answering = List.of(OLD, NEW);
     assertUses(addresses, settings, OLD);
 
-    answering = NEW;
+    answering = List.of(NEW);
     assertUses(addresses, settings, NEW);
 
     Files.delete(published);
@@ -102,7 +103,7 @@ class NetworkAddressesTest {
     assertUses(addresses, settings, OLD);
     assertThat(addresses.health().isUp()).as("a private route").isTrue();
 
-    answering = NEW;
+    answering = List.of(NEW);
 
     assertUses(addresses, settings, OLD);
     assertThat(addresses.health().isUp()).isFalse();

@@ -18,9 +18,12 @@ import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.internal.GasOutlook;
+import network.assay.contracts.client.rpc.CallRequest;
 import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.send.TransactionSender;
+import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
@@ -194,19 +197,26 @@ public final class ContractMarket implements Market {
       throws PortException, InterruptedException {
     String purpose = COMMIT + window.digest(domain()).hex();
     if (!transactions.isPending(purpose)) {
-      requireGas(charges.size());
+      requireGas(calls.commit(purpose, window, charges, certificate));
     }
     transactions.send(purpose, id -> calls.commit(id, window, charges, certificate));
   }
 
   /** An unfunded commit would be mined after the refill, even if it could then charge nothing. */
-  private void requireGas(int sessions) throws PortException {
-    GasOutlook gas = sender.gas().orElseThrow(() -> new PortException("The gas price is not known yet."));
-    BigInteger commitWei = gas.maxFeeWei().multiply(BigInteger.valueOf(ClaimGas.commit(gas.callGas(), sessions)));
-    // The outlook's balance can be minutes old.
-    BigInteger balanceWei = rpc.read("the gas balance", node -> node.balance(gas.account().hex()));
-    if (balanceWei.compareTo(gas.pendingWei().add(commitWei)) < 0) {
-      throw new PortException("The commit waits for ETH at " + gas.account() + ".");
+  private void requireGas(TxIntent commit) throws PortException {
+    String account = sender.address().hex();
+    var call = new CallRequest(account, domain().verifyingContract().hex(), commit.data(), BigInteger.ZERO, 0);
+    long gas;
+    try {
+      gas = rpc.read("the gas of a commit", node -> node.estimateGas(call));
+    } catch (RpcException.ErrorAnswer e) {
+      return; // The sender decodes the reason.
+    }
+    // A lower bound, so that no commit is held back that the sender could pay for.
+    BigInteger feeWei = sender.gas().map(GasOutlook::maxFeeWei).orElse(BigInteger.ONE);
+    BigInteger balanceWei = rpc.read("the gas balance", node -> node.balance(account));
+    if (balanceWei.compareTo(feeWei.multiply(BigInteger.valueOf(gas))) < 0) {
+      throw new PortException("The commit waits for ETH at " + account + ".");
     }
   }
 

@@ -145,11 +145,10 @@ final class OracleCoverage {
 
   /** The largest value that the spare oracles reach too. Empty if there are too few. */
   private Optional<Integer> withSpares(Bytes32 model, Function<OracleListing, Integer> value) {
-    Optional<Integer> counted =
-        committee.flatMap(current ->
-            reachedBy(required(current),
-                current.keys().stream().flatMap(key -> support(state(key), model, value).stream())));
-    return counted.flatMap(most -> agreed(model, value).map(quorum -> Math.min(most, quorum)));
+    return committee.flatMap(current -> {
+      Stream<Integer> values = current.keys().stream().flatMap(key -> support(state(key), model, value).stream());
+      return reachedBy(required(current), values).flatMap(most -> agreed(model, value).map(quorum -> Math.min(most, quorum)));
+    });
   }
 
   /**

@@ -129,7 +129,9 @@ class InferenceOnlyAgentTest {
       var onboarding = new Onboarding(chain.contracts, sender, config.deviceKey(), config.provider());
       var market = new ContractMarket(rpc, chain.contracts, sender, onboarding);
       assertThatThrownBy(() -> commit(market, device)).hasMessageContaining("waits for ETH");
-      chain.anvil.fund(device);
+      // Enough for this commit, but less than the estimate that pauses sales.
+      BigInteger wei = sender.gas().orElseThrow().maxFeeWei().multiply(BigInteger.valueOf(420_000));
+      chain.anvil.ask("anvil_setBalance", device.hex(), "0x" + wei.toString(16));
       Bytes32 id = commit(market, device);
       assertThat(market.chargedSessions(id, market.window(id).committedAt())).isEmpty();
       return id;
