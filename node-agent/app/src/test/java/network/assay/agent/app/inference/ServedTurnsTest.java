@@ -176,7 +176,7 @@ class ServedTurnsTest {
       assertThat(storedBytes(store)).isLessThan(whole / 20);
 
       journal.writeOff(
-          conversation.stream().limit(100).map(InferenceJournal.Addition::served).toList());
+          conversation.stream().limit(100).map(InferenceJournal.Addition::served).toList(), 0);
       journal.prune(Long.MAX_VALUE, Long.MAX_VALUE);
       assertThat(journal.content(conversation.get(95).served().response().request())).isEmpty();
       assertThat(conversation.subList(100, 200))
@@ -186,7 +186,7 @@ class ServedTurnsTest {
                   .orElseThrow()
                   .equals(turn.content()));
 
-      journal.writeOff(journal.unclaimed());
+      journal.writeOff(journal.unclaimed(), 0);
       journal.prune(Long.MAX_VALUE, 0);
       assertThat(storedBytes(store)).isZero();
     }
