@@ -74,6 +74,12 @@ class DoctorRemediesTest {
     return run(Stream.concat(Stream.of(("governance " + words).split(" ", -1)), files).toArray(String[]::new));
   }
 
+  private static void enact(String proposal) {
+    assertThat(governance(proposal)).endsWith("exit 0");
+    chain.pass(DELAY_S);
+    assertThat(governance(proposal + " --wait")).endsWith("exit 0");
+  }
+
   private static void send(Address from, TxIntent intent) {
     chain.as(from, intent.to().orElseThrow(), intent.data());
   }
@@ -105,7 +111,7 @@ class DoctorRemediesTest {
 
   @Test
   void anOverdueWindowIsNamedAndItsProposalWaitsOnlyOnce() {
-    assertThat(governance("propose set governance.timelockDelayS=" + DELAY_S + " --wait")).endsWith("exit 0");
+    enact("propose set governance.timelockDelayS=" + DELAY_S);
     join();
     Bytes32 first = commitWindow(1);
     String propose = "propose resolve-windows " + PROVIDER + " --count ";
@@ -116,10 +122,8 @@ class DoctorRemediesTest {
     Bytes32 second = commitWindow(2);
     assertThat(doctor("-v")).contains("BAD   inference pay of " + PROVIDER, first.hex(), propose + 1);
     assertThat(governance(propose + 2)).contains("Propose it from");
-    assertThat(governance(propose + 1)).endsWith("exit 0");
-
-    chain.pass(DELAY_S);
-    assertThat(governance(propose + "1 --wait")).endsWith("exit 0");
+    
+    enact(propose + 1);
     assertThat(contracts.inference().clearing().uncleared(PROVIDER)).containsExactly(second);
   }
 

@@ -35,6 +35,7 @@ final class Broadcaster {
     long sentAtNanos;
     long raisedAtBlock;
     int raisesAtBlock;
+    boolean reachedNode;
     boolean wasUnaffordable;
     @Nullable RpcException refusal;
 
@@ -160,7 +161,7 @@ final class Broadcaster {
     boolean isOutbid =
         System.currentTimeMillis() - bid.sinceMs >= config.bumpAfter().toMillis()
             && raises < RAISES_PER_BLOCK_MAX
-            && !(bid.refusal instanceof RpcException.Unavailable)
+            && bid.reachedNode
             // A rollup's data fee can make a balance insufficient that covers the gas.
             && !bid.wasRefusedWith("insufficient funds");
     Optional<Fees> fees =
@@ -247,6 +248,7 @@ final class Broadcaster {
   private Bid send(Bid bid) {
     bid.sentAtNanos = System.nanoTime();
     bid.refusal = rpc.broadcast(bid.attempt.raw()).orElse(null);
+    bid.reachedNode |= !(bid.refusal instanceof RpcException.Unavailable);
     if (bid.wasRefusedWith("nonce too low")) {
       bid.refusal = null; // It was mined or displaced, and the next round says which.
     }
