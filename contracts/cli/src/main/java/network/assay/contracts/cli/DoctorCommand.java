@@ -69,7 +69,8 @@ final class DoctorCommand implements Callable<Integer> {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Name stale addresses in an agent's, oracle's or coordinator's configuration. Needs --network.")
+      description =
+          "Name stale addresses in an agent's, oracle's or coordinator's configuration. Needs --network.")
   private @Nullable Path config;
 
   @Option(
@@ -94,7 +95,8 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Option(
       names = "--all-events",
-      description = "Check roles and pay even on an endpoint whose narrow log ranges make that take hours.")
+      description =
+          "Check roles and pay even on an endpoint whose narrow log ranges make that take hours.")
   private boolean allEvents;
 
   @Option(
@@ -148,7 +150,9 @@ final class DoctorCommand implements Callable<Integer> {
       return List.of();
     }
     return OverrideCheck.run(
-        config, described.orElseThrow(() -> new ParameterException(spec.commandLine(), "--config needs --network.")));
+        config,
+        described.orElseThrow(
+            () -> new ParameterException(spec.commandLine(), "--config needs --network.")));
   }
 
   private static RpcEndpoints open(NetworkDescription described) {

@@ -45,19 +45,26 @@ record OverrideCheck(JsonNode config, NetworkDescription described) {
               .filter(oracle -> key.isEmpty() || oracle.key().hex().equalsIgnoreCase(key))
               .map(oracle -> port.apply(oracle).toString())
               .toList();
-      compare(setting, entry.path(entry.has("target") ? "target" : "address"), published).ifPresent(stale::add);
+      compare(setting, entry.path(entry.has("target") ? "target" : "address"), published)
+          .ifPresent(stale::add);
     }
     return stale;
   }
 
   private Optional<CheckResult> coordinator() {
-    return described.agentEndpoint()
-        .flatMap(published -> compare("coordinator", config.at("/coordinator/address"), List.of(published.address())));
+    return described
+        .agentEndpoint()
+        .flatMap(published ->
+            compare(
+                "coordinator", config.at("/coordinator/address"), List.of(published.address())));
   }
 
-  private static Optional<CheckResult> compare(String setting, JsonNode entry, List<String> published) {
+  private static Optional<CheckResult> compare(
+      String setting, JsonNode entry, List<String> published) {
     String address = entry.asString("");
-    if (address.isEmpty() || published.isEmpty() || published.stream().anyMatch(address::equalsIgnoreCase)) {
+    if (address.isEmpty()
+        || published.isEmpty()
+        || published.stream().anyMatch(address::equalsIgnoreCase)) {
       return Optional.empty();
     }
     return Optional.of(

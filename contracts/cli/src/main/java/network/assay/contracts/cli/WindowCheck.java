@@ -17,7 +17,8 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
 /** Finds the overdue windows of one inference market. Each blocks its provider's later pay. */
-record WindowCheck(AssayContracts contracts, InferenceCalls market, InferenceParams params, long nowS) {
+record WindowCheck(
+    AssayContracts contracts, InferenceCalls market, InferenceParams params, long nowS) {
   private static final String CHECK = "inference pay";
 
   static List<CheckResult> run(AssayContracts contracts, boolean allEvents) {
@@ -37,7 +38,10 @@ record WindowCheck(AssayContracts contracts, InferenceCalls market, InferencePar
     Optional<List<ChainLog>> logs =
         allEvents ? Optional.of(reader.all(filter, from)) : reader.allIfAffordable(filter, from);
     if (logs.isEmpty()) {
-      return List.of(new CheckResult.Noted(CHECK, "not checked, because this endpoint's log range is too narrow. Use another, or --all-events"));
+      return List.of(
+          new CheckResult.Noted(
+              CHECK,
+              "not checked, because this endpoint's log range is too narrow. Use another, or --all-events"));
     }
     List<CheckResult> overdue =
         logs.get().stream()
@@ -46,7 +50,9 @@ record WindowCheck(AssayContracts contracts, InferenceCalls market, InferencePar
             .distinct()
             .flatMap(provider -> overdue(provider).stream())
             .toList();
-    return overdue.isEmpty() ? List.of(new CheckResult.Accepted(CHECK, "no window is overdue")) : overdue;
+    return overdue.isEmpty()
+        ? List.of(new CheckResult.Accepted(CHECK, "no window is overdue"))
+        : overdue;
   }
 
   private Optional<CheckResult> overdue(Address provider) {
@@ -59,14 +65,19 @@ record WindowCheck(AssayContracts contracts, InferenceCalls market, InferencePar
         new CheckResult.Rejected(
             CHECK + " of " + provider,
             "the overdue window %s, which blocks all later pay".formatted(windows.getFirst()),
-            "its clearance by %s. %s".formatted(Instant.ofEpochSecond(dueS(windows.getFirst())), remedy(provider, windows))));
+            "its clearance by %s. %s"
+                .formatted(
+                    Instant.ofEpochSecond(dueS(windows.getFirst())), remedy(provider, windows))));
   }
 
   /** Oracles wait one vote period for a silent member, and get one more hold to send. */
   private long dueS(Bytes32 window) {
     long heldUntilS = market.window(window).committedAt() + params.holdS();
     long answeredByS =
-        market.demands(window).stream().mapToLong(InferenceState.Demand::answerUntil).max().orElse(0);
+        market.demands(window).stream()
+            .mapToLong(InferenceState.Demand::answerUntil)
+            .max()
+            .orElse(0);
     return Math.max(heldUntilS, answeredByS) + params.voteS() + params.holdS();
   }
 

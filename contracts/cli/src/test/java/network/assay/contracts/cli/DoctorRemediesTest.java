@@ -56,7 +56,8 @@ class DoctorRemediesTest {
     description =
         Files.write(
             folder.resolve("described.json"),
-            NetworkDescription.of(network.at(), List.of(chain.url()), oracles, Optional.empty()).toJson());
+            NetworkDescription.of(network.at(), List.of(chain.url()), oracles, Optional.empty())
+                .toJson());
   }
 
   @AfterAll
@@ -70,8 +71,13 @@ class DoctorRemediesTest {
 
   private static String governance(String words) {
     Stream<String> files =
-        Stream.of("--network=" + network.networkFile(), "--deployment=" + network.book(), "--state=" + folder.resolve("governance"));
-    return run(Stream.concat(Stream.of(("governance " + words).split(" ", -1)), files).toArray(String[]::new));
+        Stream.of(
+            "--network=" + network.networkFile(),
+            "--deployment=" + network.book(),
+            "--state=" + folder.resolve("governance"));
+    return run(
+        Stream.concat(Stream.of(("governance " + words).split(" ", -1)), files)
+            .toArray(String[]::new));
   }
 
   private static void enact(String proposal) {
@@ -87,23 +93,43 @@ class DoctorRemediesTest {
   private static void join() {
     BigInteger bond = contracts.inference().params().bond();
     MoneyCalls money = contracts.money();
-    var device = new DeviceRegistration(PROVIDER, DEVICE.address(), Keccak.hashUtf8("cpu"), Keccak.hashUtf8("d"), 4_000_000_000L);
+    var device =
+        new DeviceRegistration(
+            PROVIDER,
+            DEVICE.address(),
+            Keccak.hashUtf8("cpu"),
+            Keccak.hashUtf8("d"),
+            4_000_000_000L);
     send(PROVIDER, money.faucet("-", PROVIDER, bond));
     send(PROVIDER, money.approve("-", network.at().vault(), bond));
     send(PROVIDER, money.deposit("-", bond));
     send(PROVIDER, money.addStake("-", bond));
-    send(PROVIDER, contracts.devices().register("-", device, device.sign(network.at().devicesDomain(), DEVICE)));
+    send(
+        PROVIDER,
+        contracts
+            .devices()
+            .register("-", device, device.sign(network.at().devicesDomain(), DEVICE)));
     send(PROVIDER, contracts.inference().join("-"));
   }
 
   private static Bytes32 commitWindow(long responses) {
     Eip712Domain domain = contracts.inference().domain();
     var window =
-        new InferenceWindow(DEVICE.address(), Bytes32.ZERO, 1, Bytes32.ZERO, responses, Keccak.hashUtf8(""), BigInteger.ZERO, BigInteger.ZERO, Bytes32.ZERO);
+        new InferenceWindow(
+            DEVICE.address(),
+            Bytes32.ZERO,
+            1,
+            Bytes32.ZERO,
+            responses,
+            Keccak.hashUtf8(""),
+            BigInteger.ZERO,
+            BigInteger.ZERO,
+            Bytes32.ZERO);
     var ack = new WindowAck(window.digest(domain), Bytes32.ZERO);
     var certificate = new TreeMap<Address, SignedMessage<WindowAck>>();
     for (int i = 0; i < 3; i++) {
-      certificate.put(oracle(i), new SignedMessage<>(ack, ack.sign(domain, DeployedNetwork.oracleKey(i))));
+      certificate.put(
+          oracle(i), new SignedMessage<>(ack, ack.sign(domain, DeployedNetwork.oracleKey(i))));
     }
     send(PROVIDER, contracts.inference().commit("-", window, List.of(), certificate));
     return ack.window();
@@ -120,19 +146,26 @@ class DoctorRemediesTest {
 
     chain.pass(contracts.market().params().overlapS() - DELAY_S + 2);
     Bytes32 second = commitWindow(2);
-    assertThat(doctor("-v")).contains("BAD   inference pay of " + PROVIDER, first.hex(), propose + 1);
+    assertThat(doctor("-v"))
+        .contains("BAD   inference pay of " + PROVIDER, first.hex(), propose + 1);
     assertThat(governance(propose + 2)).contains("Propose it from");
-    
+
     enact(propose + 1);
     assertThat(contracts.inference().clearing().uncleared(PROVIDER)).containsExactly(second);
   }
 
   @Test
   void aPanelWithoutEthIsNotApproved() {
-    List<Address> members = Stream.of(oracle(7), oracle(8), oracle(9), oracle(10)).sorted().toList();
+    List<Address> members =
+        Stream.of(oracle(7), oracle(8), oracle(9), oracle(10)).sorted().toList();
     send(network.at().place("AccessManager"), contracts.seats().namePanel("-", members));
 
-    assertThat(doctor("-v").lines().filter(line -> line.contains(" appeals: ")).findFirst().orElseThrow())
+    assertThat(
+            doctor("-v")
+                .lines()
+                .filter(line -> line.contains(" appeals: "))
+                .findFirst()
+                .orElseThrow())
         .contains("note ", "not contacted", oracle(8).hex())
         .doesNotContain(oracle(7).hex());
   }
@@ -149,7 +182,8 @@ class DoctorRemediesTest {
           """)
   void aStaleOverrideIsNamed(int port, String template) throws IOException {
     String config = template.replace("KEY", oracle(0).hex());
-    Path file = Files.writeString(folder.resolve("role.json"), config.replace("AT", "127.0.0.1:7701"));
+    Path file =
+        Files.writeString(folder.resolve("role.json"), config.replace("AT", "127.0.0.1:7701"));
     assertThat(doctor("--config=" + file)).contains("note  address overrides", "127.0.0.1:7701");
 
     Files.writeString(file, config.replace("AT", "127.0.0.1:" + port));

@@ -28,7 +28,8 @@ public final class DiskHealth implements Supplier<HealthReading> {
   public boolean canWrite() {
     Path probe = folder.resolve(".write-test-" + UUID.randomUUID());
     try (OutputStream out =
-        Files.newOutputStream(probe, StandardOpenOption.CREATE_NEW, StandardOpenOption.DELETE_ON_CLOSE)) {
+        Files.newOutputStream(
+            probe, StandardOpenOption.CREATE_NEW, StandardOpenOption.DELETE_ON_CLOSE)) {
       out.write(0);
       return true;
     } catch (IOException e) {
@@ -45,7 +46,8 @@ public final class DiskHealth implements Supplier<HealthReading> {
     long freeMib = folder.toFile().getUsableSpace() >> 20;
     return freeMib < freeMibMin
         ? HealthReading.degraded(
-            "The data folder has %d MiB free. Keep at least %d MiB free.".formatted(freeMib, freeMibMin))
+            "The data folder has %d MiB free. Keep at least %d MiB free."
+                .formatted(freeMib, freeMibMin))
         : HealthReading.up("The data folder has enough free space.");
   }
 }

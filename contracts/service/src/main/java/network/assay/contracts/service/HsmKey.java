@@ -80,14 +80,14 @@ public final class HsmKey implements EcdsaSigner {
   }
 
   private static long findHandle(PKCS11Token token, Place at) throws TokenException {
-      AttributeVector wanted =
-          new AttributeVector().class_(PKCS11Constants.CKO_PRIVATE_KEY).label(at.key());
-      long[] found = token.findObjects(wanted, 2);
-      if (found.length != 1) {
-        throw new ConfigProblem(
-            "Expected one private key labelled %s in the token %s, but found %s."
-                .formatted(at.key(), at.token(), found.length == 0 ? "none" : "several"));
-      }
+    AttributeVector wanted =
+        new AttributeVector().class_(PKCS11Constants.CKO_PRIVATE_KEY).label(at.key());
+    long[] found = token.findObjects(wanted, 2);
+    if (found.length != 1) {
+      throw new ConfigProblem(
+          "Expected one private key labelled %s in the token %s, but found %s."
+              .formatted(at.key(), at.token(), found.length == 0 ? "none" : "several"));
+    }
     return found[0];
   }
 

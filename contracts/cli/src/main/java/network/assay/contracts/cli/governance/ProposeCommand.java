@@ -259,14 +259,17 @@ public final class ProposeCommand implements Runnable {
           int count,
       @Option(names = "--refund", description = "Refund the consumers instead of paying.")
           boolean refund,
-      @Option(names = "--previous", description = "Use the market that an upgrade replaced.") boolean previous)
+      @Option(names = "--previous", description = "Use the market that an upgrade replaced.")
+          boolean previous)
       throws InterruptedException {
     Address address = Units.address(provider);
     proposing.run(
         subcommand(),
         session -> {
           var drafts = new InferenceDrafts(session.contracts());
-          return previous ? drafts.resolvePrevious(address, count, refund) : drafts.resolve(address, count, refund);
+          return previous
+              ? drafts.resolvePrevious(address, count, refund)
+              : drafts.resolve(address, count, refund);
         });
   }
 

@@ -97,7 +97,8 @@ public final class Governor {
     if (rpc.heads().poll().timestampS() < fromS) {
       throw new GovernanceException(
           "A window would be too recent to resolve when this proposal's delay ends. Propose it from %s. Nothing was sent."
-              .formatted(Instant.ofEpochSecond(fromS)), refusal);
+              .formatted(Instant.ofEpochSecond(fromS)),
+          refusal);
     }
   }
 

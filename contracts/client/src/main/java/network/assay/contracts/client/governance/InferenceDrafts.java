@@ -50,7 +50,10 @@ public record InferenceDrafts(AssayContracts contracts) {
     long overlapS =
         new ContractReader(contracts.rpc())
             .read(contracts.deployment().committee(), OracleCommitteeAbi.overlapS());
-    return market.window(window).committedAt() + overlapS + 1 - contracts.governance().timelockDelayS();
+    return market.window(window).committedAt()
+        + overlapS
+        + 1
+        - contracts.governance().timelockDelayS();
   }
 
   /** Empty if the call resolves no window. */
@@ -58,8 +61,10 @@ public record InferenceDrafts(AssayContracts contracts) {
     if (!InferenceMarketAbi.ResolveCall.TYPE.matches(call.data())) {
       return Optional.empty();
     }
-    InferenceWindow terms = InferenceMarketAbi.ResolveCall.TYPE.decode(call.data()).orElseThrow().terms();
-    return marketAt(call.target()).map(market -> proposableAtS(market, terms.digest(market.domain())));
+    InferenceWindow terms =
+        InferenceMarketAbi.ResolveCall.TYPE.decode(call.data()).orElseThrow().terms();
+    return marketAt(call.target())
+        .map(market -> proposableAtS(market, terms.digest(market.domain())));
   }
 
   private Optional<InferenceCalls> marketAt(Address address) {
@@ -77,12 +82,12 @@ public record InferenceDrafts(AssayContracts contracts) {
   }
 
   private Address previous() {
-    return         contracts
-            .deployment()
-            .find(InferenceCalls.PREVIOUS)
-            .orElseThrow(() ->
-                new GovernanceException(
-                    "This address book has no replaced inference market. Use the one that the upgrade wrote."));
+    return contracts
+        .deployment()
+        .find(InferenceCalls.PREVIOUS)
+        .orElseThrow(() ->
+            new GovernanceException(
+                "This address book has no replaced inference market. Use the one that the upgrade wrote."));
   }
 
   private static ClearingCalls clearing(InferenceCalls market) {

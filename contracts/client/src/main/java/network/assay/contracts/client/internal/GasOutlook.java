@@ -40,7 +40,8 @@ public record GasOutlook(
 
   /** The outlook with this gas set aside, as if it were pending. */
   public GasOutlook reserving(long gas) {
-    return new GasOutlook(account, balanceWei, pendingWei.add(costWei(gas)), maxFeeWei, callGas, perDayWei);
+    return new GasOutlook(
+        account, balanceWei, pendingWei.add(costWei(gas)), maxFeeWei, callGas, perDayWei);
   }
 
   /** Whether it cannot pay for what is pending or, if nothing is, for one call. */

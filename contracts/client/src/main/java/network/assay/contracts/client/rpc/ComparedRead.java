@@ -70,9 +70,14 @@ record ComparedRead<T>(Failover failover, String what, Function<Question, T> req
         LOG.debug("left out of a comparison: {}", e.getMessage());
       }
     }
-    List<String> problems = failover.endpoints().stream().flatMap(each -> each.problem().stream()).toList();
+    List<String> problems =
+        failover.endpoints().stream().flatMap(each -> each.problem().stream()).toList();
     throw new RpcException.Unavailable(
-        "expected two endpoints to compare, got " + heads.size() + ": " + String.join("; ", problems), null);
+        "expected two endpoints to compare, got "
+            + heads.size()
+            + ": "
+            + String.join("; ", problems),
+        null);
   }
 
   private T compare(Head a, Head b) {

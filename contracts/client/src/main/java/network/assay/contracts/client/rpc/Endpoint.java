@@ -86,7 +86,8 @@ final class Endpoint {
 
   /** Tests it in the background after its back-off, or after a minute without a response. */
   void probeIfDue() {
-    boolean isInDoubt = problem().isPresent() || clockNs.getAsLong() - respondedAtNs >= SILENCE_MAX_NANOS;
+    boolean isInDoubt =
+        problem().isPresent() || clockNs.getAsLong() - respondedAtNs >= SILENCE_MAX_NANOS;
     if (isInDoubt && System.nanoTime() - retryAtNanos >= 0 && probing.compareAndSet(false, true)) {
       Thread.ofVirtual().name("probe-endpoint").start(this::probe);
     }

@@ -44,7 +44,12 @@ final class RpcConnection {
 
   RpcConnection(String name, URI url, Transport transport, int batchMax) {
     this.name = name;
-    this.secrets = API_KEY.matcher(url.getPath() + "?" + url.getQuery()).results().map(MatchResult::group).toList();
+    this.secrets =
+        API_KEY
+            .matcher(url.getPath() + "?" + url.getQuery())
+            .results()
+            .map(MatchResult::group)
+            .toList();
     this.transport = transport;
     this.batchLimit = new AdaptiveLimit(batchMax);
   }

@@ -39,7 +39,9 @@ public final class RpcEndpoints implements AutoCloseable {
     this.heads = new HeadSource(this, clockNs);
     this.config = config;
     this.endpoints =
-        config.urls().stream().map(url -> new Endpoint(new RpcNode(url, config), config, clockNs)).toList();
+        config.urls().stream()
+            .map(url -> new Endpoint(new RpcNode(url, config), config, clockNs))
+            .toList();
     this.failover = new Failover(endpoints, config);
   }
 
@@ -279,7 +281,9 @@ public final class RpcEndpoints implements AutoCloseable {
     String reason = String.join("; ", bad);
     return switch (size() - bad.size()) {
       case 0 -> HealthReading.down(reason);
-      case 1 -> HealthReading.degraded(reason + ". Contract state cannot be read until two endpoints respond.");
+      case 1 ->
+          HealthReading.degraded(
+              reason + ". Contract state cannot be read until two endpoints respond.");
       default -> HealthReading.degraded(reason);
     };
   }

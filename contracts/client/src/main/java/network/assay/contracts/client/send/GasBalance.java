@@ -42,7 +42,8 @@ final class GasBalance {
   }
 
   boolean isStale() {
-    boolean isLow = outlook.filter(gas -> gas.isLow() || !gas.affords(LOW_CALLS * callGas)).isPresent();
+    boolean isLow =
+        outlook.filter(gas -> gas.isLow() || !gas.affords(LOW_CALLS * callGas)).isPresent();
     return isOlder(readAtMs, isLow ? REUSE_WHILE_LOW : REUSE);
   }
 

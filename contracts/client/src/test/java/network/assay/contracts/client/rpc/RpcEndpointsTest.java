@@ -105,8 +105,10 @@ class RpcEndpointsTest {
   @Test
   void oneDeadEndpointOfTwoStopsOnlyComparisonsAndIsNamedWithoutItsKey() {
     String key = "0123456789abcdef";
-    try (RpcEndpoints rpc = RpcEndpoints.open(config(first.url(), second.url().resolve("/v2/" + key)))) {
-      second.rule(q -> new Fate.Answer(401, "{\"error\":{\"message\":\"Unknown key " + key + "\"}}"));
+    try (RpcEndpoints rpc =
+        RpcEndpoints.open(config(first.url(), second.url().resolve("/v2/" + key)))) {
+      second.rule(
+          q -> new Fate.Answer(401, "{\"error\":{\"message\":\"Unknown key " + key + "\"}}"));
       assertThat(rpc.read("head", RpcNode::headNumber)).isEqualTo(3);
       assertThatThrownBy(() -> rpc.compareRead("head", RpcEndpoints.Question::blockNumber))
           .isInstanceOf(RpcException.Unavailable.class);
@@ -126,7 +128,9 @@ class RpcEndpointsTest {
       assertThat(rpc.read("name", RpcNode::name)).endsWith(":" + second.url().getPort());
 
       first.heal();
-      Await.until("it is preferred again", () -> rpc.read("name", RpcNode::name).endsWith(":" + first.url().getPort()));
+      Await.until(
+          "it is preferred again",
+          () -> rpc.read("name", RpcNode::name).endsWith(":" + first.url().getPort()));
     }
   }
 
@@ -134,7 +138,8 @@ class RpcEndpointsTest {
   void healthNoticesAFailedEndpointThatNoReadUses() {
     AtomicLong clockNs = new AtomicLong();
     try (RpcEndpoints rpc = RpcEndpoints.open(config(first.url(), second.url()), clockNs::get)) {
-      second.rule(q -> new Fate.Answer(200, "{\"error\":{\"code\":-32000,\"message\":\"revoked\"}}"));
+      second.rule(
+          q -> new Fate.Answer(200, "{\"error\":{\"code\":-32000,\"message\":\"revoked\"}}"));
       clockNs.set(Duration.ofMinutes(1).toNanos());
       Await.until("it is named", () -> rpc.health().reason().contains("revoked"));
     }

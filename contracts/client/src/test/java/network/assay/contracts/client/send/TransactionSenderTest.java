@@ -487,7 +487,10 @@ class TransactionSenderTest {
     Pattern id = Pattern.compile("\"id\":\\d+");
     proxy.rule(q ->
         q.contains("eth_sendRawTransaction")
-            ? new Fate.Answer(200, "{%s,%s}".formatted(id.matcher(q).results().findFirst().orElseThrow().group(), member))
+            ? new Fate.Answer(
+                200,
+                "{%s,%s}"
+                    .formatted(id.matcher(q).results().findFirst().orElseThrow().group(), member))
             : new Fate.Pass());
   }
 
@@ -545,7 +548,8 @@ class TransactionSenderTest {
   void theAdviceCoversAnInflatedTransactionThatANodeStillHolds() {
     inflateAndRestart();
     setBalance(BigInteger.ZERO);
-    answerTransactions("\"error\":{\"code\":-32000,\"message\":\"Replacement transaction underpriced\"}");
+    answerTransactions(
+        "\"error\":{\"code\":-32000,\"message\":\"Replacement transaction underpriced\"}");
     sender.tick();
     assertThat(advisedWei()).isGreaterThan(GWEI.multiply(BigInteger.valueOf(25 * 5_000_000)));
   }
@@ -564,7 +568,8 @@ class TransactionSenderTest {
   @Test
   void aTransactionThatReachedNoNodeKeepsItsFee() {
     raiseAtEveryRound();
-    proxy.rule(q -> q.contains("eth_sendRawTransaction") ? new Fate.Answer(503, "") : new Fate.Pass());
+    proxy.rule(
+        q -> q.contains("eth_sendRawTransaction") ? new Fate.Answer(503, "") : new Fate.Pass());
     sender.enqueue(emission("one", 1));
     rounds(4);
     assertThat(hashes("one")).hasSize(1);
@@ -573,7 +578,8 @@ class TransactionSenderTest {
   @Test
   void aFailedWriteDoesNotLoseAnEarlierCallersOutcome() {
     CompletableFuture<TxOutcome> first = sender.submit(emission("one", 1));
-    execute("CREATE TRIGGER no_space BEFORE INSERT ON tx_intent BEGIN SELECT RAISE(ROLLBACK, 'full'); END");
+    execute(
+        "CREATE TRIGGER no_space BEFORE INSERT ON tx_intent BEGIN SELECT RAISE(ROLLBACK, 'full'); END");
     assertThatThrownBy(() -> sender.submit(emission("one", 1))).isInstanceOf(StoreException.class);
     execute("DROP TRIGGER no_space");
     rounds(3);
@@ -591,25 +597,28 @@ class TransactionSenderTest {
   @Test
   void theSenderOutlivesItsSignersFailures() {
     AtomicInteger calls = new AtomicInteger();
-    TxSigner failing = new TxSigner() {
-      @Override
-      public Address address() {
-        return signer.address();
-      }
+    TxSigner failing =
+        new TxSigner() {
+          @Override
+          public Address address() {
+            return signer.address();
+          }
 
-      @Override
-      public SignedTx sign(UnsignedTx transaction) {
-        return switch (calls.incrementAndGet()) {
-          case 1 -> throw new IllegalStateException("HTTP 503");
-          case 2 -> throw new OutOfMemoryError("unable to create native thread");
-          default -> signer.sign(transaction);
+          @Override
+          public SignedTx sign(UnsignedTx transaction) {
+            return switch (calls.incrementAndGet()) {
+              case 1 -> throw new IllegalStateException("HTTP 503");
+              case 2 -> throw new OutOfMemoryError("unable to create native thread");
+              default -> signer.sign(transaction);
+            };
+          }
         };
-      }
-    };
-    sender = new TransactionSender(rpc, failing, store, SenderConfig.standard(), new RevertReasons());
+    sender =
+        new TransactionSender(rpc, failing, store, SenderConfig.standard(), new RevertReasons());
     sender.enqueue(emission("one", 1));
     sender.start();
-    Await.until("it is mined", () -> !done().isEmpty() || sender.health().reason().contains("stopped"));
+    Await.until(
+        "it is mined", () -> !done().isEmpty() || sender.health().reason().contains("stopped"));
     assertThat(done()).containsExactly(1L);
   }
 
@@ -623,7 +632,8 @@ class TransactionSenderTest {
     crash();
     sender.tick();
     assertThat(sender.health().isUp()).isTrue();
-    assertThat(sender.gasHealth().reason()).contains("less than 3 days", "ETH to " + signer.address());
+    assertThat(sender.gasHealth().reason())
+        .contains("less than 3 days", "ETH to " + signer.address());
   }
 
   @Test
