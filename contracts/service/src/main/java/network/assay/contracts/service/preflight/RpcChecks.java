@@ -55,9 +55,16 @@ public final class RpcChecks {
             Finding.look(
                 AGREEMENT,
                 "there is only one, so nothing is compared",
-                "add an endpoint of another operator to " + setting));
+                "add two endpoints of other operators to " + setting));
       } else if (open.size() > 1) {
         found.add(agreement(open));
+      }
+      if (urls.size() == 2) {
+        found.add(
+            Finding.look(
+                "spare endpoint",
+                "with two, work waits while either is down",
+                "add a third to " + setting));
       }
       return found;
     } finally {
