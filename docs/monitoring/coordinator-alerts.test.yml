@@ -122,7 +122,7 @@ tests:
       - eval_time: 50m
         alertname: CoordinatorModelNotOnSale
         exp_alerts:
-          - exp_labels: {severity: page, job: bad, model: m}
+          - exp_labels: {severity: ticket, job: bad, model: m}
             exp_annotations:
               summary: "m is no longer on sale; assay doctor says who must act"
               runbook_url: docs/operate/coordinator.md#a-model-is-not-on-sale
@@ -154,3 +154,26 @@ tests:
             exp_annotations:
               summary: "The data folder is nearly full or cannot be written"
               runbook_url: docs/operate/coordinator.md#the-disk-is-full
+  - interval: 1m
+    input_series:
+      - {series: 'assay_coordinator_model_missing{job="down", model="m"}', values: '1x10'}
+      - {series: 'assay_coordinator_model_auditors{job="down", model="m"}', values: '1x10'}
+      - {series: 'assay_coordinator_oracle_up{job="down", oracle="k"}', values: '0x10'}
+      - {series: 'assay_coordinator_model_missing{job="unloaded", model="m"}', values: '1x10'}
+      - {series: 'assay_coordinator_model_auditors{job="unloaded", model="m"}', values: '0x10'}
+      - {series: 'assay_coordinator_oracle_up{job="unloaded", oracle="k"}', values: '1x10'}
+      - {series: 'assay_coordinator_model_missing{job="provider left", model="m"}', values: '1x10'}
+      - {series: 'assay_coordinator_model_auditors{job="provider left", model="m"}', values: '1x10'}
+      - {series: 'assay_coordinator_oracle_up{job="provider left", oracle="k"}', values: '1x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: CoordinatorOraclesStopSales
+        exp_alerts:
+          - exp_labels: {severity: page, job: down, model: m}
+            exp_annotations:
+              summary: "m is off sale while oracles are missing; tell their operators"
+              runbook_url: docs/operate/coordinator.md#a-model-is-not-on-sale
+          - exp_labels: {severity: page, job: unloaded, model: m}
+            exp_annotations:
+              summary: "m is off sale while oracles are missing; tell their operators"
+              runbook_url: docs/operate/coordinator.md#a-model-is-not-on-sale

@@ -83,9 +83,21 @@ groups:
       - alert: CoordinatorModelNotOnSale
         expr: max by (job, model) (assay_coordinator_model_missing) == 1
         for: 3m
-        labels: {severity: page}
+        labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.model }} is no longer on sale; assay doctor says who must act"
+          runbook_url: docs/operate/coordinator.md#a-model-is-not-on-sale
+      # A provider that leaves must not page anyone, so this needs an oracle that is down, or fewer than 2f+1 auditors.
+      - alert: CoordinatorOraclesStopSales
+        expr: >-
+          max by (job, model) (assay_coordinator_model_missing == 1 and (
+            (assay_coordinator_model_auditors and on (job, instance) assay_coordinator_oracle_up == 0)
+            or 3 * assay_coordinator_model_auditors
+              <= on (job, instance) group_left 2 * count by (job, instance) (assay_coordinator_oracle_up)))
+        for: 3m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.model }} is off sale while oracles are missing; tell their operators"
           runbook_url: docs/operate/coordinator.md#a-model-is-not-on-sale
       - alert: CoordinatorOracleDown
         expr: max by (job, oracle) (assay_coordinator_oracle_up) == 0

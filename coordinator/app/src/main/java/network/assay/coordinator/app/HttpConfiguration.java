@@ -1,6 +1,7 @@
 package network.assay.coordinator.app;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import network.assay.contracts.client.assay.Deployment;
@@ -182,8 +183,8 @@ public class HttpConfiguration {
   }
 
   @Bean
-  DescriptionController descriptionController(CoordinatorConfig config, Deployment at, OracleDirectory oracles) {
-    return new DescriptionController(config.dataFolder(), at, oracles.described());
+  DescriptionController descriptionController(CoordinatorConfig config, Deployment at, Optional<OracleDirectory> oracles) {
+    return new DescriptionController(config.dataFolder(), at, oracles.map(OracleDirectory::described));
   }
 
   @Bean

@@ -74,6 +74,7 @@ class InferenceConfiguration {
             manifest -> ModelStore.standard().loadTokenizer(manifest, LOG::info),
             oracles::channels,
             oracles::members,
+            oracles::seats,
             hello ->
                 agents.greet(hello.getWords().toByteArray(), hello.getSignature().toByteArray()),
             key,

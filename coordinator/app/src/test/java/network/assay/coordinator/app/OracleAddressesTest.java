@@ -125,6 +125,11 @@ class OracleAddressesTest {
         assertThat(clients.health()).isEqualTo(HealthReading.up("3 of 4 oracles are well"));
       });
       assertThat(clients.channels()).hasSize(5);
+
+      pins.remove(key(1));
+      clients.look();
+      assertThat(clients.members()).hasSize(3);
+      assertThat(clients.seats()).as("a member without a channel still has a seat").isEqualTo(4);
     }
   }
 

@@ -88,14 +88,25 @@ public final class DescribedOracles {
       latest = Optional.of(read);
       inUse = read.oracles().containsAll(inUse) ? read.oracles() : checked();
       save(read.withOracles(inUse));
-      problem = Optional.empty();
+      report(inUse.stream().flatMap(known -> difference(known).stream()).findFirst());
     } catch (IOException | RuntimeException e) {
-      String reason = "The oracles' addresses cannot be updated. " + e.getMessage();
-      if (problem.filter(reason::equals).isEmpty()) {
-        LOG.warn("{}", reason);
-      }
-      problem = Optional.of(reason);
+      report(Optional.of("The oracles' addresses cannot be updated. " + e.getMessage()));
     }
+  }
+
+  private Optional<String> difference(Oracle known) {
+    return published(known.key())
+        .filter(described -> !described.ingress().equals(known.ingress()))
+        .map(described ->
+            "Oracle %s is described at %s. This node keeps %s until only the described address answers."
+                .formatted(known.key(), described.ingress(), known.ingress()));
+  }
+
+  private void report(Optional<String> found) {
+    if (!found.equals(problem)) {
+      found.ifPresent(reason -> LOG.warn("{}", reason));
+    }
+    problem = found;
   }
 
   private void save(NetworkDescription description) throws IOException {
@@ -121,7 +132,7 @@ public final class DescribedOracles {
     Bytes32 pin = Objects.requireNonNull(members.get(known.key()));
     Oracle proposed = published(known.key()).orElse(known);
     // The last probe tells a move from an oracle that has just restarted at its known address.
-    if (proposed.equals(known)
+    if (proposed.ingress().equals(known.ingress())
         || probe.answers(known.ingress(), pin)
         || !probe.answers(proposed.ingress(), pin)
         || probe.answers(known.ingress(), pin)) {
@@ -150,7 +161,7 @@ public final class DescribedOracles {
     return published().stream().filter(oracle -> oracle.key().equals(key)).findFirst();
   }
 
-  /** Why the last refresh failed. The known addresses stay in use meanwhile. */
+  /** Why the last refresh failed, or which address it did not accept. The known addresses stay in use meanwhile. */
   public Optional<String> problem() {
     return problem;
   }

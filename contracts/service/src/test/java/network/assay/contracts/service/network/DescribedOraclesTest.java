@@ -79,6 +79,7 @@ class DescribedOraclesTest {
     DescribedOracles node = start();
     listening.addAll(List.of(OLD.ingress(), MOVED.ingress()));
     assertThat(follow(node, MOVED)).containsExactly(OLD);
+    assertThat(node.problem().orElseThrow()).contains(OLD.address(), MOVED.address());
     assertThat(follow(node)).containsExactly(OLD);
     assertThat(start().oracles()).containsExactly(OLD);
     pins.clear();

@@ -51,6 +51,7 @@ public final class OracleClients implements AutoCloseable {
 
   private volatile Set<Bytes32> answering = Set.of();
   private volatile List<OracleEntry> configured = List.of();
+  private volatile int describedSeats;
   private volatile Set<Bytes32> retired = Set.of();
   private volatile Map<Address, Boolean> membersUp = Map.of();
   private volatile HealthReading addressHealth = HealthReading.degraded("not checked yet");
@@ -70,6 +71,7 @@ public final class OracleClients implements AutoCloseable {
   private void connect(List<OracleEntry> entries) {
     List<OracleTarget> targets = directory.targets(entries);
     retired = directory.retired();
+    describedSeats = directory.described().latest().isPresent() ? directory.current().get().n() : 0;
     Map<OracleTarget, ManagedChannel> before = channels;
     Map<OracleTarget, ManagedChannel> now = new LinkedHashMap<>();
     for (OracleTarget target : targets) {
@@ -108,6 +110,11 @@ public final class OracleClients implements AutoCloseable {
     Map<Bytes32, Channel> members = channels();
     members.keySet().removeAll(retired);
     return members;
+  }
+
+  /** The committee's size, even if the description omits a member. Without one, the configured oracles count. */
+  public int seats() {
+    return describedSeats > 0 ? describedSeats : members().size();
   }
 
   public Set<OracleTarget> targets() {
@@ -170,9 +177,10 @@ public final class OracleClients implements AutoCloseable {
     if (asked.isEmpty()) {
       return HealthReading.degraded(configured.isEmpty() ? NONE_CONFIGURED : NONE_SEATED);
     }
-    int want = asked.size() - (asked.size() - 1) / 3;
+    int seats = seats();
+    int want = seats - (seats - 1) / 3;
     long well = asked.stream().filter(answering::contains).count();
-    String found = well + " of " + asked.size() + " oracles are well";
+    String found = well + " of " + seats + " oracles are well";
     return well >= want
         ? HealthReading.up(found)
         : HealthReading.degraded(

@@ -29,9 +29,9 @@ public class DescriptionController {
 
   private final Path file;
   private final Deployment deployment;
-  private final DescribedOracles followed;
+  private final Optional<DescribedOracles> followed;
 
-  public DescriptionController(Path dataFolder, Deployment deployment, DescribedOracles followed) {
+  public DescriptionController(Path dataFolder, Deployment deployment, Optional<DescribedOracles> followed) {
     this.followed = followed;
     this.file = dataFolder.resolve(NetworkDescription.FILE_NAME);
     this.deployment = deployment;
@@ -44,7 +44,7 @@ public class DescriptionController {
       content = @Content(schema = @Schema(implementation = ObjectNode.class)))
   @GetMapping("/" + NetworkDescription.FILE_NAME)
   ResponseEntity<byte[]> description() {
-    List<NetworkDescription.Oracle> oracles = followed.published();
+    List<NetworkDescription.Oracle> oracles = followed.map(source -> source.published()).orElse(List.of());
     NetworkDescription description =
         read()
             .filter(found -> found.deployment().equals(deployment))

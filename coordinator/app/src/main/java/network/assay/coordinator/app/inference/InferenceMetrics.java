@@ -69,7 +69,7 @@ public final class InferenceMetrics {
         () -> value.applyAsLong(inference.sales().latest().getOrDefault(model.id(), model)));
   }
 
-  /** The limit allows for a withheld opening and a vote, so that no provider alone can exceed it. */
+  /** The index has no demands, so the limit always allows for one and for its vote. */
   @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.MINUTES)
   void countOverdue() {
     InferenceParams params = inference.chain().terms().params();

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import network.assay.contracts.client.HealthReading;
@@ -48,6 +49,7 @@ public final class InferenceModule implements AutoCloseable {
    * @param tokenizers downloads and checks a model's tokenizer
    * @param oracles by TLS pin
    * @param members those of them that no rotation has replaced
+   * @param seats the committee's size
    * @param authenticate returns the device that signed a fresh AgentHello, or throws
    * @param key signs the requests of x402 clients; the same in all coordinators of a database
    */
@@ -58,6 +60,7 @@ public final class InferenceModule implements AutoCloseable {
       Function<Manifest, LocalModel> tokenizers,
       Supplier<Map<Bytes32, Channel>> oracles,
       Supplier<Map<Bytes32, Channel>> members,
+      IntSupplier seats,
       Function<SignedStruct, Address> authenticate,
       Secp256k1.PrivateKey key,
       LongSupplier clockMs,
@@ -65,7 +68,7 @@ public final class InferenceModule implements AutoCloseable {
 
   public InferenceModule(Dependencies with) {
     SessionStore sessionStore = new SessionStore(with.jdbc());
-    OracleAuditClient oracles = new OracleAuditClient(with.oracles(), with.members(), executor);
+    OracleAuditClient oracles = new OracleAuditClient(with.oracles(), with.members(), with.seats(), executor);
     chain = with.chain();
     auditRecords = new AuditRecords(with.jdbc(), with.clockMs());
     models =

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Bytes32;
@@ -50,13 +51,15 @@ final class OracleAuditClient {
 
   private final Supplier<Map<Bytes32, Channel>> channels;
   private final Supplier<Map<Bytes32, Channel>> members;
+  private final IntSupplier seats;
   private final ExecutorService executor;
 
   /**
    * @param channels by the oracle's TLS pin
    * @param members those of them that no rotation has replaced
    */
-  OracleAuditClient(Supplier<Map<Bytes32, Channel>> channels, Supplier<Map<Bytes32, Channel>> members, ExecutorService executor) {
+  OracleAuditClient(Supplier<Map<Bytes32, Channel>> channels, Supplier<Map<Bytes32, Channel>> members, IntSupplier seats, ExecutorService executor) {
+    this.seats = seats;
     this.members = members;
     this.channels = channels;
     this.executor = executor;
@@ -81,7 +84,7 @@ final class OracleAuditClient {
 
   /** 2f+1 of the current members. */
   int quorum() {
-    return 2 * ((members.get().size() - 1) / 3) + 1;
+    return 2 * ((seats.getAsInt() - 1) / 3) + 1;
   }
 
   /** The seeds of a committed window that oracles reveal and that match its certificate. */

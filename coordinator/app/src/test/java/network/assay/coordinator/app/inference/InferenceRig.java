@@ -95,6 +95,7 @@ final class InferenceRig implements AutoCloseable {
                 manifest -> new LocalModel(manifest, Map.of()),
                 () -> channels,
                 () -> channels,
+                channels::size,
                 hello ->
                     door.greet(hello.getWords().toByteArray(), hello.getSignature().toByteArray()),
                 TestParties.COORDINATOR,
