@@ -81,7 +81,8 @@ final class DeployCommand implements Callable<Integer> {
 
   @Option(
       names = "--describe",
-      description = "Only rewrite the network description, as after an oracle's move. Needs no key.")
+      description =
+          "Only rewrite the network description, as after an oracle's move. Needs no key.")
   private boolean describeOnly;
 
   @Option(
@@ -152,7 +153,9 @@ final class DeployCommand implements Callable<Integer> {
     }
     Path book = out == null ? Path.of("deployments", file.chainId() + ".json") : out;
     DescriptionFile written = DescriptionFile.write(file, DeploymentFile.read(book), book);
-    spec.commandLine().getOut().println(json ? Json.write(Map.of("network", written.json())) : written.text());
+    spec.commandLine()
+        .getOut()
+        .println(json ? Json.write(Map.of("network", written.json())) : written.text());
     return 0;
   }
 

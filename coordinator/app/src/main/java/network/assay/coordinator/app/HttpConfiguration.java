@@ -183,8 +183,10 @@ public class HttpConfiguration {
   }
 
   @Bean
-  DescriptionController descriptionController(CoordinatorConfig config, Deployment at, Optional<OracleDirectory> oracles) {
-    return new DescriptionController(config.dataFolder(), at, oracles.map(OracleDirectory::described));
+  DescriptionController descriptionController(
+      CoordinatorConfig config, Deployment at, Optional<OracleDirectory> oracles) {
+    return new DescriptionController(
+        config.dataFolder(), at, oracles.map(OracleDirectory::described));
   }
 
   @Bean

@@ -123,7 +123,8 @@ class InferenceConfiguration {
 
   @Bean
   @ConditionalOnBooleanProperty(MetricsConfiguration.ENABLED)
-  InferenceMetrics inferenceMetrics(MeterRegistry meters, InferenceModule inference, Database database) {
+  InferenceMetrics inferenceMetrics(
+      MeterRegistry meters, InferenceModule inference, Database database) {
     return new InferenceMetrics(meters, inference, database.jdbc());
   }
 

@@ -24,7 +24,8 @@ class MetricsConfiguration {
   static final String ENABLED = "assay.coordinator.metrics";
 
   @Bean
-  RoleMetrics roleMetrics(MeterRegistry meters, CoordinatorConfig config, TransactionSender sender) {
+  RoleMetrics roleMetrics(
+      MeterRegistry meters, CoordinatorConfig config, TransactionSender sender) {
     var metrics = new RoleMetrics(meters, "coordinator");
     metrics.gas(sender::gas);
     metrics.disk(config.dataFolder());

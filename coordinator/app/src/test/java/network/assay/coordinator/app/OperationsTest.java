@@ -130,7 +130,11 @@ class OperationsTest {
   }
 
   private static Set<String> metricNames(String text) {
-    return METRIC.matcher(text).results().map(MatchResult::group).collect(Collectors.toCollection(HashSet::new));
+    return METRIC
+        .matcher(text)
+        .results()
+        .map(MatchResult::group)
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   @Test

@@ -67,14 +67,21 @@ class OracleAddressesTest {
 
   private Path publish(Deployment at, List<URI> rpc) throws IOException {
     List<Oracle> all =
-        IntStream.range(0, 5).mapToObj(i -> new Oracle(key(i), oracles.get(i).target().target())).toList();
-    return Files.write(folder.resolve("team.json"), NetworkDescription.of(at, rpc, all, Optional.empty()).toJson());
+        IntStream.range(0, 5)
+            .mapToObj(i -> new Oracle(key(i), oracles.get(i).target().target()))
+            .toList();
+    return Files.write(
+        folder.resolve("team.json"),
+        NetworkDescription.of(at, rpc, all, Optional.empty()).toJson());
   }
 
   private CoordinatorNode initAndStart(TestNetwork network) throws IOException {
     Path team = publish(network.at, List.of(network.anvil.url()));
     Path home = folder.resolve("coordinator");
-    assertThat(CoordinatorCommand.commandLine().execute("coordinator", "init", "--network=" + team, "--folder=" + home)).isZero();
+    assertThat(
+            CoordinatorCommand.commandLine()
+                .execute("coordinator", "init", "--network=" + team, "--folder=" + home))
+        .isZero();
     CoordinatorConfig written = CoordinatorConfig.read(home.resolve("coordinator.json"), Map.of());
     assertThat(written.oracles()).isEmpty();
     TestConfig config =
@@ -88,23 +95,34 @@ class OracleAddressesTest {
   private static void awaitText(int port, String path, String... parts) {
     URI url = URI.create("http://127.0.0.1:" + port + path);
     try (BoundedHttp http = new BoundedHttp(TIMEOUT, 1 << 20)) {
-      await().atMost(TIMEOUT).untilAsserted(() ->
-          assertThat(new String(http.get(url).body().toArray(), StandardCharsets.UTF_8)).contains(parts));
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(() ->
+              assertThat(new String(http.get(url).body().toArray(), StandardCharsets.UTF_8))
+                  .contains(parts));
     }
   }
 
   @Test
   void oneChangeOfTheTeamsDescriptionMovesAnOracle() throws Exception {
-    try (TestNetwork network = new TestNetwork(folder, pins().subList(0, 4), MarketParams.development());
+    try (TestNetwork network =
+            new TestNetwork(folder, pins().subList(0, 4), MarketParams.development());
         CoordinatorNode node = initAndStart(network)) {
       awaitText(node.httpPort(), "/v1/health", "4 of 4 oracles");
       OracleTarget old = oracles.getFirst().target();
       oracles.set(0, oracles.getFirst().move());
-      awaitText(node.managementPort(), "/actuator/prometheus", "oracle_up{oracle=\"" + key(0).hex() + "\"} 0");
+      awaitText(
+          node.managementPort(),
+          "/actuator/prometheus",
+          "oracle_up{oracle=\"" + key(0).hex() + "\"} 0");
 
       Path _ = publish(network.at, List.of(network.anvil.url()));
       awaitText(node.httpPort(), "/v1/health", "4 of 4 oracles");
-      awaitText(node.httpPort(), "/network.json", oracles.getFirst().target().target(), node.tlsPin().hex());
+      awaitText(
+          node.httpPort(),
+          "/network.json",
+          oracles.getFirst().target().target(),
+          node.tlsPin().hex());
 
       node.followOracles(() -> List.of(OracleEntry.of(old)));
       awaitText(node.httpPort(), "/v1/health", "3 of 4 oracles", old.target(), "Remove the entry");
@@ -114,16 +132,25 @@ class OracleAddressesTest {
   @Test
   void aReplacedOracleIsStillAskedButCountsTowardsNoQuorum() throws IOException {
     Address any = key(0);
-    Path team = publish(new Deployment(1, 0, any, "Dollar", "1", any, any, any, any, any, any, Map.of()), List.of());
-    Map<Address, Bytes32> pins = IntStream.range(0, 5).boxed().collect(Collectors.toMap(i -> key(i), pins()::get));
-    var described = new DescribedOracles(Optional.of(team.toString()), team, folder, () -> pins, OracleProbe::dial);
+    Path team =
+        publish(
+            new Deployment(1, 0, any, "Dollar", "1", any, any, any, any, any, any, Map.of()),
+            List.of());
+    Map<Address, Bytes32> pins =
+        IntStream.range(0, 5).boxed().collect(Collectors.toMap(i -> key(i), pins()::get));
+    var described =
+        new DescribedOracles(
+            Optional.of(team.toString()), team, folder, () -> pins, OracleProbe::dial);
     var current = new Committee(2, List.of(key(1), key(2), key(3), key(4)), pins().subList(1, 5));
     oracles.subList(0, 2).forEach(TestOracle::close);
-    try (var clients = new OracleClients(new OracleDirectory(described, () -> pins, () -> current))) {
-      await().atMost(TIMEOUT).untilAsserted(() -> {
-        clients.look();
-        assertThat(clients.health()).isEqualTo(HealthReading.up("3 of 4 oracles are well"));
-      });
+    try (var clients =
+        new OracleClients(new OracleDirectory(described, () -> pins, () -> current))) {
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(() -> {
+            clients.look();
+            assertThat(clients.health()).isEqualTo(HealthReading.up("3 of 4 oracles are well"));
+          });
       assertThat(clients.channels()).hasSize(5);
 
       pins.remove(key(1));

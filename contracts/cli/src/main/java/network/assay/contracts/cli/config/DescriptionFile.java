@@ -81,7 +81,8 @@ public record DescriptionFile(Path file, NetworkDescription description) {
       text += "\nTo let others join, give each member of \"committee\" an \"address\" and repeat.";
     }
     if (description.coordinator().isEmpty()) {
-      text += "\nIt names no \"coordinator\", so oracles that join from this file learn new addresses only from their copy.";
+      text +=
+          "\nIt names no \"coordinator\", so oracles that join from this file learn new addresses only from their copy.";
     }
     if (description.rpc().isEmpty()) {
       text += "\nIt names no RPC endpoint, so participants need --rpc. See \"publicRpc\".";

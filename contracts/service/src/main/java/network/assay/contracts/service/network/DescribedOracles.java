@@ -49,7 +49,8 @@ public final class DescribedOracles {
    * Reads only local files.
    *
    * @param network the role's setting; without it, no oracle is described
-   * @param initial the description that {@code init} saved, used until there is a copy; may be missing
+   * @param initial the description that {@code init} saved, used until there is a copy; may be
+   *     missing
    * @param pins called only while the description differs from the addresses in use
    */
   public DescribedOracles(
@@ -77,7 +78,10 @@ public final class DescribedOracles {
     }
   }
 
-  /** Reads the description and saves the result. It blocks, and reports failures as {@link #problem}. */
+  /**
+   * Reads the description and saves the result. It blocks, and reports failures as {@link
+   * #problem}.
+   */
   @Scheduled(fixedDelay = 30, timeUnit = TimeUnit.SECONDS)
   public synchronized void refresh() {
     if (source.isEmpty()) {
@@ -138,7 +142,8 @@ public final class DescribedOracles {
         || probe.answers(known.ingress(), pin)) {
       return known;
     }
-    LOG.info("Oracle {} has moved from {} to {}.", known.key(), known.ingress(), proposed.ingress());
+    LOG.info(
+        "Oracle {} has moved from {} to {}.", known.key(), known.ingress(), proposed.ingress());
     return proposed;
   }
 
@@ -161,7 +166,10 @@ public final class DescribedOracles {
     return published().stream().filter(oracle -> oracle.key().equals(key)).findFirst();
   }
 
-  /** Why the last refresh failed, or which address it did not accept. The known addresses stay in use meanwhile. */
+  /**
+   * Why the last refresh failed, or which address it did not accept. The known addresses stay in
+   * use meanwhile.
+   */
   public Optional<String> problem() {
     return problem;
   }

@@ -24,7 +24,8 @@ class DescribedOraclesTest {
   private static final Address KEY = Address.fromHex("0x" + "11".repeat(20));
   private static final Oracle OLD = new Oracle(KEY, "old.example:7701");
   private static final Oracle MOVED = new Oracle(KEY, "new.example:7701");
-  private static final Oracle JOINER = new Oracle(Address.fromHex("0x" + "22".repeat(20)), "joiner.example:7701");
+  private static final Oracle JOINER =
+      new Oracle(Address.fromHex("0x" + "22".repeat(20)), "joiner.example:7701");
 
   @TempDir Path folder;
   private final Set<HostPort> listening = new HashSet<>();
@@ -38,7 +39,8 @@ class DescribedOraclesTest {
   private DescribedOracles start(OracleProbe probe) throws IOException {
     Path initial = Files.write(folder.resolve("initial.json"), description(1, OLD).toJson());
     String source = folder.resolve("team.json") + "#" + description(1).id();
-    return new DescribedOracles(Optional.of(source), initial, folder.resolve("data"), () -> pins, probe);
+    return new DescribedOracles(
+        Optional.of(source), initial, folder.resolve("data"), () -> pins, probe);
   }
 
   private DescribedOracles start() throws IOException {

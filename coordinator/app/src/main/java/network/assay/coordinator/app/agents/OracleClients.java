@@ -112,7 +112,10 @@ public final class OracleClients implements AutoCloseable {
     return members;
   }
 
-  /** The committee's size, even if the description omits a member. Without one, the configured oracles count. */
+  /**
+   * The committee's size, even if the description omits a member. Without one, the configured
+   * oracles count.
+   */
   public int seats() {
     return describedSeats > 0 ? describedSeats : members().size();
   }
@@ -156,18 +159,21 @@ public final class OracleClients implements AutoCloseable {
     membersUp =
         IntStream.range(0, committee.n())
             .boxed()
-            .collect(Collectors.toMap(committee.keys()::get, seat -> answering.contains(committee.pins().get(seat))));
+            .collect(
+                Collectors.toMap(
+                    committee.keys()::get, seat -> answering.contains(committee.pins().get(seat))));
     addressHealth = directory.health(configured, answering);
   }
 
   private Set<Bytes32> wellPins() {
     Set<Bytes32> well = ConcurrentHashMap.newKeySet();
     try (ExecutorService asking = Executors.newVirtualThreadPerTaskExecutor()) {
-      channels.forEach((target, channel) -> asking.execute(() -> {
-        if (isWell(channel)) {
-          well.add(target.pin());
-        }
-      }));
+      channels.forEach((target, channel) ->
+          asking.execute(() -> {
+            if (isWell(channel)) {
+              well.add(target.pin());
+            }
+          }));
     }
     return Set.copyOf(well);
   }

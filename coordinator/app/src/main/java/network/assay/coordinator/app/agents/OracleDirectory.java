@@ -54,16 +54,19 @@ public record OracleDirectory(
       int seat = committee.pins().indexOf(override.pin());
       if (seat >= 0 && !answering.contains(override.pin())) {
         described
-            .staleOverride("oracles", committee.keys().get(seat), override.target(), Oracle::ingress)
+            .staleOverride(
+                "oracles", committee.keys().get(seat), override.target(), Oracle::ingress)
             .ifPresent(problems::add);
       }
     }
     // Health is public, and the cause names a path or a URL.
     if (described.problem().isPresent()) {
-      problems.add("The oracles' addresses cannot be updated from \"network\". The log has the cause.");
+      problems.add(
+          "The oracles' addresses cannot be updated from \"network\". The log has the cause.");
     }
     return problems.isEmpty()
-        ? HealthReading.up("%d described, %d configured".formatted(described.oracles().size(), overrides.size()))
+        ? HealthReading.up(
+            "%d described, %d configured".formatted(described.oracles().size(), overrides.size()))
         : HealthReading.degraded(String.join(" ", problems));
   }
 }

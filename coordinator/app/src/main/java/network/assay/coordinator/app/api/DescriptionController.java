@@ -22,7 +22,10 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code GET /network.json}: the description in the data folder, read again for each request. If the coordinator follows the team's description, the oracles come from there. */
+/**
+ * {@code GET /network.json}: the description in the data folder, read again for each request. If
+ * the coordinator follows the team's description, the oracles come from there.
+ */
 @RestController
 public class DescriptionController {
   private static final Logger LOG = LoggerFactory.getLogger(DescriptionController.class);
@@ -31,7 +34,8 @@ public class DescriptionController {
   private final Deployment deployment;
   private final Optional<DescribedOracles> followed;
 
-  public DescriptionController(Path dataFolder, Deployment deployment, Optional<DescribedOracles> followed) {
+  public DescriptionController(
+      Path dataFolder, Deployment deployment, Optional<DescribedOracles> followed) {
     this.followed = followed;
     this.file = dataFolder.resolve(NetworkDescription.FILE_NAME);
     this.deployment = deployment;
@@ -44,7 +48,8 @@ public class DescriptionController {
       content = @Content(schema = @Schema(implementation = ObjectNode.class)))
   @GetMapping("/" + NetworkDescription.FILE_NAME)
   ResponseEntity<byte[]> description() {
-    List<NetworkDescription.Oracle> oracles = followed.map(source -> source.published()).orElse(List.of());
+    List<NetworkDescription.Oracle> oracles =
+        followed.map(source -> source.published()).orElse(List.of());
     NetworkDescription description =
         read()
             .filter(found -> found.deployment().equals(deployment))

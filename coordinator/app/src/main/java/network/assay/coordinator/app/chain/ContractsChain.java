@@ -164,7 +164,11 @@ public final class ContractsChain implements Chain, PaymentCalls {
   public void requireGas() {
     // The sender knows what is pending, but its balance can be minutes old.
     Optional<String> shortfall =
-        outlook.get().filter(GasOutlook::isShort).map(known -> known.health().reason()).or(() -> ask(gas::shortfall));
+        outlook
+            .get()
+            .filter(GasOutlook::isShort)
+            .map(known -> known.health().reason())
+            .or(() -> ask(gas::shortfall));
     if (shortfall.isPresent()) {
       throw RefusedException.unavailable(
           "COORDINATOR_OUT_OF_GAS",

@@ -60,7 +60,8 @@ public final class InferenceMetrics {
   @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
   void followModels() {
     Collection<Model> models = inference.sales().latest().values();
-    gauges.forEach((gauge, value) -> gauge.register(models.stream().map(model -> row(model, value)).toList()));
+    gauges.forEach(
+        (gauge, value) -> gauge.register(models.stream().map(model -> row(model, value)).toList()));
   }
 
   private MultiGauge.Row<Supplier<Number>> row(Model model, ToLongFunction<Model> value) {

@@ -68,7 +68,8 @@ public final class InferenceModule implements AutoCloseable {
 
   public InferenceModule(Dependencies with) {
     SessionStore sessionStore = new SessionStore(with.jdbc());
-    OracleAuditClient oracles = new OracleAuditClient(with.oracles(), with.members(), with.seats(), executor);
+    OracleAuditClient oracles =
+        new OracleAuditClient(with.oracles(), with.members(), with.seats(), executor);
     chain = with.chain();
     auditRecords = new AuditRecords(with.jdbc(), with.clockMs());
     models =

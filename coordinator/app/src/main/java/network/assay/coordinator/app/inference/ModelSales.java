@@ -12,8 +12,8 @@ import network.assay.coordinator.app.inference.DemandStore.Totals;
 import network.assay.oracle.inference.catalog.ListedModel;
 
 /**
- * Notices when a model that was on sale no longer is. Anyone can list and offer a model, so one counts as on sale
- * only while 2f+1 oracles audit it.
+ * Notices when a model that was on sale no longer is. Anyone can list and offer a model, so one
+ * counts as on sale only while 2f+1 oracles audit it.
  */
 public final class ModelSales {
   /** After a restart, a model with paid responses in the last day is expected for this long. */
@@ -27,7 +27,8 @@ public final class ModelSales {
   private volatile Map<Bytes32, Model> latest = Map.of();
 
   /** A model's figures at the last refresh. */
-  record Model(Bytes32 id, String name, long offers, long auditors, boolean missing, Totals lastDay) {}
+  record Model(
+      Bytes32 id, String name, long offers, long auditors, boolean missing, Totals lastDay) {}
 
   ModelSales(DemandStore demand, ModelDirectory models, OfferBook book, LongSupplier clockMs) {
     this.demand = demand;
@@ -60,7 +61,8 @@ public final class ModelSales {
             .getOrDefault(model.id(), SaleHistory.absent(nowMs, expected))
             .observe(offers > 0 && auditors >= book.limits().quorum(), nowMs);
     histories.put(model.id(), history);
-    return new Model(model.id(), model.manifest().name(), offers, auditors, history.isMissing(nowMs), lastDay);
+    return new Model(
+        model.id(), model.manifest().name(), offers, auditors, history.isMissing(nowMs), lastDay);
   }
 
   /** The listed models that an oracle has audited since the start, or that were sold recently. */
@@ -72,11 +74,14 @@ public final class ModelSales {
     List<String> missing =
         latest.values().stream()
             .filter(Model::missing)
-            .map(model -> "%s (%d offers, %d auditing oracles)".formatted(model.name(), model.offers(), model.auditors()))
+            .map(model ->
+                "%s (%d offers, %d auditing oracles)"
+                    .formatted(model.name(), model.offers(), model.auditors()))
             .toList();
     return missing.isEmpty()
         ? HealthReading.up("no model has recently gone off sale")
         : HealthReading.degraded(
-            "No longer on sale: %s. assay doctor --model NAME says who must act.".formatted(String.join(", ", missing)));
+            "No longer on sale: %s. assay doctor --model NAME says who must act."
+                .formatted(String.join(", ", missing)));
   }
 }

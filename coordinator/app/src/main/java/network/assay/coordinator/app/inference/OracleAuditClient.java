@@ -58,7 +58,11 @@ final class OracleAuditClient {
    * @param channels by the oracle's TLS pin
    * @param members those of them that no rotation has replaced
    */
-  OracleAuditClient(Supplier<Map<Bytes32, Channel>> channels, Supplier<Map<Bytes32, Channel>> members, IntSupplier seats, ExecutorService executor) {
+  OracleAuditClient(
+      Supplier<Map<Bytes32, Channel>> channels,
+      Supplier<Map<Bytes32, Channel>> members,
+      IntSupplier seats,
+      ExecutorService executor) {
     this.seats = seats;
     this.members = members;
     this.channels = channels;

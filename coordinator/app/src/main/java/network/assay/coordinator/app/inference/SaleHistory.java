@@ -3,8 +3,9 @@ package network.assay.coordinator.app.inference;
 import java.time.Duration;
 
 /**
- * Whether a model is expected to be on sale. Time on sale adds to that expectation, and time without
- * an offer uses it up. A provider that visits for an hour can thus cause an alert of at most an hour.
+ * Whether a model is expected to be on sale. Time on sale adds to that expectation, and time
+ * without an offer uses it up. A provider that visits for an hour can thus cause an alert of at
+ * most an hour.
  *
  * @param changedAtMs when {@code onSale} was first seen
  * @param expectedMs how long an absence would have been reported at that time

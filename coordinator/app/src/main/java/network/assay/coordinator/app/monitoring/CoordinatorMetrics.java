@@ -111,7 +111,8 @@ public final class CoordinatorMetrics {
   }
 
   private MultiGauge.Row<Supplier<Number>> oracleRow(Address key) {
-    return MultiGauge.Row.of(Tags.of("oracle", key.hex()), () -> oracles.membersUp().getOrDefault(key, false) ? 1 : 0);
+    return MultiGauge.Row.of(
+        Tags.of("oracle", key.hex()), () -> oracles.membersUp().getOrDefault(key, false) ? 1 : 0);
   }
 
   @Scheduled(fixedDelay = 10, timeUnit = TimeUnit.SECONDS)

@@ -29,7 +29,11 @@ class ModelSalesTest extends RigTest {
   }
 
   private ModelSales restarted() {
-    return new ModelSales(new DemandStore(rig.database.jdbc()), rig.module.models(), rig.module.offers(), rig.clockMs::get);
+    return new ModelSales(
+        new DemandStore(rig.database.jdbc()),
+        rig.module.models(),
+        rig.module.offers(),
+        rig.clockMs::get);
   }
 
   private HealthReading after(ModelSales sales, long minutes) {
@@ -47,13 +51,16 @@ class ModelSalesTest extends RigTest {
     assertThat(after(sales, 60).isUp()).isTrue();
     rig.disconnectAll();
     assertThat(after(sales, 1).isUp()).as("an agent may restart").isTrue();
-    assertThat(after(sales, 58).reason()).contains(EchoWorkload.MODEL.manifest().name(), "0 offers, 4 auditing");
+    assertThat(after(sales, 58).reason())
+        .contains(EchoWorkload.MODEL.manifest().name(), "0 offers, 4 auditing");
     assertThat(after(sales, 2).isUp()).isTrue();
   }
 
   @Test
   void aRestartRemembersPaidSalesAndASleepingOfferCounts() {
-    new DemandStore(rig.database.jdbc()).addSales(List.of(new DemandStore.Sales(MODEL, 1, BigInteger.ONE)), rig.clockMs.get() / 1_000);
+    new DemandStore(rig.database.jdbc())
+        .addSales(
+            List.of(new DemandStore.Sales(MODEL, 1, BigInteger.ONE)), rig.clockMs.get() / 1_000);
     ModelSales sales = restarted();
     assertThat(after(sales, 3).level()).isEqualTo(HealthReading.Level.DEGRADED);
     FakeDevice _ = rig.sleeper(30);
@@ -75,9 +82,14 @@ class ModelSalesTest extends RigTest {
         .containsPattern("model_auditors\\{.*} 4")
         .containsPattern("model_refusals_last_day\\{.*no_offer.*} 1");
     Pattern name = Pattern.compile("assay_coordinator_model_\\w+");
-    for (String file : List.of("monitoring/coordinator-alerts.yml", "monitoring/coordinator-dashboard.json", "operate/coordinator.md")) {
+    for (String file :
+        List.of(
+            "monitoring/coordinator-alerts.yml",
+            "monitoring/coordinator-dashboard.json",
+            "operate/coordinator.md")) {
       String text = Files.readString(Path.of("../../docs", file));
-      assertThat(meters.scrape()).contains(name.matcher(text).results().map(found -> found.group() + "{").toList());
+      assertThat(meters.scrape())
+          .contains(name.matcher(text).results().map(found -> found.group() + "{").toList());
     }
   }
 
@@ -85,7 +97,10 @@ class ModelSalesTest extends RigTest {
   void aWindowIsOverdueUntilItIsCleared() {
     var meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     var metrics = new InferenceMetrics(meters, rig.module, rig.database.jdbc());
-    rig.database.jdbc().sql("INSERT INTO network_through (block, at_s) VALUES (1, 500000)").update();
+    rig.database
+        .jdbc()
+        .sql("INSERT INTO network_through (block, at_s) VALUES (1, 500000)")
+        .update();
     log("WINDOW_COMMITTED", "old", 1);
     log("WINDOW_COMMITTED", "recent", 499_999);
     metrics.countOverdue();
@@ -96,9 +111,11 @@ class ModelSalesTest extends RigTest {
   }
 
   private void log(String kind, String window, long atS) {
-    rig.database.jdbc()
-        .sql("INSERT INTO network_events (block, log_index, at_s, tx, topics, data, kind, window_id, amount, refund)"
-            + " VALUES (?, 0, ?, '', '{}', '', ?, ?, 1, 0)")
+    rig.database
+        .jdbc()
+        .sql(
+            "INSERT INTO network_events (block, log_index, at_s, tx, topics, data, kind, window_id, amount, refund)"
+                + " VALUES (?, 0, ?, '', '{}', '', ?, ?, 1, 0)")
         .params(atS, atS, kind, Keccak.hashUtf8(window).toArray())
         .update();
   }

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RunbookLinksTest {
   private static final Path ROOT = Path.of("../..");
-  private static final Pattern LINK = Pattern.compile("runbook_url: \\S*?(docs/[\\w/-]+\\.md)#([\\w-]+)");
+  private static final Pattern LINK =
+      Pattern.compile("runbook_url: \\S*?(docs/[\\w/-]+\\.md)#([\\w-]+)");
 
   @ParameterizedTest
   @ValueSource(strings = {"agent", "coordinator", "oracle"})
@@ -33,7 +34,8 @@ class RunbookLinksTest {
   private static List<String> anchors(Path page) throws IOException {
     return Files.readAllLines(page).stream()
         .filter(line -> line.startsWith("#"))
-        .map(line -> line.replaceAll("[^\\w -]", "").strip().replace(' ', '-').toLowerCase(Locale.ROOT))
+        .map(line ->
+            line.replaceAll("[^\\w -]", "").strip().replace(' ', '-').toLowerCase(Locale.ROOT))
         .toList();
   }
 }

@@ -14,17 +14,18 @@ class ChangeNotifierTest {
   void aReloadThatFailsIsRepeated() {
     AtomicInteger reloads = new AtomicInteger();
     try (ChangeNotifier notifier = new ChangeNotifier(TestDatabase.empty())) {
-      notifier.add(new ChangeNotifier.Listener() {
-        @Override
-        public void onChange(String topic, String id) {}
+      notifier.add(
+          new ChangeNotifier.Listener() {
+            @Override
+            public void onChange(String topic, String id) {}
 
-        @Override
-        public void onGap() {
-          if (reloads.incrementAndGet() == 1) {
-            throw new StoreException("No space left on device");
-          }
-        }
-      });
+            @Override
+            public void onGap() {
+              if (reloads.incrementAndGet() == 1) {
+                throw new StoreException("No space left on device");
+              }
+            }
+          });
       notifier.start();
       await().atMost(Duration.ofSeconds(30)).until(() -> reloads.get() > 1);
     }
