@@ -29,8 +29,7 @@ public final class DiskHealth implements Supplier<HealthReading> {
     // Free space does not show a quota, a lack of inodes or a read-only mount. A write does.
     Path probe = folder.resolve(".write-test-" + UUID.randomUUID());
     try (OutputStream out =
-        Files.newOutputStream(
-            probe, StandardOpenOption.CREATE_NEW, StandardOpenOption.DELETE_ON_CLOSE)) {
+        Files.newOutputStream(probe, StandardOpenOption.CREATE_NEW, StandardOpenOption.DELETE_ON_CLOSE)) {
       out.write(0);
     } catch (IOException e) {
       return HealthReading.degraded(
@@ -39,8 +38,7 @@ public final class DiskHealth implements Supplier<HealthReading> {
     long freeMib = folder.toFile().getUsableSpace() >> 20;
     return freeMib < freeMibMin
         ? HealthReading.degraded(
-            "The data folder has %d MiB free. Keep at least %d MiB free."
-                .formatted(freeMib, freeMibMin))
+            "The data folder has %d MiB free. Keep at least %d MiB free.".formatted(freeMib, freeMibMin))
         : HealthReading.up("The data folder has enough free space.");
   }
 }

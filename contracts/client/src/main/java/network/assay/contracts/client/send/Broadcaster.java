@@ -182,8 +182,7 @@ final class Broadcaster {
   /** Empty if the cap or the balance allows no raise. */
   private Optional<Fees> raisedFees(JournalEntry entry, Bid bid, View view) {
     Fees last = bid.attempt.fees();
-    BigInteger tipMin =
-        lacksBaseFee(bid, view) ? BigInteger.ZERO : tips.afterTimeout(last.priority());
+    BigInteger tipMin = lacksBaseFee(bid, view) ? BigInteger.ZERO : tips.afterTimeout(last.priority());
     Optional<Fees> fees = last.bumped(view.baseFee(), tipMin, config.maxFeePerGasCap());
     if (fees.isEmpty()) {
       trouble =
@@ -197,8 +196,7 @@ final class Broadcaster {
 
   private Attempt replacement(JournalEntry entry, Fees fees) {
     String id = entry.intent().id();
-    LOG.info(
-        "{}: nonce {} not mined, raising its fee to {} wei per gas", id, entry.nonce(), fees.max());
+    LOG.info("{}: nonce {} not mined, raising its fee to {} wei per gas", id, entry.nonce(), fees.max());
     for (Attempt earlier : entry.attempts()) {
       if (earlier.fees().equals(fees)) {
         return earlier;

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 final class Dispatcher {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
+
   private final RpcEndpoints rpc;
   private final TxJournal journal;
   private final TxSigner signer;
@@ -70,8 +71,7 @@ final class Dispatcher {
     broadcaster.keepAlive(unmined, view);
     int inFlight = launchQueued(view, sent.size());
     fillGap(view, sent);
-    GasOutlook gas =
-        balance.update(view, firstFees(view, tips.lastKnown()), broadcaster.unminedWei());
+    GasOutlook gas = balance.update(view, firstFees(view, tips.lastKnown()), broadcaster.unminedWei());
     if (gas.isShort()) {
       trouble =
           unmined.size() == 1

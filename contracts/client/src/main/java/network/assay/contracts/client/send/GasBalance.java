@@ -39,8 +39,7 @@ final class GasBalance {
   }
 
   boolean isStale() {
-    return isOlder(
-        readAtMs, outlook.filter(GasOutlook::isLow).isPresent() ? REUSE_WHILE_LOW : REUSE);
+    return isOlder(readAtMs, outlook.filter(GasOutlook::isLow).isPresent() ? REUSE_WHILE_LOW : REUSE);
   }
 
   /** Makes the next use read the balance again. */
