@@ -49,7 +49,8 @@ public final class DescribedOracles {
    * Reads only local files.
    *
    * @param network the role's setting; without it, no oracle is described
-   * @param initial the description that {@code init} saved, used until there is a copy; may be missing
+   * @param initial the description that {@code init} saved, used until there is a copy; may be
+   *     missing
    * @param pins called only while the description differs from the addresses in use
    */
   public DescribedOracles(
@@ -77,7 +78,10 @@ public final class DescribedOracles {
     }
   }
 
-  /** Reads the description and saves the result. It blocks, and reports failures as {@link #problem}. */
+  /**
+   * Reads the description and saves the result. It blocks, and reports failures as {@link
+   * #problem}.
+   */
   @Scheduled(fixedDelay = 30, timeUnit = TimeUnit.SECONDS)
   public synchronized void refresh() {
     if (source.isEmpty()) {
@@ -88,14 +92,25 @@ public final class DescribedOracles {
       latest = Optional.of(read);
       inUse = read.oracles().containsAll(inUse) ? read.oracles() : checked();
       save(read.withOracles(inUse));
-      problem = Optional.empty();
+      report(inUse.stream().flatMap(known -> difference(known).stream()).findFirst());
     } catch (IOException | RuntimeException e) {
-      String reason = "The oracles' addresses cannot be updated. " + e.getMessage();
-      if (problem.filter(reason::equals).isEmpty()) {
-        LOG.warn("{}", reason);
-      }
-      problem = Optional.of(reason);
+      report(Optional.of("The oracles' addresses cannot be updated. " + e.getMessage()));
     }
+  }
+
+  private Optional<String> difference(Oracle known) {
+    return published(known.key())
+        .filter(described -> !described.ingress().equals(known.ingress()))
+        .map(described ->
+            "Oracle %s is described at %s. This node keeps %s until only the described address answers."
+                .formatted(known.key(), described.ingress(), known.ingress()));
+  }
+
+  private void report(Optional<String> found) {
+    if (!found.equals(problem)) {
+      found.ifPresent(reason -> LOG.warn("{}", reason));
+    }
+    problem = found;
   }
 
   private void save(NetworkDescription description) throws IOException {
@@ -121,13 +136,14 @@ public final class DescribedOracles {
     Bytes32 pin = Objects.requireNonNull(members.get(known.key()));
     Oracle proposed = published(known.key()).orElse(known);
     // The last probe tells a move from an oracle that has just restarted at its known address.
-    if (proposed.equals(known)
+    if (proposed.ingress().equals(known.ingress())
         || probe.answers(known.ingress(), pin)
         || !probe.answers(proposed.ingress(), pin)
         || probe.answers(known.ingress(), pin)) {
       return known;
     }
-    LOG.info("Oracle {} has moved from {} to {}.", known.key(), known.ingress(), proposed.ingress());
+    LOG.info(
+        "Oracle {} has moved from {} to {}.", known.key(), known.ingress(), proposed.ingress());
     return proposed;
   }
 
@@ -150,7 +166,10 @@ public final class DescribedOracles {
     return published().stream().filter(oracle -> oracle.key().equals(key)).findFirst();
   }
 
-  /** Why the last refresh failed. The known addresses stay in use meanwhile. */
+  /**
+   * Why the last refresh failed, or which address it did not accept. The known addresses stay in
+   * use meanwhile.
+   */
   public Optional<String> problem() {
     return problem;
   }

@@ -60,7 +60,8 @@ public final class InferenceMetrics {
   @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
   void followModels() {
     Collection<Model> models = inference.sales().latest().values();
-    gauges.forEach((gauge, value) -> gauge.register(models.stream().map(model -> row(model, value)).toList()));
+    gauges.forEach(
+        (gauge, value) -> gauge.register(models.stream().map(model -> row(model, value)).toList()));
   }
 
   private MultiGauge.Row<Supplier<Number>> row(Model model, ToLongFunction<Model> value) {
@@ -69,7 +70,7 @@ public final class InferenceMetrics {
         () -> value.applyAsLong(inference.sales().latest().getOrDefault(model.id(), model)));
   }
 
-  /** The limit allows for a withheld opening and a vote, so that no provider alone can exceed it. */
+  /** The index has no demands, so the limit always allows for one and for its vote. */
   @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.MINUTES)
   void countOverdue() {
     InferenceParams params = inference.chain().terms().params();
