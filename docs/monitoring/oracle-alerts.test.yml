@@ -120,3 +120,16 @@ tests:
       - eval_time: 20m
         alertname: OracleDegraded
         exp_alerts: [{exp_labels: {severity: ticket, instance: a}, exp_annotations: {summary: "The oracle is DEGRADED; its health page gives the reason", runbook_url: "docs/operate/oracle-handbook.md#the-node-is-unhealthy"}}]
+  # "a" loses its seat and exceeds its disk quota, while "b" starts for the first time.
+  - interval: 1m
+    input_series:
+      - {series: 'assay_oracle_seated{instance="a"}', values: '1x3 0x9'}
+      - {series: 'assay_oracle_seated{instance="b"}', values: 'NaN 1x12'}
+      - {series: 'assay_oracle_component_health{instance="a",component="disk"}', values: '1x12'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: OracleSeatChanged
+        exp_alerts: [{exp_labels: {severity: ticket, instance: a}, exp_annotations: {summary: "The key has joined or left the committee", runbook_url: "docs/operate/oracle-handbook.md#gas-or-stake-is-at-risk"}}]
+      - eval_time: 10m
+        alertname: OracleDiskLow
+        exp_alerts: [{exp_labels: {severity: page, instance: a, component: disk}, exp_annotations: {summary: "Less than 2 GB are free, or writes fail: a node that cannot write stops", runbook_url: "docs/operate/oracle-handbook.md#the-node-is-unhealthy"}}]

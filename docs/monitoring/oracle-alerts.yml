@@ -177,3 +177,10 @@ groups:
         annotations:
           summary: "The oracle cannot pay for a transaction"
           runbook_url: docs/operate/oracle-handbook.md#gas-or-stake-is-at-risk
+      # Unlike changes(), this ignores the NaN that a node exports until it has read a committee.
+      - alert: OracleSeatChanged
+        expr: max_over_time(assay_oracle_seated[1h]) > min_over_time(assay_oracle_seated[1h])
+        labels: {severity: ticket}
+        annotations:
+          summary: "The key has joined or left the committee"
+          runbook_url: docs/operate/oracle-handbook.md#gas-or-stake-is-at-risk

@@ -4,8 +4,6 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
-import java.util.function.Supplier;
-import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.service.DiskHealth;
 import network.assay.contracts.service.network.DescribedOracles;
 import network.assay.contracts.service.spring.HealthIndicators;
@@ -66,7 +64,7 @@ class OracleApplication {
             new Metrics(registry));
     models.ifPresent(loader -> engine.watch("models", loader::health));
     engine.watch("account", resources.account()::health);
-    warn(engine, "rpc", resources.rpc()::health);
+    engine.warn("rpc", resources.rpc()::health);
     engine.watch("appeals", resources.appeals()::health);
     if (resources.parts().store() instanceof SharedStore shared) {
       shared.holdWhile(engine::isDeciding);
@@ -86,7 +84,7 @@ class OracleApplication {
     // A pair's store is elsewhere, so nothing may have created the folder yet.
     DiskHealth disk = new DiskHealth(Files.createDirectories(config.dataFolder()));
     Watchdog watchdog = new Watchdog(signer, disk, engine::isDeciding);
-    warn(engine, "disk", watchdog::diskHealth);
+    engine.warn("disk", watchdog::diskHealth);
     engine.watch("signer", signer::health);
     signer.onError(() -> engine.metrics().count("signer_errors"));
     return watchdog;
@@ -100,27 +98,15 @@ class OracleApplication {
   @Bean
   PeerMonitor peerMonitor(OracleEngine engine) {
     PeerMonitor peers = new PeerMonitor(resources.addresses(), engine.inside().links(), resources.parts().chain());
-    warn(engine, "peers", peers::health);
+    engine.warn("peers", peers::health);
     engine.metrics().gauge("peers_missing", () -> peers.missing().size());
     return peers;
   }
 
   @Bean
   PublishedAddress publishedAddress(OracleEngine engine) {
-    warn(engine, "address", resources.published()::health);
+    engine.warn("address", resources.published()::health);
     return resources.published();
-  }
-
-  /**
-   * Watches a fault with which the node keeps working. On a pair it only raises an alert, because a
-   * load balancer that routes by {@code /health} would cut off the active node.
-   */
-  private void warn(OracleEngine engine, String name, Supplier<HealthReading> reading) {
-    if (resources.isOneOfTwo()) {
-      engine.metrics().shared().component(name, reading);
-    } else {
-      engine.watch(name, reading);
-    }
   }
 
   /** Part of liveness too, because only a restart revives a halted event loop. */

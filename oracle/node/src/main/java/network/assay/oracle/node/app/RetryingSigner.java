@@ -21,7 +21,7 @@ public final class RetryingSigner implements EcdsaSigner {
   private static final Logger LOG = LoggerFactory.getLogger(RetryingSigner.class);
 
   /** Outlasts a signer's restart. The event loop may be waiting meanwhile. */
-  static final Duration TIMEOUT = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static final long PAUSE_MS_MIN = 100;
   private static final long PAUSE_MS_MAX = 2_000;

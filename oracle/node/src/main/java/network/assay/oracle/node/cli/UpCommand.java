@@ -41,7 +41,7 @@ public final class UpCommand implements Callable<Integer> {
       names = "--trust-file",
       paramLabel = "SENTENCE",
       description =
-          "Start once although the node's database lacks the key's earlier use. Use this only "
+          "Start although the node's database lacks the key's earlier use. Use this only "
               + "if that use was a transaction of your own, and confirm with \""
               + NEWEST
               + "\". "

@@ -212,7 +212,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
             sight);
     inside = new EngineState(parts, loop, links, sight, committees, cases, metrics);
     health = new OracleHealth(inside);
-    inference.ifPresent(each -> health.watch("audits", each::health));
+    inference.ifPresent(each -> health.warn("audits", each::health));
     metrics.gauge("loop_backlog", loop::backlog);
     metrics.gauge("height", committees::height);
   }
@@ -409,6 +409,11 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
   /** Further readings that belong to this node's health; each answers from memory. */
   public void watch(String name, Supplier<HealthReading> reading) {
     health.watch(name, reading);
+  }
+
+  /** The same for a fault with which the node keeps working. */
+  public void warn(String name, Supplier<HealthReading> reading) {
+    health.warn(name, reading);
   }
 
   @Override

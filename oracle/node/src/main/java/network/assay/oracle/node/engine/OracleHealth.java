@@ -17,6 +17,7 @@ import network.assay.oracle.node.evidence.Cases;
 import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.node.metrics.Metrics;
 import network.assay.oracle.node.peer.PeerLinks;
+import network.assay.oracle.node.store.SharedStore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,18 @@ final class OracleHealth {
   void watch(String name, Supplier<HealthReading> reading) {
     metrics.shared().component(name, reading);
     watched.add(reading);
+  }
+
+  /**
+   * On a failover pair this only raises an alert, because a load balancer that routes by {@code
+   * /health} would cut off the active node.
+   */
+  void warn(String name, Supplier<HealthReading> reading) {
+    if (parts.store() instanceof SharedStore) {
+      metrics.shared().component(name, reading);
+    } else {
+      watch(name, reading);
+    }
   }
 
   OracleStatus status() {

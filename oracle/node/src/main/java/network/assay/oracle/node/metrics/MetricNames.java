@@ -167,7 +167,9 @@ final class MetricNames {
           "stake behind the key that is not on its way out",
           "stake_wanted_dollars",
           "least stake of a seated key",
-          "telemetry_hours_pending",
+          "telemetry_devices_connected",
+"devices that are connected for measurements",
+"telemetry_hours_pending",
           "closed hours with readings that wait for their report",
           "uploads_running",
           "bundles being uploaded");

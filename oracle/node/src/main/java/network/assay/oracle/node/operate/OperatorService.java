@@ -227,13 +227,12 @@ OracleEngine engine, PeerMonitor peers,
       return new Drained(draining, safeToStop, why, List.of());
     }
 
+    /** The verdict stays, because scripts wait for it, and waiting lowers none of these costs. */
     Drained with(StopCost cost) {
-      if (!safeToStop || cost.costs().isEmpty()) {
-        return new Drained(draining, safeToStop, why, cost.costs());
-      }
-      return cost.stopsSales()
-          ? new Drained(draining, false, "sales of a model would stop", cost.costs())
-          : new Drained(draining, true, "no job waits for this node", cost.costs());
+      String sales = cost.stopsSales() ? ", but sales of a model will stop" : "";
+      return cost.costs().isEmpty()
+          ? this
+          : new Drained(draining, safeToStop, "no job waits for this node" + sales, cost.costs());
     }
   }
 
@@ -245,7 +244,7 @@ OracleEngine engine, PeerMonitor peers,
 
   public Drained drained() {
     Drained jobs = drainedOfJobs();
-    return engine.stopCost().map(jobs::with).orElse(jobs);
+    return jobs.safeToStop() ? engine.stopCost().map(jobs::with).orElse(jobs) : jobs;
   }
 
   private Drained drainedOfJobs() {

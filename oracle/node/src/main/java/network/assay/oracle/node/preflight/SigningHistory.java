@@ -76,7 +76,7 @@ public final class SigningHistory {
     try {
       Stored stored = config.pair().isPresent() ? shared(config.pair().get()) : local();
       if (stored.hasRun() || stored.nextNonce() >= 0) {
-        return compared(stored.nextNonce(), transactions());
+        return hasOtherPayer() ? Finding.good(FILE, "present; with a payer, only the peers can detect an old copy") : compared(stored.nextNonce(), transactions());
       }
       return earlierUse().map(this::lost).orElseGet(() -> Finding.good(FILE, "new"));
     } catch (SQLException | StoreException | ConfigProblem e) {
@@ -93,8 +93,12 @@ public final class SigningHistory {
   }
 
   /** With another payer, the node sends nothing from its key. */
+  private boolean hasOtherPayer() {
+    return config.payer().filter(payer -> !payer.address().equals(key)).isPresent();
+  }
+
   private long transactions() {
-    return config.payer().filter(payer -> !payer.address().equals(key)).isPresent()
+    return hasOtherPayer()
         ? 0
         : contracts.rpc().read("the key's transactions", node -> node.nonceLatest(key.hex()));
   }
@@ -138,6 +142,12 @@ public final class SigningHistory {
   }
 
   private static Finding compared(long known, long onChain) {
+    if (known < 0 && onChain > 0) {
+      return Finding.look(
+          FILE,
+          "it has none of the key's " + onChain + " transactions",
+          "unless you sent them yourself, it is an old copy: stop the node, and create a new key");
+    }
     return known >= 0 && known < onChain
         ? Finding.stop(
             FILE,

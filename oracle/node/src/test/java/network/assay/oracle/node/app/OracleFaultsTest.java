@@ -124,6 +124,7 @@ class OracleFaultsTest {
     assertThat(Preflight.beforeStart(config, true)).noneMatch(Finding::stops);
     OracleNode.start(config).close();
     assertThat(refusals(config)).as("--trust-file is needed only once").isEmpty();
+    assertThat(Preflight.beforeStart(config, false)).anyMatch(finding -> finding.found().startsWith("it has none of the key"));
   }
 
   @Tag("deep")
@@ -138,7 +139,7 @@ class OracleFaultsTest {
       try (OracleProcess process = new OracleProcess(own.file(0), log, Map.of())) {
         Await.polling("started", 200).until(() -> Files.readString(log).contains("health   http"));
         signer.refuse(Integer.MAX_VALUE);
-        assertThat(process.awaitEnd()).contains("is retried for 30 s", "cannot go on", "HTTP 503");
+        assertThat(process.awaitEnd()).contains("is retried for 60 s", "cannot go on", "HTTP 503");
       }
       signer.refuse(0);
       assertThat(refusals(own.read(0))).isEmpty();

@@ -13,8 +13,8 @@ class DrainedTest {
   private static final Drained IDLE = new Drained(true, true, "nothing waits", List.of());
 
   @Test
-  void aStopThatEndsSalesIsNotSafe() {
-    assertThat(IDLE.with(new StopCost(true, List.of("Sales stop."))).safeToStop()).isFalse();
+  void aStopThatEndsSalesIsNamed() {
+    assertThat(IDLE.with(new StopCost(true, List.of("Sales stop.")))).matches(Drained::safeToStop).extracting(Drained::why).asString().endsWith("sales of a model will stop");
     assertThat(IDLE.with(new StopCost(false, List.of("Pay waits."))))
         .isEqualTo(new Drained(true, true, "no job waits for this node", List.of("Pay waits.")));
   }
