@@ -111,7 +111,8 @@ public record NodeResources(
               store,
               payer.address(),
               config.gas().perDayMaxGwei().map(NodeResources::wei),
-              sender::health, sender::gas);
+              sender::health,
+              sender::gas);
       FollowedChain chain =
           new FollowedChain(
               contracts,
@@ -160,9 +161,19 @@ public record NodeResources(
               chain::challenges, each -> contracts.panel().appeal(each, key.address()));
       Disputes.Parts disputes =
           new Disputes.Parts(
-              config.disputes(), addresses::evidenceSources, chain, contracts, rpc, new Retries(sender), watch, tls.pin());
+              config.disputes(),
+              addresses::evidenceSources,
+              chain,
+              contracts,
+              rpc,
+              new Retries(sender),
+              watch,
+              tls.pin());
       return new NodeResources(
-          parts, key, addresses, published,
+          parts,
+          key,
+          addresses,
+          published,
           tls.pin(),
           rpc,
           models,

@@ -97,7 +97,8 @@ class OracleApplication {
 
   @Bean
   PeerMonitor peerMonitor(OracleEngine engine) {
-    PeerMonitor peers = new PeerMonitor(resources.addresses(), engine.inside().links(), resources.parts().chain());
+    PeerMonitor peers =
+        new PeerMonitor(resources.addresses(), engine.inside().links(), resources.parts().chain());
     engine.warn("peers", peers::health);
     engine.metrics().gauge("peers_missing", () -> peers.missing().size());
     return peers;
@@ -173,7 +174,8 @@ class OracleApplication {
   }
 
   @Bean
-  OperatorService operatorService(OracleEngine engine, PeerMonitor peers, Optional<ModelLoader> models) {
+  OperatorService operatorService(
+      OracleEngine engine, PeerMonitor peers, Optional<ModelLoader> models) {
     return new OperatorService(engine, peers, resources.account(), resources.appeals(), models);
   }
 

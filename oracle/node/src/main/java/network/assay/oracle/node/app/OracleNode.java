@@ -151,7 +151,8 @@ public final class OracleNode implements AutoCloseable {
           .or(() -> parts.isLeaseLost() ? Optional.of("Its lease has ended.") : Optional.empty())
           .map(cause -> cause + " The other node of this oracle takes over.");
     }
-    // An alarm is only in memory. A restart would hide it, and sign from a store that may be corrupt.
+    // An alarm is only in memory. A restart would hide it, and sign from a store that may be
+    // corrupt.
     return engine.inside().committees().alarm() == null ? failure : Optional.empty();
   }
 

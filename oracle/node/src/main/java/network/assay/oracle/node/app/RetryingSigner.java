@@ -64,11 +64,14 @@ public final class RetryingSigner implements EcdsaSigner {
     }
     onError.run();
     if (!isFailing) {
-      LOG.warn("Signing failed, and is retried for {} s: {}", timeout.toSeconds(), error.getMessage());
+      LOG.warn(
+          "Signing failed, and is retried for {} s: {}", timeout.toSeconds(), error.getMessage());
     }
     isFailing = true;
     if (EventLoop.monotonicMs() >= deadlineMs) {
-      failure = Optional.of("Signing failed for %d s: %s".formatted(timeout.toSeconds(), error.getMessage()));
+      failure =
+          Optional.of(
+              "Signing failed for %d s: %s".formatted(timeout.toSeconds(), error.getMessage()));
       return false;
     }
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMs));

@@ -281,7 +281,8 @@ public final class InitCommand implements Callable<Integer> {
                   + configFile()
                   + " instead.");
     }
-    checked.write(configFile(), config.forNetwork(checked, followed(checked), models, engines(checked)));
+    checked.write(
+        configFile(), config.forNetwork(checked, followed(checked), models, engines(checked)));
     return (seat < 0 ? "This key is not in the committee yet. " : "")
         + (stake == null ? "Stake with assay oracle bond stake, then run" : "Now run")
         + ": assay oracle up --config "
@@ -289,11 +290,13 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   private String followed(CheckedNetwork checked) {
-    String followed = NetworkAddress.parse(Objects.requireNonNull(network)).toFollow(checked.description());
+    String followed =
+        NetworkAddress.parse(Objects.requireNonNull(network)).toFollow(checked.description());
     if (!NetworkAddress.parse(followed).isUrl()) {
       spec.commandLine()
           .getErr()
-          .println("This node follows a file. To learn new addresses by itself, it needs the coordinator's URL#ID in \"network\".");
+          .println(
+              "This node follows a file. To learn new addresses by itself, it needs the coordinator's URL#ID in \"network\".");
     }
     return followed;
   }

@@ -36,7 +36,8 @@ record InitialConfig(Address key, Optional<HostPort> address, Optional<Path> pas
   }
 
   /** A configuration that needs no editing. */
-  String forNetwork(CheckedNetwork network, String followed, List<String> named, List<Engine> engines) {
+  String forNetwork(
+      CheckedNetwork network, String followed, List<String> named, List<Engine> engines) {
     List<Oracle> all = network.description().oracles();
     Optional<HostPort> published =
         all.stream().filter(oracle -> oracle.key().equals(key)).map(Oracle::ingress).findFirst();

@@ -89,13 +89,16 @@ public final class UpCommand implements Callable<Integer> {
     out.println("oracles  port " + node.peerPort());
     node.apiPort().ifPresent(port -> out.println("readers  port " + port));
     out.println("health   http://127.0.0.1:" + node.healthPort() + "/health");
-    settings.managementListen().ifPresent(_ -> out.println("probes   port " + node.managementPort()));
+    settings
+        .managementListen()
+        .ifPresent(_ -> out.println("probes   port " + node.managementPort()));
     out.flush();
   }
 
   /** Whatever stopped the node may also block its shutdown, which therefore has a time limit. */
   private static void exit(String reason, CountDownLatch closed) {
-    String message = "The node cannot go on, and must be restarted (systemd: Restart=always). " + reason;
+    String message =
+        "The node cannot go on, and must be restarted (systemd: Restart=always). " + reason;
     Thread.ofPlatform()
         .daemon()
         .start(() -> {

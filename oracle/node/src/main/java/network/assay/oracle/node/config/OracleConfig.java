@@ -51,7 +51,8 @@ public record OracleConfig(
         Optional<Listen> managementListen,
     @Help("URL#ID or file of the network's description, which gives the other oracles' addresses")
         Optional<String> network,
-    @Help("other oracles' peerListen, in place of the description's; assay oracle reload applies changes")
+    @Help(
+            "other oracles' peerListen, in place of the description's; assay oracle reload applies changes")
         @DefaultValue
         List<Peer> peers,
     @Help("shortest opening window; also how long replicas wait for a silent one")
@@ -321,7 +322,9 @@ public record OracleConfig(
 
   /** The node's part in disputes. */
   public record Disputes(
-      @Help("other oracles' ingressListen, in place of the description's; a panel member asks them for evidence") @DefaultValue
+      @Help(
+              "other oracles' ingressListen, in place of the description's; a panel member asks them for evidence")
+          @DefaultValue
           List<Peer> oracles,
       @Help("keys of watchtowers that may read the inputs of reported jobs") @DefaultValue
           List<Address> watchers,
@@ -410,7 +413,8 @@ public record OracleConfig(
         peerListen,
         healthListen,
         managementListen,
-        network.map(address -> address.contains("://") ? address : folder.resolve(address).toString()),
+        network.map(
+            address -> address.contains("://") ? address : folder.resolve(address).toString()),
         peers,
         openTimeoutMs,
         openingWindowS,

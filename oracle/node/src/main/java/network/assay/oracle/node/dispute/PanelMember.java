@@ -116,10 +116,10 @@ final class PanelMember {
   }
 
   private List<Address> withoutAddress(Committee committee) {
-    return         committee.keys().stream()
-            .filter(key -> !tools.chain().removedKeys().contains(key))
-            .filter(key -> oracles.get().stream().noneMatch(source -> source.oracle().equals(key)))
-            .toList();
+    return committee.keys().stream()
+        .filter(key -> !tools.chain().removedKeys().contains(key))
+        .filter(key -> oracles.get().stream().noneMatch(source -> source.oracle().equals(key)))
+        .toList();
   }
 
   private List<EvidenceClient.Source> sources(Committee committee, List<Address> members) {

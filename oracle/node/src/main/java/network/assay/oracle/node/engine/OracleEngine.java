@@ -194,7 +194,9 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
     inference = audits.map(each -> new InferenceAudits(node, each, links::channel, metrics));
     metrics.gauge("inference_backlog", this::auditBacklog);
     metrics.gauge("inference_lag_seconds", () -> inference.map(InferenceAudits::lagS).orElse(0));
-    metrics.gauge("inference_overdue_windows", () -> inference.map(InferenceAudits::overdueWindows).orElse(0));
+    metrics.gauge(
+        "inference_overdue_windows",
+        () -> inference.map(InferenceAudits::overdueWindows).orElse(0));
     learnKnownPins();
     servers =
         Servers.start(

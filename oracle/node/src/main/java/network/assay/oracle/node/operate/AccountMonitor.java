@@ -102,7 +102,8 @@ public final class AccountMonitor implements GasAllowance {
       Transactions store,
       Address payer,
       Optional<BigInteger> perDayMaxWei,
-      Supplier<HealthReading> sender, Supplier<Optional<GasOutlook>> outlook) {
+      Supplier<HealthReading> sender,
+      Supplier<Optional<GasOutlook>> outlook) {
     this.eye = eye;
     this.store = store;
     this.payer = payer;
@@ -182,7 +183,10 @@ public final class AccountMonitor implements GasAllowance {
                     + percent
                     + " % of today's gas, and keeps the rest for job verdicts.")
             .or(this::closed)
-            .or(() -> isEmpty() ? Optional.of("This oracle has too little ETH for gas.") : Optional.empty());
+            .or(() ->
+                isEmpty()
+                    ? Optional.of("This oracle has too little ETH for gas.")
+                    : Optional.empty());
   }
 
   private boolean isEmpty() {

@@ -48,7 +48,8 @@ public final class OperatorService {
   private final Optional<ModelLoader> models;
 
   public OperatorService(
-OracleEngine engine, PeerMonitor peers,
+      OracleEngine engine,
+      PeerMonitor peers,
       AccountMonitor watch,
       AppealMonitor appeals,
       Optional<ModelLoader> models) {
@@ -222,7 +223,11 @@ OracleEngine engine, PeerMonitor peers,
    * @param why a sentence, also where it is safe
    * @param costs what a stop means for inference; absent in the response of an older node
    */
-  public record Drained(boolean draining, boolean safeToStop, String why, @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> costs) {
+  public record Drained(
+      boolean draining,
+      boolean safeToStop,
+      String why,
+      @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> costs) {
     private static Drained of(boolean draining, boolean safeToStop, String why) {
       return new Drained(draining, safeToStop, why, List.of());
     }

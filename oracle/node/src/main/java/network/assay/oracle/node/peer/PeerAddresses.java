@@ -23,7 +23,10 @@ import network.assay.contracts.service.network.OracleProbe;
 import network.assay.oracle.node.config.OracleConfig;
 import org.springframework.util.FileSystemUtils;
 
-/** The other oracles' addresses: those of the network's description, unless a setting overrides them. */
+/**
+ * The other oracles' addresses: those of the network's description, unless a setting overrides
+ * them.
+ */
 public final class PeerAddresses {
   private final OracleConfig config;
   private final DescribedOracles described;
@@ -34,7 +37,8 @@ public final class PeerAddresses {
     this.overrides = config.peers();
     Path initial = config.deploymentFile().resolveSibling(NetworkDescription.FILE_NAME);
     this.described =
-        new DescribedOracles(config.network(), initial, copyFolder, new CommitteePins(contracts), OracleProbe::dial);
+        new DescribedOracles(
+            config.network(), initial, copyFolder, new CommitteePins(contracts), OracleProbe::dial);
   }
 
   /** The addresses that the node last used. Reads only local files. */
@@ -42,7 +46,10 @@ public final class PeerAddresses {
     return new PeerAddresses(config, contracts, config.dataFolder());
   }
 
-  /** The addresses that the node would use after reading the description now. Its files stay unchanged. */
+  /**
+   * The addresses that the node would use after reading the description now. Its files stay
+   * unchanged.
+   */
   public static PeerAddresses preview(OracleConfig config, AssayContracts contracts) {
     Path saved = config.dataFolder().resolve(DescribedOracles.COPY);
     try {
@@ -76,7 +83,8 @@ public final class PeerAddresses {
     Map<Address, PeerLinks.Endpoint> all = new TreeMap<>(PeerLinks.endpoints(overrides));
     for (Oracle oracle : described.oracles()) {
       if (members.contains(oracle.key())) {
-        all.putIfAbsent(oracle.key(), new PeerLinks.Endpoint(oracle.peer().host(), oracle.peer().port()));
+        all.putIfAbsent(
+            oracle.key(), new PeerLinks.Endpoint(oracle.peer().host(), oracle.peer().port()));
       }
     }
     return all;
@@ -95,7 +103,8 @@ public final class PeerAddresses {
 
   /** A sentence for each override of these oracles that differs from the description. */
   public List<String> staleOverrides(Collection<Address> oracles) {
-    List<OracleConfig.Peer> telemetry = config.telemetry().map(OracleConfig.Telemetry::peers).orElse(List.of());
+    List<OracleConfig.Peer> telemetry =
+        config.telemetry().map(OracleConfig.Telemetry::peers).orElse(List.of());
     List<String> all = new ArrayList<>(stale("peers", overrides, Oracle::peer, oracles));
     all.addAll(stale("disputes.oracles", config.disputes().oracles(), Oracle::ingress, oracles));
     all.addAll(stale("telemetry.peers", telemetry, PeerAddresses::telemetryPort, oracles));
@@ -103,14 +112,21 @@ public final class PeerAddresses {
   }
 
   private static HostPort telemetryPort(Oracle oracle) {
-    return new HostPort(oracle.ingress().host(), oracle.ingress().port() + Oracle.TELEMETRY_PORT_OFFSET);
+    return new HostPort(
+        oracle.ingress().host(), oracle.ingress().port() + Oracle.TELEMETRY_PORT_OFFSET);
   }
 
   private List<String> stale(
-      String setting, List<OracleConfig.Peer> entries, Function<Oracle, HostPort> port, Collection<Address> oracles) {
+      String setting,
+      List<OracleConfig.Peer> entries,
+      Function<Oracle, HostPort> port,
+      Collection<Address> oracles) {
     return entries.stream()
         .filter(entry -> oracles.contains(entry.oracle()))
-        .flatMap(entry -> described.staleOverride(setting, entry.oracle(), entry.address().toString(), port).stream())
+        .flatMap(entry ->
+            described
+                .staleOverride(setting, entry.oracle(), entry.address().toString(), port)
+                .stream())
         .toList();
   }
 }

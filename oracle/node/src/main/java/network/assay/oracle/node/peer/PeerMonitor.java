@@ -61,7 +61,9 @@ public final class PeerMonitor {
     if (!current.contains(links.self())) {
       return List.of();
     }
-    return current.stream().filter(key -> !key.equals(links.self()) && links.channel(key).isEmpty()).toList();
+    return current.stream()
+        .filter(key -> !key.equals(links.self()) && links.channel(key).isEmpty())
+        .toList();
   }
 
   public HealthReading health() {
@@ -74,6 +76,8 @@ public final class PeerMonitor {
         "No connection to oracle %s. %s"
             .formatted(
                 missing.stream().map(Address::toString).collect(Collectors.joining(", ")),
-                stale.isEmpty() ? "Run assay oracle check for the cause." : String.join(" ", stale)));
+                stale.isEmpty()
+                    ? "Run assay oracle check for the cause."
+                    : String.join(" ", stale)));
   }
 }

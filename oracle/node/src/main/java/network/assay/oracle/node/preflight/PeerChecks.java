@@ -53,20 +53,27 @@ final class PeerChecks {
     found.addAll(reachable(own));
     addresses
         .staleOverrides(committee.keys())
-        .forEach(stale -> found.add(Finding.look("override", stale, "keep it only for a private route")));
-    addresses.described().published(self).ifPresent(entry -> found.add(published(entry.ingress(), own.pin())));
+        .forEach(stale ->
+            found.add(Finding.look("override", stale, "keep it only for a private route")));
+    addresses
+        .described()
+        .published(self)
+        .ifPresent(entry -> found.add(published(entry.ingress(), own.pin())));
     return found;
   }
 
   private Finding description() {
     if (config.network().isEmpty()) {
       return Finding.look(
-          "network", "not set, so this node learns no new addresses and cannot test its own", "set it to the network's URL#ID");
+          "network",
+          "not set, so this node learns no new addresses and cannot test its own",
+          "set it to the network's URL#ID");
     }
     return addresses
         .described()
         .problem()
-        .map(problem -> Finding.look("network", problem, "check the setting; the known addresses stay in use"))
+        .map(problem ->
+            Finding.look("network", problem, "check the setting; the known addresses stay in use"))
         .orElseGet(() -> Finding.good("network", "the description is readable"));
   }
 
@@ -85,31 +92,38 @@ final class PeerChecks {
       return Optional.empty();
     }
     Set<Address> known = addresses.peers(committee.keys()).keySet();
-    List<Address> without = committee.keys().stream().filter(key -> !key.equals(self) && !known.contains(key)).toList();
+    List<Address> without =
+        committee.keys().stream().filter(key -> !key.equals(self) && !known.contains(key)).toList();
     if (without.isEmpty()) {
       return Optional.of(Finding.good("peers", "all " + (committee.n() - 1) + " have an address"));
     }
     String found = "peers lacks " + without;
     if (config.network().isPresent()) {
-      return Optional.of(Finding.look("peers", found, "ask the team to add them to the network's description"));
+      return Optional.of(
+          Finding.look("peers", found, "ask the team to add them to the network's description"));
     }
     int named = committee.n() - 1 - without.size();
     String todo = "ask those operators where they listen, and add them";
     return Optional.of(
-        named < 2 * committee.f() ? Finding.stop("peers", found, todo) : Finding.look("peers", found, todo));
+        named < 2 * committee.f()
+            ? Finding.stop("peers", found, todo)
+            : Finding.look("peers", found, todo));
   }
 
   private List<Finding> reachable(NodeCertificate own) {
     List<Future<Finding>> asked = new ArrayList<>();
     try (ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor()) {
       PinnedTls tls = new PinnedTls(own, calls);
-      addresses.peers(committee.keys()).forEach((oracle, at) -> {
-        int index = committee.indexOf(oracle);
-        if (index >= 0 && !oracle.equals(self)) {
-          var peer = new OracleConfig.Peer(oracle, new OracleConfig.Listen(at.host(), at.port()));
-          asked.add(calls.submit(() -> ask(tls, peer, committee.pins().get(index))));
-        }
-      });
+      addresses
+          .peers(committee.keys())
+          .forEach((oracle, at) -> {
+            int index = committee.indexOf(oracle);
+            if (index >= 0 && !oracle.equals(self)) {
+              var peer =
+                  new OracleConfig.Peer(oracle, new OracleConfig.Listen(at.host(), at.port()));
+              asked.add(calls.submit(() -> ask(tls, peer, committee.pins().get(index))));
+            }
+          });
     } // waits for all of them
     return asked.stream().map(Future::resultNow).toList();
   }

@@ -42,7 +42,8 @@ public final class Preflight {
   /**
    * Without the RPC plan, and without the peers, which may all be starting at this moment.
    *
-   * @param fileIsNewest the operator says so: transactions that the file does not know were sent by hand
+   * @param fileIsNewest the operator says so: transactions that the file does not know were sent by
+   *     hand
    */
   public static List<Finding> beforeStart(OracleConfig config, boolean fileIsNewest) {
     return new Preflight(config)
@@ -123,7 +124,9 @@ public final class Preflight {
       SeatChecks seat = new SeatChecks(rpc, contracts, key, payer);
       found.addAll(seat.run(tls.pin(), config.retentionS()));
       PeerAddresses addresses =
-          everything ? PeerAddresses.preview(config, contracts) : PeerAddresses.saved(config, contracts);
+          everything
+              ? PeerAddresses.preview(config, contracts)
+              : PeerAddresses.saved(config, contracts);
       PeerChecks peers = new PeerChecks(config, addresses, seat.committee(), key);
       if (everything) {
         found.addAll(peers.all(tls));
@@ -139,7 +142,8 @@ public final class Preflight {
   /** An endpoint's error must not let a node start whose signing history is unchecked. */
   private Finding interrupted(RuntimeException cause) {
     return found.stream().anyMatch(one -> one.check().equals(SigningHistory.FILE))
-        ? Finding.look("chain", String.valueOf(cause.getMessage()), "try again, or add an endpoint to rpcUrls")
+        ? Finding.look(
+            "chain", String.valueOf(cause.getMessage()), "try again, or add an endpoint to rpcUrls")
         : SigningHistory.unchecked(cause);
   }
 }

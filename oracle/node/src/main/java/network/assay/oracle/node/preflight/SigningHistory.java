@@ -60,7 +60,8 @@ public final class SigningHistory {
     Path marker = marker(config, ConfiguredFiles.deployment(config), key);
     try {
       if (!Files.exists(marker)) {
-        NewFiles.create(marker, "This key has run a node, and needs that node's database.\n".getBytes(UTF_8));
+        NewFiles.create(
+            marker, "This key has run a node, and needs that node's database.\n".getBytes(UTF_8));
       }
     } catch (ConfigProblem e) {
       LOG.info("Only the chain will show that this key was used. {}", e.getMessage());
@@ -76,12 +77,16 @@ public final class SigningHistory {
     try {
       Stored stored = config.pair().isPresent() ? shared(config.pair().get()) : local();
       if (stored.hasRun() || stored.nextNonce() >= 0) {
-        return hasOtherPayer() ? Finding.good(FILE, "present; with a payer, only the peers can detect an old copy") : compared(stored.nextNonce(), transactions());
+        return hasOtherPayer()
+            ? Finding.good(FILE, "present; with a payer, only the peers can detect an old copy")
+            : compared(stored.nextNonce(), transactions());
       }
       return earlierUse().map(this::lost).orElseGet(() -> Finding.good(FILE, "new"));
     } catch (SQLException | StoreException | ConfigProblem e) {
       return Finding.stop(
-          FILE, "cannot be read: " + e.getMessage(), "check the disk, or the database in the setting pair");
+          FILE,
+          "cannot be read: " + e.getMessage(),
+          "check the disk, or the database in the setting pair");
     } catch (RpcException | ProtocolException e) {
       return unchecked(e);
     }
@@ -89,7 +94,9 @@ public final class SigningHistory {
 
   static Finding unchecked(RuntimeException cause) {
     return Finding.stop(
-        FILE, "cannot be compared with the chain: " + cause.getMessage(), "check rpcUrls, and try again");
+        FILE,
+        "cannot be compared with the chain: " + cause.getMessage(),
+        "check rpcUrls, and try again");
   }
 
   /** With another payer, the node sends nothing from its key. */
@@ -133,7 +140,8 @@ public final class SigningHistory {
   }
 
   private Finding lost(String use) {
-    String place = config.pair().isPresent() ? "the shared database" : config.dataFolder().toString();
+    String place =
+        config.pair().isPresent() ? "the shared database" : config.dataFolder().toString();
     return Finding.stop(
         FILE,
         "%s has no signing history, but the key %s".formatted(place, use),
@@ -180,7 +188,9 @@ public final class SigningHistory {
       String highest = "SELECT coalesce(max(nonce), -2) FROM tx_intent WHERE sender=?";
       return new Stored(
           hasTable(db, "identity"),
-          hasTable(db, "tx_intent") ? sql(db, highest, key.hex()).query(Long.class).single() + 1 : -1);
+          hasTable(db, "tx_intent")
+              ? sql(db, highest, key.hex()).query(Long.class).single() + 1
+              : -1);
     }
   }
 

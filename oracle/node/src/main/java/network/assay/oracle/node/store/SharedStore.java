@@ -182,12 +182,15 @@ public final class SharedStore implements Store {
    */
   public long nextNonce(Address key) {
     String highest = "SELECT coalesce(max(nonce), -2) FROM tx_intent WHERE sender=?";
-    return hasTable("tx_intent") ? locked(tx -> sql(tx, highest, key.hex()).query(Long.class).single() + 1) : -1;
+    return hasTable("tx_intent")
+        ? locked(tx -> sql(tx, highest, key.hex()).query(Long.class).single() + 1)
+        : -1;
   }
 
   /** Needs no lease. */
   public boolean hasTable(String name) {
-    return locked(tx -> sql(tx, "SELECT to_regclass(?) IS NOT NULL", name).query(Boolean.class).single());
+    return locked(
+        tx -> sql(tx, "SELECT to_regclass(?) IS NOT NULL", name).query(Boolean.class).single());
   }
 
   /** The lease is renewed only so long: a node that decides nothing makes room. */

@@ -42,7 +42,9 @@ class MovedOracleTest {
   void deploy() throws Exception {
     committee = new WholeCommittee(folder, _ -> Map.of());
     for (int oracle : WholeCommittee.ALL) {
-      described.add(new Oracle(committee.keys().get(oracle), "127.0.0.1:" + committee.ingressPorts().get(oracle)));
+      described.add(
+          new Oracle(
+              committee.keys().get(oracle), "127.0.0.1:" + committee.ingressPorts().get(oracle)));
       Files.delete(committee.file(oracle));
     }
     publish();
@@ -58,12 +60,15 @@ class MovedOracleTest {
     Deployment at = committee.jobs().contracts().deployment();
     Files.write(
         folder.resolve("team.json"),
-        NetworkDescription.of(at, List.of(committee.anvil().url()), described, Optional.empty()).toJson());
+        NetworkDescription.of(at, List.of(committee.anvil().url()), described, Optional.empty())
+            .toJson());
     nodes.forEach(node -> node.bean(DescribedOracles.class).refresh());
   }
 
   private void init(int oracle, String option, String value) {
-    assertThat(WholeCommittee.run("oracle", "init", "--folder", committee.home(oracle).toString(), option, value))
+    assertThat(
+            WholeCommittee.run(
+                "oracle", "init", "--folder", committee.home(oracle).toString(), option, value))
         .endsWith("exit 0");
   }
 
@@ -80,11 +85,14 @@ class MovedOracleTest {
   }
 
   private void awaitUp(int oracle) {
-    Await.polling("up", 200).untilAsserted(() -> assertThat(nodes.get(oracle).status().getReasonsList()).isEmpty());
+    Await.polling("up", 200)
+        .untilAsserted(() -> assertThat(nodes.get(oracle).status().getReasonsList()).isEmpty());
   }
 
   private void awaitReason(int oracle, String text) {
-    Await.polling(text, 200).untilAsserted(() -> assertThat(nodes.get(oracle).status().getReasonsList().toString()).contains(text));
+    Await.polling(text, 200)
+        .untilAsserted(() ->
+            assertThat(nodes.get(oracle).status().getReasonsList().toString()).contains(text));
   }
 
   @Test
@@ -103,12 +111,15 @@ class MovedOracleTest {
     nodes.removeLast().close();
     awaitReason(0, "No connection to oracle " + committee.keys().get(3));
     assertThat(nodes.getFirst().status().getHealth()).isEqualTo("DEGRADED");
-    assertThat(nodes.getFirst().engine().metrics().text()).contains("assay_oracle_peers_missing 1.0");
+    assertThat(nodes.getFirst().engine().metrics().text())
+        .contains("assay_oracle_peers_missing 1.0");
 
     int port = LoopbackPorts.reserveRange(4);
     String config = Files.readString(committee.file(3));
     for (int i = 0; i < 4; i++) {
-      config = config.replace("127.0.0.1:" + (committee.ingressPorts().get(3) + i), "127.0.0.1:" + (port + i));
+      config =
+          config.replace(
+              "127.0.0.1:" + (committee.ingressPorts().get(3) + i), "127.0.0.1:" + (port + i));
     }
     Files.writeString(committee.file(3), config);
     nodes.add(OracleNode.start(committee.read(3)));
@@ -124,7 +135,8 @@ class MovedOracleTest {
   private void overrideWith(HostPort stale) throws IOException {
     String config = Files.readString(committee.file(0));
     var entry = Map.of("oracle", committee.keys().get(3), "address", stale.toString());
-    Files.writeString(committee.file(0), "{\"peers\": [" + Json.write(entry) + "]," + config.substring(1));
+    Files.writeString(
+        committee.file(0), "{\"peers\": [" + Json.write(entry) + "]," + config.substring(1));
     assertThat(run("reload", 0)).contains("3 peers; links opened: 1, closed: 1");
     awaitReason(0, "\"peers\" has " + stale);
     assertThat(run("check", 0)).contains("\"peers\" has " + stale);
@@ -137,7 +149,8 @@ class MovedOracleTest {
   private void rotate() throws Exception {
     String address = "127.0.0.1:" + LoopbackPorts.reserveRange(4);
     init(4, "--address", address);
-    Address key = KeyFiles.load(committee.home(4).resolve("oracle.key"), Optional.empty()).address();
+    Address key =
+        KeyFiles.load(committee.home(4).resolve("oracle.key"), Optional.empty()).address();
     committee.anvil().fund(key);
     described.set(3, new Oracle(key, address));
     publish();
@@ -145,8 +158,13 @@ class MovedOracleTest {
     assertThat(nodes.getFirst().engine().inside().links().endpoints()).doesNotContainKey(key);
 
     List<OracleNode> next = Stream.of(0, 1, 2, 4).map(nodes::get).toList();
-    committee.jobs().rotate(next.stream().map(OracleNode::address).toList(), next.stream().map(OracleNode::pin).toList());
+    committee
+        .jobs()
+        .rotate(
+            next.stream().map(OracleNode::address).toList(),
+            next.stream().map(OracleNode::pin).toList());
     awaitUp(4);
-    Await.until("the old and the new member", () -> nodes.getFirst().status().getPeersConnected() == 4);
+    Await.until(
+        "the old and the new member", () -> nodes.getFirst().status().getPeersConnected() == 4);
   }
 }

@@ -59,7 +59,8 @@ class OracleFaultsTest {
 
   private static Map<String, String> withDeadEndpoint() {
     String dead = "http://127.0.0.1:" + LoopbackPorts.reserve() + "/secret-api-key";
-    return Map.of("ASSAY_ORACLE_RPC_URLS", Json.write(List.of(committee.anvil().url().toString(), dead)));
+    return Map.of(
+        "ASSAY_ORACLE_RPC_URLS", Json.write(List.of(committee.anvil().url().toString(), dead)));
   }
 
   private static Secp256k1.PrivateKey key(int oracle) {
@@ -67,7 +68,10 @@ class OracleFaultsTest {
   }
 
   private static List<String> refusals(OracleConfig config) {
-    return Preflight.beforeStart(config, false).stream().filter(Finding::stops).map(Finding::text).toList();
+    return Preflight.beforeStart(config, false).stream()
+        .filter(Finding::stops)
+        .map(Finding::text)
+        .toList();
   }
 
   @Test
@@ -77,10 +81,12 @@ class OracleFaultsTest {
       Path file = data.resolve("remote.key");
       var location = Map.of("web3signer", signer.url(), "address", key(0).address());
       NewFiles.create(file, Json.mapper().writeValueAsBytes(location));
-      try (OracleNode node = OracleNode.start(config(0, Map.of("ASSAY_ORACLE_ORACLE_KEY_FILE", file.toString())))) {
+      try (OracleNode node =
+          OracleNode.start(config(0, Map.of("ASSAY_ORACLE_ORACLE_KEY_FILE", file.toString())))) {
         Bytes32 digest = Keccak.hashUtf8("a vote");
         signer.refuse(2);
-        assertThat(node.engine().inside().parts().key().sign(digest)).isEqualTo(key(0).sign(digest));
+        assertThat(node.engine().inside().parts().key().sign(digest))
+            .isEqualTo(key(0).sign(digest));
         assertThat(node.engine().metrics().counted("signer_errors")).isPositive();
         assertThat(node.exitReason()).isEmpty();
       }
@@ -91,7 +97,11 @@ class OracleFaultsTest {
   void aSingleNodeThatHaltsMustExit() {
     try (OracleNode node = OracleNode.start(config(0, Map.of()))) {
       assertThat(node.exitReason()).isEmpty();
-      boolean _ = node.engine().inside().loop().offer(turn -> Jdbc.sql(turn.tx(), "DELETE FROM missing").update());
+      boolean _ =
+          node.engine()
+              .inside()
+              .loop()
+              .offer(turn -> Jdbc.sql(turn.tx(), "DELETE FROM missing").update());
       Await.until("halted", () -> node.engine().haltedBy() != null);
       assertThat(node.exitReason().orElseThrow()).contains("missing");
     }
@@ -102,7 +112,8 @@ class OracleFaultsTest {
     OracleConfig config = config(0, withDeadEndpoint());
     try (OracleNode node = OracleNode.start(config)) {
       assertThat(node.engine().metrics().text()).contains("{component=\"rpc\"}");
-      Await.until("degraded", () -> node.engine().metrics().text().contains("{component=\"rpc\"} 1.0"));
+      Await.until(
+          "degraded", () -> node.engine().metrics().text().contains("{component=\"rpc\"} 1.0"));
       assertThat(node.status().getReasonsList().toString())
           .contains(config.rpcUrls().getLast().getAuthority())
           .doesNotContain("secret-api-key");
@@ -124,7 +135,8 @@ class OracleFaultsTest {
     assertThat(Preflight.beforeStart(config, true)).noneMatch(Finding::stops);
     OracleNode.start(config).close();
     assertThat(refusals(config)).as("--trust-file is needed only once").isEmpty();
-    assertThat(Preflight.beforeStart(config, false)).anyMatch(finding -> finding.found().startsWith("it has none of the key"));
+    assertThat(Preflight.beforeStart(config, false))
+        .anyMatch(finding -> finding.found().startsWith("it has none of the key"));
   }
 
   @Tag("deep")
@@ -134,7 +146,9 @@ class OracleFaultsTest {
         TestSigner signer = new TestSigner()) {
       Path keyFile = own.home(0).resolve("oracle.key");
       signer.add(KeyFiles.load(keyFile, Optional.empty()));
-      Files.writeString(keyFile, Json.write(Map.of("web3signer", signer.url(), "address", own.keys().getFirst())));
+      Files.writeString(
+          keyFile,
+          Json.write(Map.of("web3signer", signer.url(), "address", own.keys().getFirst())));
       Path log = data.resolve("oracle.log");
       try (OracleProcess process = new OracleProcess(own.file(0), log, Map.of())) {
         Await.polling("started", 200).until(() -> Files.readString(log).contains("health   http"));
@@ -156,7 +170,8 @@ class OracleFaultsTest {
     assertThat(refusals(config(2, Map.of()))).singleElement().asString().contains("has run a node");
 
     Bytes32 any = Keccak.hashUtf8("any");
-    var verdict = new PackedVerdict(committee.jobs().fixed(1, _ -> {}), VerdictCode.OK, BigInteger.ONE, any);
+    var verdict =
+        new PackedVerdict(committee.jobs().fixed(1, _ -> {}), VerdictCode.OK, BigInteger.ONE, any);
     committee.jobs().report(verdict, any, Map.of(0, key(0), 1, key(1), 2, key(2)));
     assertThat(refusals(config)).singleElement().asString().contains("signed reports");
   }

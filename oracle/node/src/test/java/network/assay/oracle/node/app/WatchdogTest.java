@@ -20,13 +20,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class WatchdogTest {
-  private static final EcdsaSigner KEY = KeySigner.of(Secp256k1.PrivateKey.of(Keccak.hashUtf8("key").toArray()));
+  private static final EcdsaSigner KEY =
+      KeySigner.of(Secp256k1.PrivateKey.of(Keccak.hashUtf8("key").toArray()));
 
   @TempDir private Path folder;
   private boolean isDeciding = true;
 
   private Watchdog watchdog(EcdsaSigner key, Path data) {
-    return new Watchdog(new RetryingSigner(key, Duration.ZERO), new DiskHealth(data), () -> isDeciding);
+    return new Watchdog(
+        new RetryingSigner(key, Duration.ZERO), new DiskHealth(data), () -> isDeciding);
   }
 
   private static Optional<String> failureAfter(int checks, Watchdog watchdog) {

@@ -126,12 +126,14 @@ class AccountMonitorTest {
   @Test
   void warnsDaysAheadWithAnAmountThatEndsTheWarning() {
     BigInteger perDay = BigInteger.TEN.pow(15);
-    GasOutlook low = new GasOutlook(PAYER, perDay.shiftLeft(1), BigInteger.ZERO, BigInteger.ONE, 1, perDay);
+    GasOutlook low =
+        new GasOutlook(PAYER, perDay.shiftLeft(1), BigInteger.ZERO, BigInteger.ONE, 1, perDay);
     outlook = Optional.of(low);
     assertThat(looked().reason()).contains("Send 0.012 ETH");
     assertThat(watch.share(80).closed()).isEmpty();
     BigInteger refilled = low.balanceWei().add(low.topUpWei());
-    outlook = Optional.of(new GasOutlook(PAYER, refilled, BigInteger.ZERO, BigInteger.ONE, 1, perDay));
+    outlook =
+        Optional.of(new GasOutlook(PAYER, refilled, BigInteger.ZERO, BigInteger.ONE, 1, perDay));
     assertThat(looked().isUp()).isTrue();
   }
 

@@ -14,7 +14,11 @@ class DrainedTest {
 
   @Test
   void aStopThatEndsSalesIsNamed() {
-    assertThat(IDLE.with(new StopCost(true, List.of("Sales stop.")))).matches(Drained::safeToStop).extracting(Drained::why).asString().endsWith("sales of a model will stop");
+    assertThat(IDLE.with(new StopCost(true, List.of("Sales stop."))))
+        .matches(Drained::safeToStop)
+        .extracting(Drained::why)
+        .asString()
+        .endsWith("sales of a model will stop");
     assertThat(IDLE.with(new StopCost(false, List.of("Pay waits."))))
         .isEqualTo(new Drained(true, true, "no job waits for this node", List.of("Pay waits.")));
   }

@@ -32,11 +32,14 @@ class PublishedAddressTest {
             .start();
     try {
       var _ = OracleProbe.dial(new HostPort("localhost", port), tls.pin());
-      assertThat(published.health().reason()).contains("does not answer at its published address " + address);
-      Await.until("a request arrives", () -> {
-        var _ = OracleProbe.dial(address, tls.pin());
-        return published.health().isUp();
-      });
+      assertThat(published.health().reason())
+          .contains("does not answer at its published address " + address);
+      Await.until(
+          "a request arrives",
+          () -> {
+            var _ = OracleProbe.dial(address, tls.pin());
+            return published.health().isUp();
+          });
     } finally {
       server.shutdownNow();
     }
