@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
         "Finish current jobs and accept no more. Exits with 0 when the node can be stopped.",
     footer = {
       "",
-      "A restarted node accepts jobs again. Stopping without draining costs nothing, "
-          + "but makes others wait."
+      "A restarted node accepts jobs again. The command also lists what a stop costs "
+          + "in inference sales and pay, which does not change its exit code."
     })
 public final class DrainCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -50,17 +50,20 @@ public final class DrainCommand implements Callable<Integer> {
         TimeUnit.MILLISECONDS.sleep(500);
         now = node.get("/operator/drain", Drained.class);
       }
-      print(now);
+      String report = undo ? "the node takes jobs again" : describe(now);
+      options.print(now, out -> out.println(report));
       return undo || now.safeToStop() ? 0 : 1;
     }
   }
 
-  private void print(Drained now) {
-    String line =
+  static String describe(Drained now) {
+    String verdict =
         now.safeToStop()
-            ? "safe to stop: " + now.why()
+            ? (now.costs().isEmpty() ? "safe to stop: " : "drained: ") + now.why()
             : "still draining: %s (if stopped now, the node resumes from its database)"
                 .formatted(now.why());
-    options.print(now, out -> out.println(undo ? "the node takes jobs again" : line));
+    return now.costs().isEmpty()
+        ? verdict
+        : verdict + "\nIf this node stops now:\n  " + String.join("\n  ", now.costs());
   }
 }

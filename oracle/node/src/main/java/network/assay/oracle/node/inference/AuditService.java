@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.store.StoreException;
@@ -34,10 +35,12 @@ import network.assay.contracts.wire.SignedWarning;
 import network.assay.contracts.wire.WindowEntry;
 import network.assay.contracts.wire.WindowProposal;
 import network.assay.contracts.wire.WindowQuery;
+import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.node.chain.ChainException;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.Wire;
 import network.assay.oracle.node.inference.audit.FollowedWindow;
+import network.assay.oracle.node.inference.engines.Auditors;
 import network.assay.oracle.node.inference.engines.Downtime;
 import network.assay.oracle.node.inference.market.AuditContext;
 import network.assay.oracle.node.inference.market.Messages;
@@ -56,8 +59,10 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
   private final List<MarketAudits> markets;
   private final Optional<Questions> questions;
   private final Downtime downtime;
+  private final MarketProbe probe;
 
-  AuditService(List<MarketAudits> markets, Optional<Questions> questions, Downtime downtime) {
+  AuditService(List<MarketAudits> markets, Optional<Questions> questions, Downtime downtime, MarketProbe probe) {
+    this.probe = probe;
     this.downtime = downtime;
     this.questions = questions;
     this.context = markets.getFirst().context;
@@ -82,33 +87,37 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
   }
 
   private AuditedModels models() {
+    // No block starts the probe while every endpoint is down.
+    context.executor().execute(probe::runIfDue);
+    Set<Bytes32> down = downtime.models();
     AuditedModels.Builder models =
         AuditedModels.newBuilder()
             .setRules(InferenceRules.VERSION)
             .setVersion(AssayVersion.NUMBER)
             .setSamplesByBlock(true)
             .setAuditLagS(MarketAudits.lagS(markets))
-            .addAllDownModels(Messages.bytes(downtime.models()))
+            .addAllDownModels(Messages.bytes(down))
             .setOutOfGas(!context.market().hasGas())
             .setServesSecondRouter(questions.filter(Questions::servesSecondRouter).isPresent());
-    for (Bytes32 id : context.auditors().loaded()) {
-      context
-          .auditors()
-          .findWorking(id)
-          .ifPresent(auditor -> {
-            models
-                .addModels(Wire.bytes(id))
-                .addContextTokens(auditor.contextTokens().orElse(0))
-                .addModelRules(auditor.rules());
-            if (auditor.rules() >= InferenceRules.RATIOS) {
-              models.addDrawsPenalties(Wire.bytes(id));
-            }
-            if (questions.isEmpty() || !auditor.answersQuestions()) {
-              models.addCannotAnswer(Wire.bytes(id));
-            }
-          });
+    if (!down.contains(Auditors.ALL)) {
+      for (Bytes32 id : context.auditors().loaded()) {
+        context.auditors().findWorking(id).ifPresent(auditor -> list(models, id, auditor));
+      }
     }
     return models.build();
+  }
+
+  private void list(AuditedModels.Builder models, Bytes32 id, Auditor auditor) {
+    models
+        .addModels(Wire.bytes(id))
+        .addContextTokens(auditor.contextTokens().orElse(0))
+        .addModelRules(auditor.rules());
+    if (auditor.rules() >= InferenceRules.RATIOS) {
+      models.addDrawsPenalties(Wire.bytes(id));
+    }
+    if (questions.isEmpty() || !auditor.answersQuestions()) {
+      models.addCannotAnswer(Wire.bytes(id));
+    }
   }
 
   @Override

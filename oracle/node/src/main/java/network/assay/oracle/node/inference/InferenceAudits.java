@@ -59,6 +59,7 @@ public final class InferenceAudits implements AutoCloseable {
   private final Optional<Questions> questions;
   private final Auditors auditors;
   private final Downtime downtime;
+  private final MarketProbe probe;
   private final Peers peers;
 
   /** Migrates the store and resumes what it holds. Work starts with the first block. */
@@ -67,6 +68,7 @@ public final class InferenceAudits implements AutoCloseable {
     node.store().migrate(InferenceSchema.COMPONENT, InferenceSchema.STEPS);
     auditors = parts.auditors();
     downtime = new Downtime(node.store(), auditors, parts.clock());
+    probe = new MarketProbe(parts.markets().getFirst(), downtime, parts.clock());
     peers = new Peers(node.key().address(), channels);
     for (Market market : parts.markets()) {
       AuditContext context =
@@ -143,13 +145,14 @@ public final class InferenceAudits implements AutoCloseable {
   }
 
   public Servers.LargeServices services() {
-    AuditService ingress = new AuditService(markets, questions, downtime);
+    AuditService ingress = new AuditService(markets, questions, downtime, probe);
     return new Servers.LargeServices(
         ingress, new PeerService(markets, questions, ingress), Messages.BYTES_MAX);
   }
 
   /** Starts whatever is due. It does not wait, so the chain follower may call it. */
   public void onHead(Chain.Head head) {
+    executor.execute(probe::runIfDue);
     executor.execute(downtime::beat);
     questions.ifPresent(Questions::onBlock);
     auditors.loaded().stream()

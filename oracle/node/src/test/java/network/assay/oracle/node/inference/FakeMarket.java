@@ -45,6 +45,7 @@ public final class FakeMarket implements Market {
   /** The device, provider, session, window or request of each read. */
   public final List<Object> reads = Collections.synchronizedList(new ArrayList<>());
 
+  public volatile boolean readable = true;
   public final Set<Bytes32> searchedInLogs = ConcurrentHashMap.newKeySet();
   private final Map<Bytes32, InferenceState.Window> windows = new ConcurrentHashMap<>();
   private final Map<Bytes32, List<Bytes32>> certificates = new ConcurrentHashMap<>();
@@ -136,6 +137,11 @@ public final class FakeMarket implements Market {
   @Override
   public Eip712Domain domain() {
     return DOMAIN;
+  }
+
+  @Override
+  public void requireReadable() {
+    require(readable, "no endpoint answers");
   }
 
   @Override

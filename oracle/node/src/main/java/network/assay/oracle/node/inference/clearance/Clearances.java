@@ -47,6 +47,7 @@ public final class Clearances {
 
   private static final BigInteger BPS = BigInteger.valueOf(10_000);
   private static final long NEVER = Long.MAX_VALUE;
+  private static final long FAILURE_RETRY_S = 30;
   private static final long SEARCH_RETRY_S = 3_600;
 
   private final AuditContext context;
@@ -114,7 +115,7 @@ public final class Clearances {
     } catch (RuntimeException e) {
       LOG.warn(
           "Clearing the windows of {} failed and will be retried: {}", provider, e.getMessage());
-      schedule(provider, 0);
+      schedule(provider, head.timestampS() + FAILURE_RETRY_S);
     } finally {
       running.remove(provider);
     }
@@ -133,11 +134,19 @@ public final class Clearances {
       boolean bonded = context.market().account(provider).bonded();
       return bonded ? nowS + context.market().params().voteS() : NEVER;
     }
+    return clearIfDue(provider, ids, head);
+  }
+
+  private long clearIfDue(Address provider, List<Bytes32> ids, Chain.Head head) {
+    long nowS = context.view().nowS();
     long worthwhileS = worthwhileAtS(ids);
     if (nowS < worthwhileS) {
       return worthwhileS;
     }
     long epoch = context.market().certifiers(ids.getFirst()).epoch();
+    if (nowS > context.chain().answersUntilS(epoch)) {
+      return nowS + context.market().params().holdS(); // Only the governor can clear it.
+    }
     if (context.isSeated(epoch)) {
       Committee committee = context.chain().committee(epoch);
       if (!isTurn(provider, committee, head)) {

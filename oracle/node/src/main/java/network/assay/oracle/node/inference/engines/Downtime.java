@@ -33,6 +33,7 @@ public final class Downtime {
   private final Auditors auditors;
   private final InstantSource clock;
   private final AtomicBoolean interrupted = new AtomicBoolean(true);
+  private volatile boolean offline;
   private Set<Bytes32> recordedModels = Set.of();
   private long recordedAtS;
   private long recordedAtNs;
@@ -50,6 +51,18 @@ public final class Downtime {
     interrupted.set(true);
   }
 
+  /** While the market cannot be read, the whole node is down. */
+  public void setOffline(boolean isOffline) {
+    if (offline || isOffline) {
+      noteOutage();
+    }
+    offline = isOffline;
+  }
+
+  private Set<Bytes32> currentModels() {
+    return offline ? Set.of(Auditors.ALL) : auditors.down();
+  }
+
   /** Stores a heartbeat if one is due. A failure counts as downtime. */
   public synchronized void beat() {
     try {
@@ -61,7 +74,7 @@ public final class Downtime {
 
   /** The models for which agents may count this oracle as down. Their downtime is recorded. */
   public synchronized Set<Bytes32> models() {
-    if (!auditors.down().equals(recordedModels)) {
+    if (!currentModels().equals(recordedModels)) {
       recordIfDue();
     }
     return recordedModels;
@@ -95,7 +108,7 @@ public final class Downtime {
 
   private void recordIfDue() {
     long nowS = nowS();
-    Set<Bytes32> models = auditors.down();
+    Set<Bytes32> models = currentModels();
     boolean wasDown =
         interrupted.getAndSet(false) || System.nanoTime() - recordedAtNs > PAUSE_MAX.toNanos();
     if (!wasDown && models.equals(recordedModels) && Math.abs(nowS - recordedAtS) < HEARTBEAT_S) {

@@ -23,6 +23,11 @@ public interface Market {
 
   InferenceParams params();
 
+  /** Makes one read that no cache answers. */
+  default void requireReadable() {
+    int _ = failure(Bytes32.ZERO);
+  }
+
   /** The provider of a device; empty if the device was never registered. */
   Optional<Address> provider(Address device);
 

@@ -23,8 +23,10 @@ import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.Windows;
+import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.Accusation;
 import network.assay.contracts.wire.AccusationAnswer;
+import network.assay.contracts.wire.AuditedModels;
 import network.assay.contracts.wire.OracleAuditsGrpc.OracleAuditsBlockingStub;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.WindowEntry;
@@ -34,6 +36,7 @@ import network.assay.oracle.node.inference.AuditCommittee;
 import network.assay.oracle.node.inference.AuditCommittee.Committed;
 import network.assay.oracle.node.inference.FakeAuditor;
 import network.assay.oracle.node.inference.TestDevice;
+import network.assay.oracle.node.inference.engines.Auditors;
 import network.assay.oracle.node.inference.market.Messages;
 import network.assay.oracle.node.inference.market.Opening;
 import org.junit.jupiter.api.AfterAll;
@@ -215,6 +218,31 @@ class FalseAccusationTest {
     assertThat(returned.accuse(during).hasFailure()).isFalse();
     assertThat(returned.accuse(before).hasFailure()).isTrue();
     assertThat(returned.accuse(after).hasFailure()).isTrue();
+  }
+
+  @Test
+  void anOracleThatCannotReadTheMarketListsNothingAndThenWaitsForOpenings() {
+    Opening served = device.serve(HONEST);
+    Committed window = committee.commit(ZERO, served);
+    Accusation accusation = accusation(window, served).build();
+    committee.market.demand(window.id(), window.sampling().seedHashes(), committee.reveal(1, window));
+    committee.market.readable = false;
+    assertThat(awaitModels(0).getDownModelsList()).containsExactly(Wire.bytes(Auditors.ALL));
+    committee.pass(PARAMS.answerS() + 1);
+
+    committee.market.readable = true;
+    assertThat(awaitModels(1).getDownModelsList()).isEmpty();
+    assertThat(voter.accuse(accusation).getPending()).contains("waiting for the opening");
+  }
+
+  private static AuditedModels awaitModels(int count) {
+    return await(count + " listed models")
+        .until(
+            () -> {
+              committee.pass(10);
+              return committee.ingress(0).listModels(Accepted.getDefaultInstance());
+            },
+            listed -> listed.getModelsCount() == count);
   }
 
   /** A sale in the middle of the next two hours, with f+1 votes. Oracle 0 does not certify it. */
