@@ -194,7 +194,9 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
     inference = audits.map(each -> new InferenceAudits(node, each, links::channel, metrics));
     metrics.gauge("inference_backlog", this::auditBacklog);
     metrics.gauge("inference_lag_seconds", () -> inference.map(InferenceAudits::lagS).orElse(0));
-    metrics.gauge("inference_overdue_windows", () -> inference.map(InferenceAudits::overdueWindows).orElse(0));
+    metrics.gauge(
+        "inference_overdue_windows",
+        () -> inference.map(InferenceAudits::overdueWindows).orElse(0));
     learnKnownPins();
     servers =
         Servers.start(
@@ -212,7 +214,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
             sight);
     inside = new EngineState(parts, loop, links, sight, committees, cases, metrics);
     health = new OracleHealth(inside);
-    inference.ifPresent(each -> health.watch("audits", each::health));
+    inference.ifPresent(each -> health.warn("audits", each::health));
     metrics.gauge("loop_backlog", loop::backlog);
     metrics.gauge("height", committees::height);
   }
@@ -409,6 +411,11 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
   /** Further readings that belong to this node's health; each answers from memory. */
   public void watch(String name, Supplier<HealthReading> reading) {
     health.watch(name, reading);
+  }
+
+  /** The same for a fault with which the node keeps working. */
+  public void warn(String name, Supplier<HealthReading> reading) {
+    health.warn(name, reading);
   }
 
   @Override

@@ -48,7 +48,8 @@ public final class OperatorService {
   private final Optional<ModelLoader> models;
 
   public OperatorService(
-OracleEngine engine, PeerMonitor peers,
+      OracleEngine engine,
+      PeerMonitor peers,
       AccountMonitor watch,
       AppealMonitor appeals,
       Optional<ModelLoader> models) {
@@ -222,18 +223,21 @@ OracleEngine engine, PeerMonitor peers,
    * @param why a sentence, also where it is safe
    * @param costs what a stop means for inference; absent in the response of an older node
    */
-  public record Drained(boolean draining, boolean safeToStop, String why, @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> costs) {
+  public record Drained(
+      boolean draining,
+      boolean safeToStop,
+      String why,
+      @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> costs) {
     private static Drained of(boolean draining, boolean safeToStop, String why) {
       return new Drained(draining, safeToStop, why, List.of());
     }
 
+    /** The verdict stays, because scripts wait for it, and waiting lowers none of these costs. */
     Drained with(StopCost cost) {
-      if (!safeToStop || cost.costs().isEmpty()) {
-        return new Drained(draining, safeToStop, why, cost.costs());
-      }
-      return cost.stopsSales()
-          ? new Drained(draining, false, "sales of a model would stop", cost.costs())
-          : new Drained(draining, true, "no job waits for this node", cost.costs());
+      String sales = cost.stopsSales() ? ", but sales of a model will stop" : "";
+      return cost.costs().isEmpty()
+          ? this
+          : new Drained(draining, safeToStop, "no job waits for this node" + sales, cost.costs());
     }
   }
 
@@ -245,7 +249,7 @@ OracleEngine engine, PeerMonitor peers,
 
   public Drained drained() {
     Drained jobs = drainedOfJobs();
-    return engine.stopCost().map(jobs::with).orElse(jobs);
+    return jobs.safeToStop() ? engine.stopCost().map(jobs::with).orElse(jobs) : jobs;
   }
 
   private Drained drainedOfJobs() {

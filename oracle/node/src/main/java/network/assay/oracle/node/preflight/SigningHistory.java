@@ -60,7 +60,8 @@ public final class SigningHistory {
     Path marker = marker(config, ConfiguredFiles.deployment(config), key);
     try {
       if (!Files.exists(marker)) {
-        NewFiles.create(marker, "This key has run a node, and needs that node's database.\n".getBytes(UTF_8));
+        NewFiles.create(
+            marker, "This key has run a node, and needs that node's database.\n".getBytes(UTF_8));
       }
     } catch (ConfigProblem e) {
       LOG.info("Only the chain will show that this key was used. {}", e.getMessage());
@@ -76,12 +77,16 @@ public final class SigningHistory {
     try {
       Stored stored = config.pair().isPresent() ? shared(config.pair().get()) : local();
       if (stored.hasRun() || stored.nextNonce() >= 0) {
-        return compared(stored.nextNonce(), transactions());
+        return hasOtherPayer()
+            ? Finding.good(FILE, "present; with a payer, only the peers can detect an old copy")
+            : compared(stored.nextNonce(), transactions());
       }
       return earlierUse().map(this::lost).orElseGet(() -> Finding.good(FILE, "new"));
     } catch (SQLException | StoreException | ConfigProblem e) {
       return Finding.stop(
-          FILE, "cannot be read: " + e.getMessage(), "check the disk, or the database in the setting pair");
+          FILE,
+          "cannot be read: " + e.getMessage(),
+          "check the disk, or the database in the setting pair");
     } catch (RpcException | ProtocolException e) {
       return unchecked(e);
     }
@@ -89,12 +94,18 @@ public final class SigningHistory {
 
   static Finding unchecked(RuntimeException cause) {
     return Finding.stop(
-        FILE, "cannot be compared with the chain: " + cause.getMessage(), "check rpcUrls, and try again");
+        FILE,
+        "cannot be compared with the chain: " + cause.getMessage(),
+        "check rpcUrls, and try again");
   }
 
   /** With another payer, the node sends nothing from its key. */
+  private boolean hasOtherPayer() {
+    return config.payer().filter(payer -> !payer.address().equals(key)).isPresent();
+  }
+
   private long transactions() {
-    return config.payer().filter(payer -> !payer.address().equals(key)).isPresent()
+    return hasOtherPayer()
         ? 0
         : contracts.rpc().read("the key's transactions", node -> node.nonceLatest(key.hex()));
   }
@@ -129,7 +140,8 @@ public final class SigningHistory {
   }
 
   private Finding lost(String use) {
-    String place = config.pair().isPresent() ? "the shared database" : config.dataFolder().toString();
+    String place =
+        config.pair().isPresent() ? "the shared database" : config.dataFolder().toString();
     return Finding.stop(
         FILE,
         "%s has no signing history, but the key %s".formatted(place, use),
@@ -138,6 +150,12 @@ public final class SigningHistory {
   }
 
   private static Finding compared(long known, long onChain) {
+    if (known < 0 && onChain > 0) {
+      return Finding.look(
+          FILE,
+          "it has none of the key's " + onChain + " transactions",
+          "unless you sent them yourself, it is an old copy: stop the node, and create a new key");
+    }
     return known >= 0 && known < onChain
         ? Finding.stop(
             FILE,
@@ -170,7 +188,9 @@ public final class SigningHistory {
       String highest = "SELECT coalesce(max(nonce), -2) FROM tx_intent WHERE sender=?";
       return new Stored(
           hasTable(db, "identity"),
-          hasTable(db, "tx_intent") ? sql(db, highest, key.hex()).query(Long.class).single() + 1 : -1);
+          hasTable(db, "tx_intent")
+              ? sql(db, highest, key.hex()).query(Long.class).single() + 1
+              : -1);
     }
   }
 
