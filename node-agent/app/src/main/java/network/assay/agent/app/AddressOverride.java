@@ -19,15 +19,21 @@ import network.assay.contracts.service.preflight.Finding;
  */
 record AddressOverride(Optional<Address> oracle, String configured, String described) {
   static List<AddressOverride> find(
-      Optional<String> coordinator, Map<Address, Endpoint> oracles, NetworkDescription description) {
+      Optional<String> coordinator,
+      Map<Address, Endpoint> oracles,
+      NetworkDescription description) {
     List<AddressOverride> all = new ArrayList<>();
     if (coordinator.isPresent() && description.agentEndpoint().isPresent()) {
-      all.add(new AddressOverride(Optional.empty(), coordinator.get(), description.agentEndpoint().get().address()));
+      all.add(
+          new AddressOverride(
+              Optional.empty(), coordinator.get(), description.agentEndpoint().get().address()));
     }
     for (NetworkDescription.Oracle oracle : description.oracles()) {
       Endpoint configured = oracles.get(oracle.key());
       if (configured != null) {
-        all.add(new AddressOverride(Optional.of(oracle.key()), configured.toString(), oracle.ingress().toString()));
+        all.add(
+            new AddressOverride(
+                Optional.of(oracle.key()), configured.toString(), oracle.ingress().toString()));
       }
     }
     return all.stream().filter(each -> !each.configured.equalsIgnoreCase(each.described)).toList();
@@ -36,16 +42,28 @@ record AddressOverride(Optional<Address> oracle, String configured, String descr
   /** Contacts only the description's server. */
   static List<Finding> check(AgentSettings settings, String network) {
     try {
-      return find(settings.coordinator().address(), settings.oracleEndpoints(), NetworkAddress.parse(network).load()).stream()
-          .map(each -> Finding.look("addresses", each.describe(), "remove it, unless it is a private route"))
+      return find(
+              settings.coordinator().address(),
+              settings.oracleEndpoints(),
+              NetworkAddress.parse(network).load())
+          .stream()
+          .map(each ->
+              Finding.look("addresses", each.describe(), "remove it, unless it is a private route"))
           .toList();
     } catch (ConfigProblem e) {
-      return List.of(Finding.look("addresses", String.valueOf(e.getMessage()), "correct \"network\", or try again later"));
+      return List.of(
+          Finding.look(
+              "addresses",
+              String.valueOf(e.getMessage()),
+              "correct \"network\", or try again later"));
     }
   }
 
   String describe() {
     return "agent.json has %s in %s, but the network's description has %s"
-        .formatted(configured, oracle.map(key -> "\"oracles\" for " + key).orElse("\"coordinator.address\""), described);
+        .formatted(
+            configured,
+            oracle.map(key -> "\"oracles\" for " + key).orElse("\"coordinator.address\""),
+            described);
   }
 }

@@ -270,7 +270,9 @@ class AgentConfiguration {
   @Bean
   GrpcOracles oracles(LoadedAgent config, Channels channels, NetworkAddresses addresses) {
     return new GrpcOracles(
-        addresses.oraclesWith(config.settings().oracleEndpoints()), channels, config.deviceKey().address());
+        addresses.oraclesWith(config.settings().oracleEndpoints()),
+        channels,
+        config.deviceKey().address());
   }
 
   @Bean
@@ -308,7 +310,10 @@ class AgentConfiguration {
 
   @Bean
   NetworkAddresses addresses(AgentSettings settings, AssayContracts contracts) {
-    var pins = contracts.rpc().watch(List.of(contracts.deployment().committee()), new CommitteePins(contracts));
+    var pins =
+        contracts
+            .rpc()
+            .watch(List.of(contracts.deployment().committee()), new CommitteePins(contracts));
     return new NetworkAddresses(settings, pins, OracleProbe::dial);
   }
 
@@ -346,7 +351,8 @@ class AgentConfiguration {
   }
 
   @Bean
-  GrpcCoordinator coordinator(LoadedAgent config, NetworkAddresses addresses, Channels channels, DeviceSigner signer) {
+  GrpcCoordinator coordinator(
+      LoadedAgent config, NetworkAddresses addresses, Channels channels, DeviceSigner signer) {
     return new GrpcCoordinator(
         () -> addresses.openCoordinator(channels),
         addresses::openServiceRelay,

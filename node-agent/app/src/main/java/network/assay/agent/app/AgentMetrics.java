@@ -120,9 +120,12 @@ class AgentMetrics {
   }
 
   private void registerOutcomes(InferenceService inference) {
-    gauge("inference.stopped.models", "Loaded models that are not on sale", inference::stoppedModels);
+    gauge(
+        "inference.stopped.models", "Loaded models that are not on sale", inference::stoppedModels);
     gauge("inference.overdue.windows", "Windows whose pay is late", inference::overdueWindows);
-    FunctionCounter.builder(PREFIX + "inference.expired.dollars", inference,
+    FunctionCounter.builder(
+            PREFIX + "inference.expired.dollars",
+            inference,
             selling -> dollars(ExpiredPay.total(selling.status().expired())))
         .register(registry);
   }

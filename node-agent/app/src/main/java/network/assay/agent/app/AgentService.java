@@ -103,7 +103,8 @@ final class AgentService implements AgentControl, AutoCloseable {
       Supplier<String> challenge)
       throws PortException, InterruptedException {
     DrainSwitch drain = new DrainSwitch(config.settings().dataFolder());
-    BooleanSupplier withdrawn = () -> drain.isOn() || faults.isActive() || gate.obstacle().isPresent();
+    BooleanSupplier withdrawn =
+        () -> drain.isOn() || faults.isActive() || gate.obstacle().isPresent();
     Ports wrapped = attestedOnlyIfAccepted(wrap.apply(plain));
     Optional<RentalSales> rentals = RentalSales.of(config, wrapped);
     Ports ports =

@@ -133,8 +133,12 @@ public record AgentSettings(
         providerKeyFile.isPresent() != provider.isPresent(),
         "Set either 'providerKeyFile', or 'provider' to keep that key offline.");
     require(!rpc.isEmpty(), "'rpc' must list at least one endpoint.");
-    require(network.isPresent() || !oracles.isEmpty(), "'oracles' must list at least one oracle, unless 'network' is set.");
-    require(network.isPresent() || coordinator.address().isPresent(), "Set 'coordinator.address' or 'network'.");
+    require(
+        network.isPresent() || !oracles.isEmpty(),
+        "'oracles' must list at least one oracle, unless 'network' is set.");
+    require(
+        network.isPresent() || coordinator.address().isPresent(),
+        "Set 'coordinator.address' or 'network'.");
     require(!models.isEmpty() || inference.isPresent(), "Set 'inference' or list some 'models'.");
     require(healthPort >= 0 && healthPort <= 65_535, "'healthPort' must be from 0 to 65535.");
     require(

@@ -103,7 +103,10 @@ final class EarningsCommand implements Runnable {
               inferenceWindowsHeld == 1 ? "1 window" : inferenceWindowsHeld + " windows",
               dollars(inferenceDebt),
               served.map(Earnings::servedText).orElse(NO_AGENT),
- expired.map(amount -> dollars(amount) + " in all, which this device did not claim in time").orElse(NO_AGENT),
+              expired
+                  .map(amount ->
+                      dollars(amount) + " in all, which this device did not claim in time")
+                  .orElse(NO_AGENT),
               history.map(PayHistory::text).orElse(NO_HISTORY));
     }
   }
@@ -140,12 +143,16 @@ final class EarningsCommand implements Runnable {
         balance.gasWei(),
         inference.map(InferenceState.Account::debt).orElse(BigInteger.ZERO),
         status.map(agent -> new BigInteger(agent.at("/inference/unclaimed").asString("0"))),
- expired.map(ExpiredPay::total),
-        new PayHistoryReader(rpc, at, market, provider).read(days).map(history -> history.with(expired.orElse(List.of()))));
+        expired.map(ExpiredPay::total),
+        new PayHistoryReader(rpc, at, market, provider)
+            .read(days)
+            .map(history -> history.with(expired.orElse(List.of()))));
   }
 
   static List<ExpiredPay.Day> expired(JsonNode status) {
-    return status.at("/inference/expired").valueStream()
+    return status
+        .at("/inference/expired")
+        .valueStream()
         .map(day -> Json.mapper().treeToValue(day, ExpiredPay.Day.class))
         .toList();
   }
@@ -153,7 +160,8 @@ final class EarningsCommand implements Runnable {
   /** The chain knows a response only once its window is committed. */
   private Optional<JsonNode> status() {
     try {
-      return Optional.of(JsonMapper.shared().readTree(ControlCommands.Running.configuredBy(file).ask("/status")));
+      return Optional.of(
+          JsonMapper.shared().readTree(ControlCommands.Running.configuredBy(file).ask("/status")));
     } catch (IOException | ConfigProblem | JacksonException _) {
       return Optional.empty();
     }

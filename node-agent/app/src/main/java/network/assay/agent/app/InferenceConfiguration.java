@@ -93,31 +93,32 @@ class InferenceConfiguration {
     GpuPlan plan = config.settings().gpuPlan(registered.ports().gpu());
     EngineOpener onOwnGpus =
         (model, options) -> engines.open(model, options.with(plan.assign(options.chat())));
-    InferenceService service = InferenceService.start(
-        config.inference().orElseThrow(),
-        new InferenceService.Host(
-            config.deviceKey(),
-            signer,
-            () -> addresses.openCoordinator(channels),
-            store.get(),
-            tee,
-            new SystemClock(),
-            registered::isWithdrawn,
- gate::obstacle,
-            gpus),
-        new ContractMarket(
-            rpc,
-            contracts,
-            sender,
-            new Onboarding(contracts, sender, config.deviceKey(), config.provider())),
-        oracles,
-        new CatalogSource(ModelCatalog.watched(contracts), ModelStore.standard(), onOwnGpus),
-        new CommitteeTrials(
-            contracts,
+    InferenceService service =
+        InferenceService.start(
+            config.inference().orElseThrow(),
+            new InferenceService.Host(
+                config.deviceKey(),
+                signer,
+                () -> addresses.openCoordinator(channels),
+                store.get(),
+                tee,
+                new SystemClock(),
+                registered::isWithdrawn,
+                gate::obstacle,
+                gpus),
+            new ContractMarket(
+                rpc,
+                contracts,
+                sender,
+                new Onboarding(contracts, sender, config.deviceKey(), config.provider())),
             oracles,
-            config.deviceKey(),
-            config.providerKey().orElse(config.deviceKey()),
-            sender));
+            new CatalogSource(ModelCatalog.watched(contracts), ModelStore.standard(), onOwnGpus),
+            new CommitteeTrials(
+                contracts,
+                oracles,
+                config.deviceKey(),
+                config.providerKey().orElse(config.deviceKey()),
+                sender));
     gate.reserve(service::gasOwed);
     return service;
   }

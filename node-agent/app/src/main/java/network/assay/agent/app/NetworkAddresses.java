@@ -45,29 +45,39 @@ final class NetworkAddresses {
   private volatile List<AddressOverride> stale = List.of();
 
   /** Downloads the description only if no file names the coordinator. */
-  NetworkAddresses(AgentSettings settings, Supplier<Map<Address, Bytes32>> pins, OracleProbe probe) {
+  NetworkAddresses(
+      AgentSettings settings, Supplier<Map<Address, Bytes32>> pins, OracleProbe probe) {
     Path initial = settings.deploymentFile().resolveSibling(NetworkDescription.FILE_NAME);
     this.coordinator = settings.coordinator();
     this.pins = pins;
     this.probe = probe;
-    this.described = new DescribedOracles(settings.network(), initial, settings.dataFolder(), pins, probe);
+    this.described =
+        new DescribedOracles(settings.network(), initial, settings.dataFolder(), pins, probe);
     this.configuredOracles = settings.oracleEndpoints();
     this.describedCoordinator = described.latest().flatMap(NetworkDescription::agentEndpoint);
     if (coordinator.address().isEmpty() && describedCoordinator.isEmpty()) {
-      describedCoordinator = saved(initial).or(() -> agentEndpoint(NetworkAddress.parse(settings.network().orElseThrow()).load()));
+      describedCoordinator =
+          saved(initial)
+              .or(() ->
+                  agentEndpoint(NetworkAddress.parse(settings.network().orElseThrow()).load()));
     }
   }
 
   private static Optional<AgentEndpoint> saved(Path file) {
-    return Files.exists(file) ? new NetworkAddress(file.toString(), Optional.empty()).load().agentEndpoint() : Optional.empty();
+    return Files.exists(file)
+        ? new NetworkAddress(file.toString(), Optional.empty()).load().agentEndpoint()
+        : Optional.empty();
   }
 
   /** The team's file names only a coordinator's URL. That coordinator knows its own endpoint. */
   static Optional<AgentEndpoint> agentEndpoint(NetworkDescription given) {
-    return given.agentEndpoint().or(() ->
-        given.coordinator()
-            .map(url -> new NetworkAddress("" + url.resolve("/"), Optional.of(given.id())))
-            .flatMap(address -> address.load().agentEndpoint()));
+    return given
+        .agentEndpoint()
+        .or(() ->
+            given
+                .coordinator()
+                .map(url -> new NetworkAddress("" + url.resolve("/"), Optional.of(given.id())))
+                .flatMap(address -> address.load().agentEndpoint()));
   }
 
   @Scheduled(fixedDelay = 30, timeUnit = TimeUnit.SECONDS)
@@ -81,21 +91,31 @@ final class NetworkAddresses {
   }
 
   private void follow(NetworkDescription latest) {
-    stale = AddressOverride.find(coordinator.address(), configuredOracles, latest).stream().filter(this::isStale).toList();
+    stale =
+        AddressOverride.find(coordinator.address(), configuredOracles, latest).stream()
+            .filter(this::isStale)
+            .toList();
     if (coordinator.address().isEmpty()) {
-      agentEndpoint(latest).filter(this::hasMovedTo).ifPresent(next -> describedCoordinator = Optional.of(next));
+      agentEndpoint(latest)
+          .filter(this::hasMovedTo)
+          .ifPresent(next -> describedCoordinator = Optional.of(next));
     }
   }
 
   /** As for an oracle, a description cannot replace an address that works. */
   private boolean hasMovedTo(AgentEndpoint next) {
-    return describedCoordinator.filter(known -> known.equals(next) || answers(known.address(), coordinator.pin())).isEmpty()
+    return describedCoordinator
+            .filter(known -> known.equals(next) || answers(known.address(), coordinator.pin()))
+            .isEmpty()
         && answers(next.address(), coordinator.pin());
   }
 
   private boolean isStale(AddressOverride override) {
-    Bytes32 pin = override.oracle().isPresent() ? pins.get().get(override.oracle().get()) : coordinator.pin();
-    return pin != null && !answers(override.configured(), pin) && answers(override.described(), pin);
+    Bytes32 pin =
+        override.oracle().isPresent() ? pins.get().get(override.oracle().get()) : coordinator.pin();
+    return pin != null
+        && !answers(override.configured(), pin)
+        && answers(override.described(), pin);
   }
 
   private boolean answers(String address, Bytes32 pin) {
@@ -107,15 +127,21 @@ final class NetworkAddresses {
   Map<Address, Endpoint> oraclesWith(Map<Address, Endpoint> configured) {
     configuredOracles = configured;
     Map<Address, Endpoint> all = new LinkedHashMap<>(configured);
-    described.oracles().forEach(oracle -> all.putIfAbsent(oracle.key(), Endpoint.parse(oracle.ingress().toString())));
+    described
+        .oracles()
+        .forEach(
+            oracle -> all.putIfAbsent(oracle.key(), Endpoint.parse(oracle.ingress().toString())));
     return all;
   }
 
   Endpoint coordinator() {
-    return coordinator.address()
+    return coordinator
+        .address()
         .or(() -> describedCoordinator.map(AgentEndpoint::address))
         .map(Endpoint::parse)
-        .orElseThrow(() -> new ConfigProblem("The network's description names no coordinator for agents. Set 'coordinator.address'."));
+        .orElseThrow(() ->
+            new ConfigProblem(
+                "The network's description names no coordinator for agents. Set 'coordinator.address'."));
   }
 
   ManagedChannel openCoordinator(Channels channels) {
@@ -124,7 +150,9 @@ final class NetworkAddresses {
 
   /** The relay of services has another port on the coordinator's host, and the same key. */
   ManagedChannel openServiceRelay(int port) {
-    return new MovingChannel(() -> new Endpoint(coordinator().host(), port), at -> PinnedChannels.openRelay(at, coordinator.pin()));
+    return new MovingChannel(
+        () -> new Endpoint(coordinator().host(), port),
+        at -> PinnedChannels.openRelay(at, coordinator.pin()));
   }
 
   /** A description that cannot be read is not the provider's to fix. */
@@ -133,6 +161,8 @@ final class NetworkAddresses {
         stale.stream()
             .map(each -> each.describe() + ". Only the latter answers, so remove yours.")
             .collect(Collectors.joining(" "));
-    return advice.isEmpty() ? HealthReading.up(described.problem().orElse("No address in agent.json is stale.")) : HealthReading.degraded(advice);
+    return advice.isEmpty()
+        ? HealthReading.up(described.problem().orElse("No address in agent.json is stale."))
+        : HealthReading.degraded(advice);
   }
 }

@@ -180,7 +180,8 @@ final class PayHistoryReader {
   }
 
   private static List<Bytes32> unreleased(List<ChainLog> logs) {
-    Set<Bytes32> released = released(logs.stream()).map(WindowReleased::id).collect(Collectors.toSet());
+    Set<Bytes32> released =
+        released(logs.stream()).map(WindowReleased::id).collect(Collectors.toSet());
     return logs.stream()
         .flatMap(log -> log.decode(WindowQueued.TYPE).stream())
         .map(WindowQueued::id)

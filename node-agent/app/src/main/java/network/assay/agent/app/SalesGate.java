@@ -59,7 +59,8 @@ final class SalesGate {
     boolean hasRoom = (dataFolder.toFile().getUsableSpace() >> 20) >= FREE_MIB_MIN;
     return hasRoom && new DiskHealth(dataFolder).canWrite()
         ? Optional.empty()
-        : Optional.of("The data folder has less than " + FREE_MIB_MIN + " MiB free, or cannot be written.");
+        : Optional.of(
+            "The data folder has less than " + FREE_MIB_MIN + " MiB free, or cannot be written.");
   }
 
   Optional<String> obstacle() {
@@ -68,6 +69,9 @@ final class SalesGate {
 
   /** The reserve counts as pending, so the warning and the top-up refer to the stop of sales. */
   Optional<GasOutlook> gas() {
-    return account.get().map(gas -> gas.reserving(reservedCalls * gas.callGas() + claimsGas.applyAsLong(gas.callGas())));
+    return account
+        .get()
+        .map(gas ->
+            gas.reserving(reservedCalls * gas.callGas() + claimsGas.applyAsLong(gas.callGas())));
   }
 }

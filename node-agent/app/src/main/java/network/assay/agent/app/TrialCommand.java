@@ -175,7 +175,8 @@ public final class TrialCommand implements Callable<Integer> {
     }
   }
 
-  private static Map<Address, Endpoint> endpoints(LoadedAgent config, RpcEndpoints rpc) throws IOException {
+  private static Map<Address, Endpoint> endpoints(LoadedAgent config, RpcEndpoints rpc)
+      throws IOException {
     Files.createDirectories(config.settings().dataFolder());
     var pins = new CommitteePins(new AssayContracts(rpc, config.deployment()));
     var addresses = new NetworkAddresses(config.settings(), pins, OracleProbe::dial);

@@ -234,8 +234,8 @@ class AgentCommandTest {
                 Optional.empty(),
                 BigInteger.ZERO,
                 0,
- false,
- false));
+                false,
+                false));
     assertThat(
             load.apply(
                     "{'models': [{'name': 'a/b', 'vllm': {'url': 'http://127.0.0.1:8000'}}, {'name': 'c', 'gpus': ['0'], 'tier': 'reduced'}], 'inputPrice': 1, 'outputPrice': 2}")

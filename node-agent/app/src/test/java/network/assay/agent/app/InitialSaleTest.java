@@ -12,7 +12,7 @@ class InitialSaleTest {
   void aNewAgentWaitsForOneSpareOracle() {
     assertThat(InitialSale.section(List.of("model"), ONE, ONE, ONE))
         .containsEntry("spareOracles", 1)
-.containsEntry("sellDuringOutages", true)
+        .containsEntry("sellDuringOutages", true)
         .containsEntry("trialBeforeFull", true);
   }
 }

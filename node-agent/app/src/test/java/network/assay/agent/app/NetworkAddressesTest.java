@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts from the files that {@code init} writes. The probe is a stand-in, so nothing is dialled. */
+/**
+ * Starts from the files that {@code init} writes. The probe is a stand-in, so nothing is dialled.
+ */
 @Tag("integration")
 class NetworkAddressesTest {
   private static final Bytes32 PIN = Keccak.hashUtf8("pin");
@@ -42,7 +44,8 @@ class NetworkAddressesTest {
   @BeforeAll
   static void deploy(@TempDir Path chain) throws IOException {
     market = AnvilMarket.withTestOracles(chain);
-    try (var rpc = RpcEndpoints.open(RpcConfig.of(List.of(market.url()), market.deployment().chainId()))) {
+    try (var rpc =
+        RpcEndpoints.open(RpcConfig.of(List.of(market.url()), market.deployment().chainId()))) {
       members = new AssayContracts(rpc, market.deployment()).committee().committee(1).keys();
     }
   }
@@ -53,28 +56,36 @@ class NetworkAddressesTest {
   }
 
   private Path publish(Endpoint at) throws IOException {
-    var oracles = members.stream().map(key -> new NetworkDescription.Oracle(key, at.toString())).toList();
-    var description = NetworkDescription.of(market.deployment(), List.of(market.url()), oracles, Optional.empty())
-        .withAgentEndpoint(new AgentEndpoint(at.toString(), PIN));
+    var oracles =
+        members.stream().map(key -> new NetworkDescription.Oracle(key, at.toString())).toList();
+    var description =
+        NetworkDescription.of(market.deployment(), List.of(market.url()), oracles, Optional.empty())
+            .withAgentEndpoint(new AgentEndpoint(at.toString(), PIN));
     return Files.write(folder.resolve("published.json"), description.toJson());
   }
 
   private AgentSettings init(Map<String, String> environment) throws IOException {
     StringWriter said = new StringWriter();
     PrintWriter out = new PrintWriter(said, true);
-    int code = AgentCommand.execute(out, out, "agent", "init", "--folder=" + folder, "--network=" + publish(OLD));
+    int code =
+        AgentCommand.execute(
+            out, out, "agent", "init", "--folder=" + folder, "--network=" + publish(OLD));
     assertThat(code).as("%s", said).isZero();
     Files.createDirectories(folder.resolve("data"));
     return AgentSettings.read(folder.resolve("agent.json"), environment);
   }
 
   private NetworkAddresses start(AgentSettings settings) {
-    return new NetworkAddresses(settings, () -> Map.of(members.getFirst(), PIN), (at, _) -> answering.contains(Endpoint.parse(at.toString())));
+    return new NetworkAddresses(
+        settings,
+        () -> Map.of(members.getFirst(), PIN),
+        (at, _) -> answering.contains(Endpoint.parse(at.toString())));
   }
 
   private static void assertUses(NetworkAddresses addresses, AgentSettings settings, Endpoint at) {
     addresses.refresh();
-    assertThat(addresses.oraclesWith(settings.oracleEndpoints())).containsEntry(members.getFirst(), at);
+    assertThat(addresses.oraclesWith(settings.oracleEndpoints()))
+        .containsEntry(members.getFirst(), at);
     assertThat(addresses.coordinator()).isEqualTo(at);
   }
 
@@ -95,9 +106,13 @@ class NetworkAddressesTest {
 
   @Test
   void anOverrideWinsAndIsNamedOnceItIsStale() throws IOException {
-    AgentSettings settings = init(Map.of(
-        "ASSAY_AGENT_COORDINATOR__ADDRESS", OLD.toString(),
-        "ASSAY_AGENT_ORACLES", Json.write(List.of(new AgentSettings.OracleAt(members.getFirst(), OLD.toString())))));
+    AgentSettings settings =
+        init(
+            Map.of(
+                "ASSAY_AGENT_COORDINATOR__ADDRESS", OLD.toString(),
+                "ASSAY_AGENT_ORACLES",
+                    Json.write(
+                        List.of(new AgentSettings.OracleAt(members.getFirst(), OLD.toString())))));
     NetworkAddresses addresses = start(settings);
     publish(NEW);
     assertUses(addresses, settings, OLD);
@@ -107,7 +122,8 @@ class NetworkAddressesTest {
 
     assertUses(addresses, settings, OLD);
     assertThat(addresses.health().isUp()).isFalse();
-    assertThat(addresses.health().reason()).contains("coordinator.address", members.getFirst().toString());
+    assertThat(addresses.health().reason())
+        .contains("coordinator.address", members.getFirst().toString());
     assertThat(AddressOverride.check(settings, settings.network().orElseThrow())).hasSize(2);
   }
 }

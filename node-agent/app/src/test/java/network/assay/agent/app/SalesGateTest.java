@@ -25,7 +25,14 @@ class SalesGateTest {
   }
 
   private Optional<GasOutlook> outlook() {
-    return Optional.of(new GasOutlook(Address.ZERO, balanceWei, BigInteger.ZERO, BigInteger.ONE, CALL_WEI, BigInteger.valueOf(CALL_WEI)));
+    return Optional.of(
+        new GasOutlook(
+            Address.ZERO,
+            balanceWei,
+            BigInteger.ZERO,
+            BigInteger.ONE,
+            CALL_WEI,
+            BigInteger.valueOf(CALL_WEI)));
   }
 
   private boolean sells() {

@@ -121,7 +121,8 @@ final class Claims {
   }
 
   long gasOwed(long callGas) {
-    return builder.gasOwed(callGas) + running.values().stream().mapToLong(claim -> claim.gasOwed(callGas)).sum();
+    return builder.gasOwed(callGas)
+        + running.values().stream().mapToLong(claim -> claim.gasOwed(callGas)).sum();
   }
 
   int count() {

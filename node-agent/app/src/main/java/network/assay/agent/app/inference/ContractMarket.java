@@ -205,7 +205,9 @@ public final class ContractMarket implements Market {
   /** An unfunded commit would be mined after the refill, even if it could then charge nothing. */
   private void requireGas(TxIntent commit) throws PortException {
     String account = sender.address().hex();
-    var call = new CallRequest(account, domain().verifyingContract().hex(), commit.data(), BigInteger.ZERO, 0);
+    var call =
+        new CallRequest(
+            account, domain().verifyingContract().hex(), commit.data(), BigInteger.ZERO, 0);
     long gas;
     try {
       gas = rpc.read("the gas of a commit", node -> node.estimateGas(call));

@@ -310,7 +310,7 @@ public final class InferenceService implements AutoCloseable {
         failures.count(),
         failures.forfeited(),
         claims.unclaimedPay(),
- context.journal().expired().days());
+        context.journal().expired().days());
   }
 
   private InferenceStatus.Model status(HostedModels.Wanted wanted) {
@@ -360,7 +360,11 @@ public final class InferenceService implements AutoCloseable {
     }
     membership.obstacle().or(shortage).ifPresent(problems::add);
     link.failure()
-        .ifPresent(cause -> problems.add("The stream to the coordinator is down: " + cause + ". Ask its operator, unless only this machine cannot reach it."));
+        .ifPresent(cause ->
+            problems.add(
+                "The stream to the coordinator is down: "
+                    + cause
+                    + ". Ask its operator, unless only this machine cannot reach it."));
     models
         .unlisted()
         .forEach(name ->

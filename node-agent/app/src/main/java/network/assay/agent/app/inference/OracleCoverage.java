@@ -87,12 +87,18 @@ final class OracleCoverage {
       return Optional.of(
           ("Only %d oracles list the model, and inference.spareOracles requires %d. The oracles %s"
                   + " are unreachable, have not loaded it, or their engine is down. Ask their operators, or lower that setting.%s")
-              .formatted(loaded, required(current), lacking(current, model),
-                  sellDuringOutages ? "" : " To sell while they are down, set inference.sellDuringOutages."));
+              .formatted(
+                  loaded,
+                  required(current),
+                  lacking(current, model),
+                  sellDuringOutages
+                      ? ""
+                      : " To sell while they are down, set inference.sellDuringOutages."));
     }
     return funded < current.quorum()
         ? Optional.of(
-            "Only %d of the %d required oracles have gas. Their operators must refill them.".formatted(funded, current.quorum()))
+            "Only %d of the %d required oracles have gas. Their operators must refill them."
+                .formatted(funded, current.quorum()))
         : Optional.empty();
   }
 
@@ -139,29 +145,35 @@ final class OracleCoverage {
   }
 
   /** The largest value that 2f+1 oracles with the model reach. */
-  private <T extends Comparable<T>> Optional<T> agreed(Bytes32 model, Function<OracleListing, T> value) {
-    return committee.flatMap(current -> reachedBy(current.quorum(), listingsOf(current, model).map(value)));
+  private <T extends Comparable<T>> Optional<T> agreed(
+      Bytes32 model, Function<OracleListing, T> value) {
+    return committee.flatMap(
+        current -> reachedBy(current.quorum(), listingsOf(current, model).map(value)));
   }
 
   /** The largest value that the spare oracles reach too. Empty if there are too few. */
   private Optional<Integer> withSpares(Bytes32 model, Function<OracleListing, Integer> value) {
     return committee.flatMap(current -> {
-      Stream<Integer> values = current.keys().stream().flatMap(key -> support(state(key), model, value).stream());
-      return reachedBy(required(current), values).flatMap(most -> agreed(model, value).map(quorum -> Math.min(most, quorum)));
+      Stream<Integer> values =
+          current.keys().stream().flatMap(key -> support(state(key), model, value).stream());
+      return reachedBy(required(current), values)
+          .flatMap(most -> agreed(model, value).map(quorum -> Math.min(most, quorum)));
     });
   }
 
   /**
-   * An oracle that is down is a spare, because it signs a penalty for these sales only after its own
-   * re-run. Its known limits stay, so that the offer does not change.
+   * An oracle that is down is a spare, because it signs a penalty for these sales only after its
+   * own re-run. Its known limits stay, so that the offer does not change.
    */
-  private Optional<Integer> support(OracleState oracle, Bytes32 model, Function<OracleListing, Integer> value) {
+  private Optional<Integer> support(
+      OracleState oracle, Bytes32 model, Function<OracleListing, Integer> value) {
     long oldestMs = context.monotonicMs() - VALID_MS;
     Optional<Integer> stated = oracle.since(oldestMs).filter(last -> last.has(model)).map(value);
     if (stated.isPresent() || !sellDuringOutages || !oracle.isDownFor(model, oldestMs)) {
       return stated;
     }
-    return Optional.of(oracle.beforeOutage().filter(last -> last.has(model)).map(value).orElse(Integer.MAX_VALUE));
+    return Optional.of(
+        oracle.beforeOutage().filter(last -> last.has(model)).map(value).orElse(Integer.MAX_VALUE));
   }
 
   private static <T extends Comparable<T>> Optional<T> reachedBy(int count, Stream<T> values) {

@@ -8,7 +8,8 @@ import network.assay.contracts.protocol.Bytes32;
 record OverdueWindow(Bytes32 id, long dueS, Cause cause) {
   enum Cause {
     UNRELEASED("This agent must release it. Check its gas and its RPC endpoints."),
-    DEMANDED("Not every oracle has its demanded responses. Check your connection to them, or ask their operators."),
+    DEMANDED(
+        "Not every oracle has its demanded responses. Check your connection to them, or ask their operators."),
     UNCLEARED("The oracles have not cleared it. Ask the network's team to run assay doctor.");
 
     private final String remedy;
@@ -24,6 +25,7 @@ record OverdueWindow(Bytes32 id, long dueS, Cause cause) {
   }
 
   String describe() {
-    return "The pay of window %s was due at %s. %s".formatted(id, Instant.ofEpochSecond(dueS), cause.remedy);
+    return "The pay of window %s was due at %s. %s"
+        .formatted(id, Instant.ofEpochSecond(dueS), cause.remedy);
   }
 }

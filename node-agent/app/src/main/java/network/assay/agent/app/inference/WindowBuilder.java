@@ -84,7 +84,8 @@ final class WindowBuilder {
   /** The gas that it will take to claim them. */
   synchronized long gasOwed(long callGas) {
     return batches.values().stream()
-        .mapToLong(batch -> ClaimGas.commit(callGas, batch.sessions.size()) + ClaimGas.release(callGas))
+        .mapToLong(
+            batch -> ClaimGas.commit(callGas, batch.sessions.size()) + ClaimGas.release(callGas))
         .sum();
   }
 
@@ -172,7 +173,10 @@ final class WindowBuilder {
     }
     if (!lost.isEmpty()) {
       context.journal().writeOff(lost, context.view().timeS());
-      LOG.warn("{} responses can no longer be charged, which loses {}.", lost.size(), Units.dollars(ServedResponse.pay(lost)));
+      LOG.warn(
+          "{} responses can no longer be charged, which loses {}.",
+          lost.size(),
+          Units.dollars(ServedResponse.pay(lost)));
     }
     if (!chosen.isEmpty()) {
       InferenceWindow plain =

@@ -92,7 +92,8 @@ final class WindowClaim {
 
   /** Why the current committee did not certify this window, if it is for this model. */
   Optional<String> refusalFor(Bytes32 model) {
-    return refusal.filter(_ -> window.model().equals(model) && window.epoch() >= context.view().epoch());
+    return refusal.filter(
+        _ -> window.model().equals(model) && window.epoch() >= context.view().epoch());
   }
 
   /** Whether the window is committed and every oracle has received what it selected. */
@@ -124,7 +125,10 @@ final class WindowClaim {
     sessions = charges.size();
     if (isLost(charges)) {
       context.journal().expired().add(responses, context.market().timeS());
-      LOG.warn("Window {} stays unpaid because its sessions can no longer be charged, which loses {}.", id, Units.dollars(ServedResponse.pay(responses)));
+      LOG.warn(
+          "Window {} stays unpaid because its sessions can no longer be charged, which loses {}.",
+          id,
+          Units.dollars(ServedResponse.pay(responses)));
       return finish();
     }
     try {
@@ -185,7 +189,9 @@ final class WindowClaim {
     long dueS = nowS > state.holdUntil() ? context.market().releasableAfter(id) : state.holdUntil();
     long leftS = dueS + 1 - nowS;
     long expectedS = OverdueWindow.dueS(state.committedAt(), context.params());
-    overdue = Optional.of(new OverdueWindow(id, expectedS, causeOfDelay(leftS))).filter(_ -> nowS > expectedS);
+    overdue =
+        Optional.of(new OverdueWindow(id, expectedS, causeOfDelay(leftS)))
+            .filter(_ -> nowS > expectedS);
     if (leftS > 0) {
       return Collections.min(List.of(Duration.ofSeconds(leftS), pollInterval(context.params())));
     }
@@ -197,11 +203,14 @@ final class WindowClaim {
     if (leftS <= 0) {
       return OverdueWindow.Cause.UNRELEASED;
     }
-    return demanded.isEmpty() || isOpened() ? OverdueWindow.Cause.UNCLEARED : OverdueWindow.Cause.DEMANDED;
+    return demanded.isEmpty() || isOpened()
+        ? OverdueWindow.Cause.UNCLEARED
+        : OverdueWindow.Cause.DEMANDED;
   }
 
   private Duration paid(InferenceState.Window state) {
-    losses.outcome(state)
+    losses
+        .outcome(state)
         .flatMap(Market.Outcome::paid)
         .ifPresent(paid ->
             LOG.info(

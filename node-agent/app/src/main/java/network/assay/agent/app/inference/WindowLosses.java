@@ -65,7 +65,10 @@ final class WindowLosses {
             .toList();
     if (!skipped.isEmpty()) {
       context.journal().expired().add(skipped, committedAt);
-      LOG.warn("Window {} was committed too late to charge {}.", id, Units.dollars(ServedResponse.pay(skipped)));
+      LOG.warn(
+          "Window {} was committed too late to charge {}.",
+          id,
+          Units.dollars(ServedResponse.pay(skipped)));
     }
   }
 }

@@ -24,9 +24,12 @@ public final class MovingChannel extends ManagedChannel {
   }
 
   @Override
-  public synchronized <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+  public synchronized <Q, R> ClientCall<Q, R> newCall(
+      MethodDescriptor<Q, R> method, CallOptions options) {
     Endpoint current = address.get();
-    if (!current.equals(openedAt) && !isShutdown() && channel.getState(false) != ConnectivityState.READY) {
+    if (!current.equals(openedAt)
+        && !isShutdown()
+        && channel.getState(false) != ConnectivityState.READY) {
       ManagedChannel previous = channel;
       channel = opener.apply(current);
       openedAt = current;

@@ -32,7 +32,9 @@ class LatePayTest extends ProviderTestBase {
   }
 
   private void awaitExpired(long amount) {
-    until("the loss", () -> ExpiredPay.total(provider.service().status().expired()).longValue() == amount);
+    until(
+        "the loss",
+        () -> ExpiredPay.total(provider.service().status().expired()).longValue() == amount);
   }
 
   private void runOutOfGas() {

@@ -32,7 +32,8 @@ class OracleOutageTest extends ProviderTestBase {
     provider.trials.passes = true;
     provider.modelName = "test/echo";
     provider.catalog = List.of(Provider.checkpoint(true));
-    provider.engine.profile = Optional.of(new EngineProfile(Sampler.VLLM_GPU, InferenceTier.FULL, 1, 20));
+    provider.engine.profile =
+        Optional.of(new EngineProfile(Sampler.VLLM_GPU, InferenceTier.FULL, 1, 20));
     provider.oracles.forEach(oracle -> oracle.modelRules = List.of(InferenceRules.RATIOS));
   }
 
@@ -55,16 +56,25 @@ class OracleOutageTest extends ProviderTestBase {
     for (int i = 0; i < 4; i++) {
       int before = spare().listings.get();
       market.skip(31);
-      Provider.until("the next call", () -> {
-        market.skip(1);
-        return spare().listings.get() > before;
-      });
+      Provider.until(
+          "the next call",
+          () -> {
+            market.skip(1);
+            return spare().listings.get() > before;
+          });
     }
   }
 
   private void awaitFullOffer(int contextTokens) {
-    Provider.until("the offer", () -> provider.service().health().isUp() && coordinator.offers.stream().anyMatch(offer ->
-        offer.getTier().equals("full") && offer.getRules() == InferenceRules.RATIOS && offer.getContextTokens() == contextTokens));
+    Provider.until(
+        "the offer",
+        () ->
+            provider.service().health().isUp()
+                && coordinator.offers.stream()
+                    .anyMatch(offer ->
+                        offer.getTier().equals("full")
+                            && offer.getRules() == InferenceRules.RATIOS
+                            && offer.getContextTokens() == contextTokens));
   }
 
   @ParameterizedTest
@@ -123,6 +133,7 @@ class OracleOutageTest extends ProviderTestBase {
     provider.oracles.getFirst().listingStatus = Status.UNAVAILABLE;
     provider.launch();
     Provider.until("a second call", () -> spare().listings.get() > 1);
-    provider.awaitProblem("Only 2 of the 4 required oracles have loaded the model. Ask the operators");
+    provider.awaitProblem(
+        "Only 2 of the 4 required oracles have loaded the model. Ask the operators");
   }
 }

@@ -233,7 +233,8 @@ class AgentNodeTest {
   private void refillAsAdvised(AnvilMarket market, FakeNet net, LoadedAgent config) {
     try (AgentNode node = AgentNode.start(config)) {
       var wait = await().atMost(Duration.ofMinutes(1));
-      wait.until(() -> !net.offers.isEmpty() && net.offers.getLast().message().concurrentMax() == 0);
+      wait.until(
+          () -> !net.offers.isEmpty() && net.offers.getLast().message().concurrentMax() == 0);
       String eth = node.status().trouble().replaceAll(".*Send ([0-9.]+) ETH.*", "$1");
       BigInteger wei = new BigDecimal(eth).movePointRight(18).toBigIntegerExact();
 

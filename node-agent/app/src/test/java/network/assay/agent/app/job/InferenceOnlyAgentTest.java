@@ -105,7 +105,8 @@ class InferenceOnlyAgentTest {
   /** Commits a window whose session does not exist. Nobody clears it. */
   private static Bytes32 commit(ContractMarket market, Address device) throws Exception {
     Bytes32 any = Keccak.hashUtf8("any");
-    var responses = List.of(new InferenceResponse(any, any, any, any, 1, 1, BigInteger.ONE, BigInteger.ZERO));
+    var responses =
+        List.of(new InferenceResponse(any, any, any, any, 1, 1, BigInteger.ONE, BigInteger.ZERO));
     InferenceWindow window = Windows.of(device, any, 1, Bytes32.ZERO, responses);
     Bytes32 id = window.digest(market.domain());
     SortedMap<Address, SignedMessage<WindowAck>> certificate = new TreeMap<>();
@@ -123,10 +124,17 @@ class InferenceOnlyAgentTest {
     var rpc = chain.contracts.rpc();
     Address device = config.deviceKey().address();
     try (var store = SqliteStore.open(folder.resolve("device.db"));
-        var sender = new TransactionSender(rpc, KeySigner.of(config.deviceKey()), store, SenderConfig.standard(), AssayErrors.reasons())) {
+        var sender =
+            new TransactionSender(
+                rpc,
+                KeySigner.of(config.deviceKey()),
+                store,
+                SenderConfig.standard(),
+                AssayErrors.reasons())) {
       sender.start();
       await().atMost(TIMEOUT).until(() -> sender.gas().isPresent());
-      var onboarding = new Onboarding(chain.contracts, sender, config.deviceKey(), config.provider());
+      var onboarding =
+          new Onboarding(chain.contracts, sender, config.deviceKey(), config.provider());
       var market = new ContractMarket(rpc, chain.contracts, sender, onboarding);
       assertThatThrownBy(() -> commit(market, device)).hasMessageContaining("waits for ETH");
       // Enough for this commit, but less than the estimate that pauses sales.
@@ -142,7 +150,8 @@ class InferenceOnlyAgentTest {
   void anUnfundedCommitIsNotQueuedAndOldHeldPayIsShown() throws Exception {
     List<NodeCertificate> certificates = NetServers.certificates();
     FakeNet net = new FakeNet(new WordRuntime(), WordRuntime.MODEL);
-    try (AnvilMarket market = new AnvilMarket(folder, net.committee.keys(), NetServers.oraclePins(certificates));
+    try (AnvilMarket market =
+            new AnvilMarket(folder, net.committee.keys(), NetServers.oraclePins(certificates));
         NetServers servers = new NetServers(net, certificates)) {
       BigInteger bond = market.contracts.inference().params().bond();
       LoadedAgent config = config(market, servers, certificates.get(4).pin(), bond);
@@ -162,8 +171,11 @@ class InferenceOnlyAgentTest {
 
   private String earnings(AnvilMarket market) throws IOException {
     Path file = folder.resolve("agent.json");
-    Files.writeString(file, Files.readString(file).replace("http://127.0.0.1:8545", market.url().toString())
-        .replace("\"healthPort\": 7371", "\"healthPort\": " + LoopbackPorts.reserve()));
+    Files.writeString(
+        file,
+        Files.readString(file)
+            .replace("http://127.0.0.1:8545", market.url().toString())
+            .replace("\"healthPort\": 7371", "\"healthPort\": " + LoopbackPorts.reserve()));
     StringWriter out = new StringWriter();
     PrintWriter writer = new PrintWriter(out, true);
     AgentCommand.execute(writer, writer, "agent", "earnings", "--json", "--config=" + file);

@@ -35,7 +35,9 @@ class MovingChannelTest {
   }
 
   private static String ask(ManagedChannel channel) {
-    return AgentInferenceGrpc.newBlockingStub(channel).listReplicas(Accepted.getDefaultInstance()).getAnswering();
+    return AgentInferenceGrpc.newBlockingStub(channel)
+        .listReplicas(Accepted.getDefaultInstance())
+        .getAnswering();
   }
 
   @Test
@@ -43,8 +45,10 @@ class MovingChannelTest {
     Server old = replica("old");
     Server next = replica("next");
     AtomicInteger port = new AtomicInteger(old.getPort());
-    var channel = new MovingChannel(() -> new Endpoint("127.0.0.1", port.get()),
-        at -> NettyChannelBuilder.forAddress(loopback(at.port())).usePlaintext().build());
+    var channel =
+        new MovingChannel(
+            () -> new Endpoint("127.0.0.1", port.get()),
+            at -> NettyChannelBuilder.forAddress(loopback(at.port())).usePlaintext().build());
     try {
       assertThat(ask(channel)).isEqualTo("old");
       port.set(next.getPort());

@@ -13,7 +13,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 /** The pay of responses that were not charged in time, which no contract reports. */
 public final class ExpiredPay {
   private static final List<String> SCHEMA =
-      List.of("CREATE TABLE expired_pay(id TEXT PRIMARY KEY, day TEXT NOT NULL, amount INTEGER NOT NULL) STRICT");
+      List.of(
+          "CREATE TABLE expired_pay(id TEXT PRIMARY KEY, day TEXT NOT NULL, amount INTEGER NOT NULL) STRICT");
 
   /**
    * What was written off on one day, before fees.
@@ -38,12 +39,14 @@ public final class ExpiredPay {
   }
 
   /** {@code alongside} runs in the same transaction. */
-  synchronized void add(List<ServedResponse> responses, long timeS, Consumer<JdbcClient> alongside) {
-    days = db.transaction(tx -> {
-      alongside.accept(tx);
-      insert(tx, responses, timeS);
-      return read(tx);
-    });
+  synchronized void add(
+      List<ServedResponse> responses, long timeS, Consumer<JdbcClient> alongside) {
+    days =
+        db.transaction(tx -> {
+          alongside.accept(tx);
+          insert(tx, responses, timeS);
+          return read(tx);
+        });
   }
 
   private static void insert(JdbcClient tx, List<ServedResponse> responses, long timeS) {
@@ -60,7 +63,9 @@ public final class ExpiredPay {
   }
 
   private static List<Day> read(JdbcClient tx) {
-    return tx.sql("SELECT day, sum(amount) FROM expired_pay GROUP BY day ORDER BY day").query(        (row, _) -> new Day(row.getString(1), BigInteger.valueOf(row.getLong(2)))).list();
+    return tx.sql("SELECT day, sum(amount) FROM expired_pay GROUP BY day ORDER BY day")
+        .query((row, _) -> new Day(row.getString(1), BigInteger.valueOf(row.getLong(2))))
+        .list();
   }
 
   public static BigInteger total(List<Day> days) {
