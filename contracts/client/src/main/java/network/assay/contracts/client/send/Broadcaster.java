@@ -35,6 +35,7 @@ final class Broadcaster {
     long sentAtNanos;
     long raisedAtBlock;
     int raisesAtBlock;
+    boolean reachedNode;
     boolean wasUnaffordable;
     @Nullable RpcException refusal;
 
@@ -160,7 +161,7 @@ final class Broadcaster {
     boolean isOutbid =
         System.currentTimeMillis() - bid.sinceMs >= config.bumpAfter().toMillis()
             && raises < RAISES_PER_BLOCK_MAX
-            && !(bid.refusal instanceof RpcException.Unavailable)
+            && bid.reachedNode
             // A rollup's data fee can make a balance insufficient that covers the gas.
             && !bid.wasRefusedWith("insufficient funds");
     Optional<Fees> fees =
@@ -182,7 +183,8 @@ final class Broadcaster {
   /** Empty if the cap or the balance allows no raise. */
   private Optional<Fees> raisedFees(JournalEntry entry, Bid bid, View view) {
     Fees last = bid.attempt.fees();
-    BigInteger tipMin = lacksBaseFee(bid, view) ? BigInteger.ZERO : tips.afterTimeout(last.priority());
+    BigInteger tipMin =
+        lacksBaseFee(bid, view) ? BigInteger.ZERO : tips.afterTimeout(last.priority());
     Optional<Fees> fees = last.bumped(view.baseFee(), tipMin, config.maxFeePerGasCap());
     if (fees.isEmpty()) {
       trouble =
@@ -196,7 +198,8 @@ final class Broadcaster {
 
   private Attempt replacement(JournalEntry entry, Fees fees) {
     String id = entry.intent().id();
-    LOG.info("{}: nonce {} not mined, raising its fee to {} wei per gas", id, entry.nonce(), fees.max());
+    LOG.info(
+        "{}: nonce {} not mined, raising its fee to {} wei per gas", id, entry.nonce(), fees.max());
     for (Attempt earlier : entry.attempts()) {
       if (earlier.fees().equals(fees)) {
         return earlier;
@@ -247,6 +250,7 @@ final class Broadcaster {
   private Bid send(Bid bid) {
     bid.sentAtNanos = System.nanoTime();
     bid.refusal = rpc.broadcast(bid.attempt.raw()).orElse(null);
+    bid.reachedNode |= !(bid.refusal instanceof RpcException.Unavailable);
     if (bid.wasRefusedWith("nonce too low")) {
       bid.refusal = null; // It was mined or displaced, and the next round says which.
     }
