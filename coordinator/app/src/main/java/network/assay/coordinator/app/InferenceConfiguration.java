@@ -74,6 +74,7 @@ class InferenceConfiguration {
             manifest -> ModelStore.standard().loadTokenizer(manifest, LOG::info),
             oracles::channels,
             oracles::members,
+            oracles::seats,
             hello ->
                 agents.greet(hello.getWords().toByteArray(), hello.getSignature().toByteArray()),
             key,
@@ -122,7 +123,8 @@ class InferenceConfiguration {
 
   @Bean
   @ConditionalOnBooleanProperty(MetricsConfiguration.ENABLED)
-  InferenceMetrics inferenceMetrics(MeterRegistry meters, InferenceModule inference, Database database) {
+  InferenceMetrics inferenceMetrics(
+      MeterRegistry meters, InferenceModule inference, Database database) {
     return new InferenceMetrics(meters, inference, database.jdbc());
   }
 
