@@ -74,10 +74,14 @@ final class CoordinatorLink implements AutoCloseable {
             new AtomicBoolean());
   }
 
-  /** Connects once there is an offer, and sends the offers if they have changed. */
-  Duration maintain() throws PortException {
+  /**
+   * Connects once there is an offer, and sends the offers if they have changed.
+   *
+   * @param hasRecentSales connects it without an offer, so that consumers can settle their sessions
+   */
+  Duration maintain(boolean hasRecentSales) throws PortException {
     boolean lost = streams.values().removeIf(this::closeIfEnded);
-    if (streams.isEmpty() && shared.offers().terms().isEmpty()) {
+    if (streams.isEmpty() && shared.offers().terms().isEmpty() && !hasRecentSales) {
       // A coordinator refuses a provider that cannot sell.
       failure = "";
       return TICK;

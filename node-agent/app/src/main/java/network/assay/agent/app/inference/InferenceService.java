@@ -178,7 +178,7 @@ public final class InferenceService implements AutoCloseable {
     tasks.repeat("watch the engines", RETRY_MAX, every(TICK, () -> trials.watchModels(tasks)));
     tasks.repeat(
         "log the sales", RETRY_MAX, every(TICK, new SalesLog(models, offers, guard)::update));
-    tasks.repeat("reach the coordinator", RETRY_MAX, link::maintain);
+    tasks.repeat("reach the coordinator", RETRY_MAX, () -> link.maintain(!claims.areSettled()));
     tasks.repeat(
         "name the coordinator", PRUNE_INTERVAL, every(WAITING_POLL, payments::nameCoordinator));
     tasks.repeat("close windows", WAITING_POLL, every(TICK, this::closeWindows));

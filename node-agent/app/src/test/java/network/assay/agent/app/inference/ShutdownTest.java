@@ -24,4 +24,18 @@ class ShutdownTest extends ProviderTestBase {
     assertThat(running.end()).isCompleted();
     assertThat(running.response().amount()).isPositive();
   }
+
+  @Test
+  void anAgentThatRestartsWithoutOffersStaysReachableForItsSessions() {
+    provider.start();
+    var _ = provider.ask(provider.open(100), "hello").result();
+    provider.kill();
+    int earlier = coordinator.connections.get();
+
+    provider.draining = true;
+    provider.launch();
+
+    until("a new connection", () -> coordinator.connections.get() > earlier);
+    assertThat(provider.ask(provider.open(100), "hello").error()).isEqualTo("503 DEVICE_UNAVAILABLE");
+  }
 }

@@ -2,6 +2,7 @@ package network.assay.testchain.bench.month;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.DoubleStream;
 import network.assay.contracts.protocol.Address;
 import network.assay.testchain.bench.busy.roles.LocalHttp;
 import network.assay.testchain.bench.busy.roles.RoleProcess;
@@ -35,22 +36,25 @@ final class Node {
 
   /** The sum of {@code assay_ROLE_NAME} over its labels. */
   double metric(String name) {
+    return values(name).sum();
+  }
+
+  private DoubleStream values(String name) {
     String prefix = "assay_" + role.label() + "_" + name + "{";
     return scrape().entrySet().stream()
         .filter(each -> (each.getKey() + "{").startsWith(prefix))
-        .mapToDouble(Map.Entry::getValue)
-        .sum();
+        .mapToDouble(Map.Entry::getValue);
   }
 
   boolean isUp() {
-    return metric("health") == 2;
+    return values("health").min().orElse(0) == 2;
   }
 
   /** Its name, and the components that are not UP. */
   String describe() {
     return process.name()
         + scrape().entrySet().stream()
-            .filter(each -> each.getKey().contains("_component_health") && each.getValue() < 2)
+            .filter(each -> each.getKey().contains("_health{") && each.getValue() < 2)
             .map(each -> each.getKey().replaceAll(".*component=\"([^\"]*).*", "$1"))
             .toList();
   }
