@@ -9,7 +9,6 @@ import java.util.function.Function;
 import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.config.ConfigLoader;
-import network.assay.contracts.service.network.HostPort;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.network.NetworkDescription.Oracle;
 import tools.jackson.databind.JsonNode;
@@ -29,13 +28,14 @@ record OverrideCheck(JsonNode config, NetworkDescription described) {
     List<CheckResult> stale = new ArrayList<>(check.oracles("oracles", Oracle::ingress));
     stale.addAll(check.oracles("peers", Oracle::peer));
     stale.addAll(check.oracles("disputes.oracles", Oracle::ingress));
+    stale.addAll(check.oracles("telemetry.peers", oracle -> oracle.telemetry().getAuthority()));
     check.coordinator().ifPresent(stale::add);
     return stale.isEmpty()
         ? List.of(new CheckResult.Accepted(CHECK, "none differs from the network's description"))
         : stale;
   }
 
-  private List<CheckResult> oracles(String setting, Function<Oracle, HostPort> port) {
+  private List<CheckResult> oracles(String setting, Function<Oracle, ?> port) {
     List<CheckResult> stale = new ArrayList<>();
     for (JsonNode entry : config.at("/" + setting.replace('.', '/'))) {
       // A coordinator's entry can have a target and a pin instead of a key.

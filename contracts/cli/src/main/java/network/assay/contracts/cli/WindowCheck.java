@@ -4,8 +4,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.bindings.abi.InferenceMarketAbi;
+import network.assay.contracts.bindings.abi.OracleCommitteeAbi;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.CheckResult;
+import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
@@ -61,13 +63,30 @@ record WindowCheck(
     if (windows.isEmpty()) {
       return Optional.empty();
     }
+    Bytes32 first = windows.getFirst();
+    boolean isRetired = answersUntilS(epochOf(first)) < nowS;
+    // Resolving skips audits, so a committee that still signs is left to clear the later windows.
+    List<Bytes32> resolved =
+        isRetired
+            ? windows.stream().takeWhile(id -> epochOf(id) == epochOf(first)).toList()
+            : List.of(first);
+    boolean isDoubtful =
+        market.account(provider).debt().signum() > 0
+            || resolved.stream().anyMatch(id -> !market.demands(id).isEmpty());
+    String check = CHECK + " of " + provider;
+    String found = "the overdue window %s, which blocks all later pay".formatted(first);
+    String remedy = remedy(provider, resolved, isDoubtful);
+    // A provider can cause these two cases, and must not make everybody's doctor fail.
     return Optional.of(
-        new CheckResult.Rejected(
-            CHECK + " of " + provider,
-            "the overdue window %s, which blocks all later pay".formatted(windows.getFirst()),
-            "its clearance by %s. %s"
-                .formatted(
-                    Instant.ofEpochSecond(dueS(windows.getFirst())), remedy(provider, windows))));
+        isRetired || isDoubtful
+            ? new CheckResult.Noted(check, found + ". " + remedy)
+            : new CheckResult.Rejected(
+                check, found, "its clearance by " + Instant.ofEpochSecond(dueS(first)) + ". " + remedy));
+  }
+
+  private long answersUntilS(long epoch) {
+    return new ContractReader(contracts.rpc())
+        .read(contracts.deployment().committee(), OracleCommitteeAbi.answersUntil(epoch));
   }
 
   /** Oracles wait one vote period for a silent member, and get one more hold to send. */
@@ -81,21 +100,19 @@ record WindowCheck(
     return Math.max(heldUntilS, answeredByS) + params.voteS() + params.holdS();
   }
 
-  /** Resolving skips audits, so the current committee is left to clear the later windows. */
-  private String remedy(Address provider, List<Bytes32> overdue) {
-    long epoch = epochOf(overdue.getFirst());
-    List<Bytes32> resolved =
-        epoch == contracts.committee().currentEpoch()
-            ? overdue.subList(0, 1)
-            : overdue.stream().takeWhile(id -> epochOf(id) == epoch).toList();
+  private String remedy(Address provider, List<Bytes32> resolved, boolean isDoubtful) {
     long fromS = new InferenceDrafts(contracts).proposableAtS(market, resolved.getLast());
-    return ("The oracle operators of epoch %d must check assay oracle status. If they cannot clear it, the protocol team runs%s:"
-            + " assay governance propose resolve-windows %s --count %d%s --network network.jsonc")
+    return ("The oracle operators of epoch %d must check assay oracle status. %s If they cannot clear it, the protocol team runs%s:"
+            + " assay governance propose resolve-windows %s --count %d%s%s --network network.jsonc")
         .formatted(
-            epoch,
+            epochOf(resolved.getFirst()),
+            isDoubtful
+                ? "The provider has debt or openings were demanded, so leave out --refund only if they confirm its audits."
+                : "The proposal pays without finishing the audits.",
             fromS > nowS ? ", from " + Instant.ofEpochSecond(fromS) : "",
             provider,
             resolved.size(),
+            isDoubtful ? " --refund" : "",
             market.domain().equals(contracts.inference().domain()) ? "" : " --previous");
   }
 

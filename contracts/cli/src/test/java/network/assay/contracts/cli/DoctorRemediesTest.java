@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -39,6 +40,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DoctorRemediesTest {
   private static final Address PROVIDER = AnvilProcess.FUNDED_KEY.address();
   private static final Secp256k1.PrivateKey DEVICE = DeployedNetwork.oracleKey(99);
+  private static final Bytes32 SEED = Keccak.hashUtf8("seed");
+  private static final Bytes32 SEED_HASH = Keccak.hash(SEED.toArray());
   private static final long DELAY_S = 1_000;
 
   @TempDir static Path folder;
@@ -125,7 +128,7 @@ class DoctorRemediesTest {
             BigInteger.ZERO,
             BigInteger.ZERO,
             Bytes32.ZERO);
-    var ack = new WindowAck(window.digest(domain), Bytes32.ZERO);
+    var ack = new WindowAck(window.digest(domain), SEED_HASH);
     var certificate = new TreeMap<Address, SignedMessage<WindowAck>>();
     for (int i = 0; i < 3; i++) {
       certificate.put(
@@ -146,12 +149,16 @@ class DoctorRemediesTest {
 
     chain.pass(contracts.market().params().overlapS() - DELAY_S + 2);
     Bytes32 second = commitWindow(2);
+    send(PROVIDER, contracts.inference().demand("-", second, Collections.nCopies(3, SEED_HASH), SEED));
     assertThat(doctor("-v"))
         .contains("BAD   inference pay of " + PROVIDER, first.hex(), propose + 1);
     assertThat(governance(propose + 2)).contains("Propose it from");
 
     enact(propose + 1);
     assertThat(contracts.inference().clearing().uncleared(PROVIDER)).containsExactly(second);
+
+    chain.pass(contracts.market().params().overlapS());
+    assertThat(doctor("-v")).contains("note  inference pay of " + PROVIDER, propose + "1 --refund");
   }
 
   @Test

@@ -1,11 +1,14 @@
 package network.assay.contracts.client.send;
 
 import java.math.BigInteger;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.send.JournalEntry.Attempt;
@@ -23,6 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Broadcaster {
   private static final Logger LOG = LoggerFactory.getLogger(Broadcaster.class);
+  private static final Comparator<Attempt> BY_FEE = Comparator.comparing(each -> each.fees().max());
   private static final long RETURN_HEEDED_NANOS = 1_000_000_000L;
 
   /** No fee helps while the chain makes no blocks. */
@@ -41,6 +45,15 @@ final class Broadcaster {
 
     Bid(Attempt attempt) {
       this.attempt = attempt;
+    }
+
+    boolean mayNeedHigherFee() {
+      if (refusal == null || refusal instanceof RpcException.Unavailable) {
+        return reachedNode;
+      }
+      // A rollup's data fee can make a balance insufficient that covers the gas.
+      return !wasRefusedWith("funds")
+          && Stream.of("price", "fee", "tip", "replacement", "full").anyMatch(this::wasRefusedWith);
     }
 
     boolean wasRefusedWith(String words) {
@@ -111,7 +124,7 @@ final class Broadcaster {
     bids.keySet().retainAll(unmined.stream().map(JournalEntry::requireNonce).toList());
     for (JournalEntry entry : unmined) {
       Bid known = bids.get(entry.requireNonce());
-      Bid bid = known == null ? startOver(entry) : renew(entry, known, view);
+      Bid bid = known == null ? startOver(entry, view) : renew(entry, known, view);
       Fees needed = neededFees(bid, view);
       bid.wasUnaffordable = !affords(entry, needed, view);
       track(entry.requireNonce(), bid, costWei(entry.intent(), entry.gasLimit(), needed));
@@ -141,29 +154,38 @@ final class Broadcaster {
    * Offers the cheapest attempt, because earlier raises say nothing about the market now. Only a
    * node that still holds a more expensive attempt makes that one count.
    */
-  private Bid startOver(JournalEntry entry) {
-    Bid bid = send(new Bid(entry.attempts().getFirst()));
-    if (entry.attempts().size() > 1 && bid.wasRefusedWith("replacement")) {
-      bid.attempt = entry.lastAttempt();
+  private Bid startOver(JournalEntry entry, View view) {
+    Bid bid = send(new Bid(cheapestAttempt(entry, view)));
+    Attempt highest = Collections.max(entry.attempts(), BY_FEE);
+    if (!highest.equals(bid.attempt) && bid.wasRefusedWith("replacement")) {
+      bid.attempt = highest;
       bid.refusal = null;
     }
     return bid;
   }
 
+  /** Signs a new one once the market's price has halved, which bounds their number. */
+  private Attempt cheapestAttempt(JournalEntry entry, View view) {
+    Attempt cheapest = Collections.min(entry.attempts(), BY_FEE);
+    Fees market = Fees.first(view.baseFee(), tips.current(), config.maxFeePerGasCap());
+    boolean hasHalved = market.max().shiftLeft(1).compareTo(cheapest.fees().max()) < 0;
+    return hasHalved ? replacement(entry, market) : cheapest;
+  }
+
   private Bid renew(JournalEntry entry, Bid bid, View view) {
     if (!affords(entry, neededFees(bid, view), view)) {
-      return mayBeDropped(bid) ? startOver(entry) : bid;
+      return mayBeDropped(bid) ? startOver(entry, view) : bid;
     }
     if (bid.wasUnaffordable) {
-      return startOver(entry);
+      return startOver(entry, view);
     }
     int raises = bid.raisedAtBlock == view.head() ? bid.raisesAtBlock : 0;
     boolean isOutbid =
         System.currentTimeMillis() - bid.sinceMs >= config.bumpAfter().toMillis()
             && raises < RAISES_PER_BLOCK_MAX
-            && bid.reachedNode
-            // A rollup's data fee can make a balance insufficient that covers the gas.
-            && !bid.wasRefusedWith("insufficient funds");
+            && bid.mayNeedHigherFee()
+            // No fee helps behind a lower nonce that is stuck.
+            && trouble == null;
     Optional<Fees> fees =
         isOutbid || lacksBaseFee(bid, view) ? raisedFees(entry, bid, view) : Optional.empty();
     if (fees.isEmpty()) {
@@ -199,7 +221,7 @@ final class Broadcaster {
   private Attempt replacement(JournalEntry entry, Fees fees) {
     String id = entry.intent().id();
     LOG.info(
-        "{}: nonce {} not mined, raising its fee to {} wei per gas", id, entry.nonce(), fees.max());
+        "{}: nonce {} not mined, changing its fee to {} wei per gas", id, entry.nonce(), fees.max());
     for (Attempt earlier : entry.attempts()) {
       if (earlier.fees().equals(fees)) {
         return earlier;

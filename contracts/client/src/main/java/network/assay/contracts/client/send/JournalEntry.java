@@ -38,10 +38,6 @@ record JournalEntry(
 
   record Mined(String hash, long blockNumber, String blockHash, boolean succeeded) {}
 
-  Attempt lastAttempt() {
-    return attempts.getLast();
-  }
-
   long requireNonce() {
     Long n = nonce;
     if (n == null) {

@@ -525,6 +525,30 @@ class TransactionSenderTest {
     Await.until("all are mined", () -> done().size() == 20 && sender.health().isUp());
   }
 
+  @Test
+  void aTransactionThatWasSignedInAFeeSpikeFollowsTheMarketDown() {
+    raiseAtEveryRound();
+    anvil.ask("anvil_setNextBlockBaseFeePerGas", "0x" + Long.toHexString(50_000_000_000L));
+    setBalance(BigInteger.TEN.pow(16));
+    sender.enqueue(emission("one", 1).withGas(1_000_000));
+    sender.tick();
+    assertThat(done()).isEmpty();
+
+    anvil.ask("anvil_setNextBlockBaseFeePerGas", "0x" + GWEI.toString(16));
+    rounds(6);
+    assertThat(done()).containsExactly(1L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"InsufficientFunds", "the sequencer is paused"})
+  void aRefusalThatIsNotAboutThePriceRaisesNoFee(String message) {
+    raiseAtEveryRound();
+    answerTransactions("\"error\":{\"code\":-32000,\"message\":\"" + message + "\"}");
+    sender.enqueue(emission("one", 1));
+    rounds(4);
+    assertThat(hashes("one")).hasSize(1);
+  }
+
   /** Leaves the journal as release 0.5.0 did after a time without ETH. */
   private void inflateAndRestart() {
     raiseAtEveryRound();

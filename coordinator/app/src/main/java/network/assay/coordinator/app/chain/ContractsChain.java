@@ -22,7 +22,7 @@ import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.client.assay.RateCalls;
 import network.assay.contracts.client.assay.SettlementCalls;
 import network.assay.contracts.client.assay.SettlementCalls.Settled;
-import network.assay.contracts.client.internal.GasOutlook;
+import network.assay.contracts.client.send.GasOutlook;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.BlockSearch;
 import network.assay.contracts.client.rpc.CallRequest;
