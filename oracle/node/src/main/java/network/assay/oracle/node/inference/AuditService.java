@@ -61,7 +61,11 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
   private final Downtime downtime;
   private final MarketProbe probe;
 
-  AuditService(List<MarketAudits> markets, Optional<Questions> questions, Downtime downtime, MarketProbe probe) {
+  AuditService(
+      List<MarketAudits> markets,
+      Optional<Questions> questions,
+      Downtime downtime,
+      MarketProbe probe) {
     this.probe = probe;
     this.downtime = downtime;
     this.questions = questions;

@@ -46,7 +46,11 @@ final class MarketAudits {
   final OverdueWindows overdue;
 
   MarketAudits(
-      AuditContext context, Peers peers, Optional<HardwareRules> hardware, InstantSource clock, Downtime downtime) {
+      AuditContext context,
+      Peers peers,
+      Optional<HardwareRules> hardware,
+      InstantSource clock,
+      Downtime downtime) {
     GasRations rations = new GasRations(context.view()::nowS);
     this.context = context;
     openings = new Openings(context);

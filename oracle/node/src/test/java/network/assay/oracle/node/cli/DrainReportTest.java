@@ -11,6 +11,7 @@ class DrainReportTest {
   void aStopThatHasACostIsNotCalledSafe() {
     var drained = new Drained(true, true, "no job waits", List.of("All sales of m stop."));
     assertThat(DrainCommand.describe(drained).lines())
-        .containsExactly("drained: no job waits", "If this node stops now:", "  All sales of m stop.");
+        .containsExactly(
+            "drained: no job waits", "If this node stops now:", "  All sales of m stop.");
   }
 }

@@ -92,8 +92,7 @@ public final class Certifier {
                 WindowStore.window(tx, id).orElseGet(() -> insert(tx, fresh, encoded, claims)));
     boolean isNew = stored.seed().equals(fresh.seed());
     // An earlier attempt may have stored the window, and failed before it was followed.
-    if (isNew
-        || context.store().inTransaction(tx -> WindowStore.proposal(tx, id)).isPresent()) {
+    if (isNew || context.store().inTransaction(tx -> WindowStore.proposal(tx, id)).isPresent()) {
       windows.follow(stored);
     }
     if (isNew) {

@@ -67,7 +67,10 @@ public final class FollowedWindows {
     windows.putIfAbsent(
         window.id(),
         new FollowedWindow(
-            tools, window, firstStepS, (provider, atS) -> clearances.add(Map.entry(provider, atS))));
+            tools,
+            window,
+            firstStepS,
+            (provider, atS) -> clearances.add(Map.entry(provider, atS))));
   }
 
   /** Hands over the provider of each new or newly confirmed window, and when to try clearing it. */

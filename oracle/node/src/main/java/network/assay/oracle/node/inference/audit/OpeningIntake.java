@@ -153,7 +153,10 @@ public final class OpeningIntake {
     openings.keepComplaint(opening);
     // Looked up after the write, so that a window that arrives meanwhile finds the complaint
     // itself.
-    windows.acknowledgedIn(opening.claim()).flatMap(windows::find).ifPresent(FollowedWindow::onComplaint);
+    windows
+        .acknowledgedIn(opening.claim())
+        .flatMap(windows::find)
+        .ifPresent(FollowedWindow::onComplaint);
   }
 
   /** A session on chain shows that the device's provider was bonded when the session opened. */

@@ -287,8 +287,8 @@ public final class Voter {
 
   /**
    * Whether this oracle has not re-run a response that it acknowledged, or that was sold while it
-   * was down. The provider counted on that re-run, so lacking the context, the rules or the model must not turn it into an
-   * endorsement.
+   * was down. The provider counted on that re-run, so lacking the context, the rules or the model
+   * must not turn it into an endorsement.
    */
   private boolean owesRerun(Claim claim) {
     Verdict own = openings.find(claim.response().leaf()).map(Held::verdict).orElse(Verdict.PENDING);

@@ -153,7 +153,8 @@ public final class ClearanceVoter {
   /** Reports that differ only about the usage must not hold the pay. */
   private static ClearanceRule withoutUsage(Bytes32 id, ClearanceRule rule) {
     Map<Integer, AuditReport> reports = new HashMap<>(rule.reports());
-    reports.replaceAll((_, each) -> new AuditReport(noUsage(id), each.samples(), each.finishedAt()));
+    reports.replaceAll(
+        (_, each) -> new AuditReport(noUsage(id), each.samples(), each.finishedAt()));
     return new ClearanceRule(rule.f(), reports);
   }
 

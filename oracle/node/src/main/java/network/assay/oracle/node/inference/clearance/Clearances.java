@@ -64,7 +64,11 @@ public final class Clearances {
   private volatile long searchAtS;
 
   public Clearances(
-      AuditContext context, FollowedWindows windows, ClearanceVoter voter, Peers peers, OverdueWindows overdue) {
+      AuditContext context,
+      FollowedWindows windows,
+      ClearanceVoter voter,
+      Peers peers,
+      OverdueWindows overdue) {
     this.context = context;
     this.windows = windows;
     this.voter = voter;

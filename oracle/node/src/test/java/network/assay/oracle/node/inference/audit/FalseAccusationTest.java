@@ -225,7 +225,8 @@ class FalseAccusationTest {
     Opening served = device.serve(HONEST);
     Committed window = committee.commit(ZERO, served);
     Accusation accusation = accusation(window, served).build();
-    committee.market.demand(window.id(), window.sampling().seedHashes(), committee.reveal(1, window));
+    committee.market.demand(
+        window.id(), window.sampling().seedHashes(), committee.reveal(1, window));
     committee.market.readable = false;
     assertThat(awaitModels(0).getDownModelsList()).containsExactly(Wire.bytes(Auditors.ALL));
     committee.pass(PARAMS.answerS() + 1);
