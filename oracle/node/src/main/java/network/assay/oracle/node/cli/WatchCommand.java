@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import network.assay.contracts.client.sign.KeySigner;
 import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.client.store.StoreException;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.service.Amounts;
@@ -31,6 +33,7 @@ import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.dispute.EvidenceClient;
 import network.assay.contracts.service.dispute.WatchGrant;
+import network.assay.contracts.service.network.CommitteePins;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.oracle.node.bond.Dollars;
@@ -143,14 +146,13 @@ public final class WatchCommand implements Callable<Integer> {
     NetworkDescription network = options.network();
     Deployment book = network.deployment();
     KeySigner wallet = options.wallet();
+    WatchedOracles sources =
+        new WatchedOracles(
+            named(network), network, options.toFollow(network), data, () -> pins(network));
     Watchtower.Settings settings =
         new Watchtower.Settings(
-            sources(network),
-            Dollars.parse(budget),
-            challengesIncomplete,
-            grants(book, wallet.address()));
-    try (RpcEndpoints rpc =
-            RpcEndpoints.open(RpcConfig.of(network.rpcOr(rpcUrls), book.chainId()));
+            sources, Dollars.parse(budget), challengesIncomplete, grants(book, wallet.address()));
+    try (RpcEndpoints rpc = openRpc(network);
         OnnxModelRunner models = new OnnxModelRunner();
         SqliteStore store = SqliteStore.open(data.resolve("watchtower.db"));
         TransactionSender sender =
@@ -169,7 +171,7 @@ public final class WatchCommand implements Callable<Integer> {
                   + ", with a budget of "
                   + Amounts.dollars(settings.budget())
                   + ".");
-      run(tower, rpc.read("the head", RpcNode::headNumber));
+      run(tower, sources, rpc.read("the head", RpcNode::headNumber));
     } catch (StoreException e) {
       throw new OracleProblem(String.valueOf(e.getMessage()), e);
     }
@@ -183,13 +185,16 @@ public final class WatchCommand implements Callable<Integer> {
   /**
    * Runs until the work is done or the thread is interrupted. Killing the process loses nothing.
    */
-  private void run(Watchtower tower, long startBlock) {
+  private void run(Watchtower tower, WatchedOracles sources, long startBlock) {
+    sources.refreshIfDue();
     tower.start();
     Set<String> printed = tower.problems();
     try {
       while (!once || !tower.isDoneUpTo(startBlock)) {
         Thread.sleep(PAUSE);
-        Set<String> problems = tower.problems();
+        sources.refreshIfDue();
+        Set<String> problems = new LinkedHashSet<>(tower.problems());
+        sources.problem().ifPresent(problems::add);
         for (String problem : problems) {
           if (!printed.contains(problem)) {
             spec.commandLine().getErr().println(problem);
@@ -199,6 +204,16 @@ public final class WatchCommand implements Callable<Integer> {
       }
     } catch (InterruptedException stopped) {
       // The flag stays cleared, so that the store and the sender can close.
+    }
+  }
+
+  private RpcEndpoints openRpc(NetworkDescription network) {
+    return RpcEndpoints.open(RpcConfig.of(network.rpcOr(rpcUrls), network.deployment().chainId()));
+  }
+
+  private Map<Address, Bytes32> pins(NetworkDescription network) {
+    try (RpcEndpoints rpc = openRpc(network)) {
+      return new CommitteePins(new AssayContracts(rpc, network.deployment())).get();
     }
   }
 
@@ -226,14 +241,9 @@ public final class WatchCommand implements Callable<Integer> {
     spec.commandLine().getOut().println(json ? Json.write(notice) : notice.text());
   }
 
-  private List<EvidenceClient.Source> sources(NetworkDescription network) {
+  private List<EvidenceClient.Source> named(NetworkDescription network) {
     if (oracles.isEmpty() && network.oracles().isEmpty()) {
       throw new ConfigProblem("No oracle's address is known. Name each member with --oracle.");
-    }
-    if (oracles.isEmpty()) {
-      return network.oracles().stream()
-          .map(each -> Listen.parse(each.ingress().toString()).of(each.key()))
-          .toList();
     }
     try {
       return oracles.entrySet().stream()

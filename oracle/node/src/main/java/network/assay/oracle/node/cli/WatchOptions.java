@@ -57,6 +57,11 @@ final class WatchOptions {
     return found;
   }
 
+  Optional<String> toFollow(NetworkDescription loaded) {
+    return Optional.ofNullable(network)
+        .map(address -> NetworkAddress.parse(address).toFollow(loaded));
+  }
+
   KeySigner wallet() {
     return KeySigner.of(
         KeyFiles.load(key, Optional.ofNullable(System.getenv("ASSAY_KEY_PASSWORD"))));

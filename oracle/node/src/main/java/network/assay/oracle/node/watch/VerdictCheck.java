@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.DisputeCalls.Shown;
@@ -23,9 +24,12 @@ final class VerdictCheck {
   private final Inquiry inquiry;
   private final Shown shown;
   private final Committee committee;
-  private final List<EvidenceClient.Source> sources;
+  private final Supplier<List<EvidenceClient.Source>> oracles;
   private final boolean challengesIncomplete;
   private final Optional<SignedStruct> grant;
+
+  /** The members that the latest attempt asked. */
+  private List<EvidenceClient.Source> sources = List.of();
 
   enum Kind {
     RIGHT,
@@ -44,10 +48,7 @@ final class VerdictCheck {
     this.inquiry = new Inquiry(tools, verdict, List.of());
     this.shown = verdict.shown();
     this.committee = tools.chain().committee(verdict.job().epoch());
-    this.sources =
-        settings.oracles().stream()
-            .filter(source -> committee.indexOf(source.oracle()) >= 0)
-            .toList();
+    this.oracles = settings.oracles();
     this.challengesIncomplete = settings.challengesIncomplete();
     this.grant = Optional.ofNullable(settings.grants().get(shown.card().consumer()));
   }
@@ -58,6 +59,8 @@ final class VerdictCheck {
    * @param isLastChance whether the challenge window is about to end
    */
   Optional<Result> run(boolean isLastChance) {
+    sources =
+        oracles.get().stream().filter(source -> committee.indexOf(source.oracle()) >= 0).toList();
     Findings findings = inquiry.gather(sources, grant);
     Findings.Conclusion conclusion =
         findings.fromShown(shown.verdict(), shown.outcome().resultHash());

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayEvent;
 import network.assay.contracts.client.assay.PanelCalls.Case;
@@ -65,7 +66,7 @@ public final class Watchtower implements ChainObserver, AutoCloseable {
    * @param grants the signed WatchGrants, by consumer
    */
   public record Settings(
-      List<EvidenceClient.Source> oracles,
+      Supplier<List<EvidenceClient.Source>> oracles,
       BigInteger budget,
       boolean challengesIncomplete,
       Map<Address, SignedStruct> grants) {}

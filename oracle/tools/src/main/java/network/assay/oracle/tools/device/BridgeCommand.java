@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.telemetry.BatchTransport;
-import network.assay.contracts.service.telemetry.TelemetryClient;
 import network.assay.oracle.tools.device.mqtt.Bridge;
 import network.assay.oracle.tools.device.mqtt.Broker;
 import network.assay.oracle.tools.device.mqtt.BrokerTls;
@@ -55,7 +54,8 @@ final class BridgeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Broker.Address broker = broker(url);
-    try (BatchTransport oracles = BatchTransport.overHttp(TelemetryClient.of(network.load()));
+    try (BatchTransport oracles =
+            new FollowingTransport(network.follow(spec.commandLine().getErr()::println));
         Bridge bridge = Bridge.connect(broker, clientId, oracles, this::print)) {
       spec.commandLine().getErr().println("Forwarding batches from " + broker + ".");
       bridge.run();

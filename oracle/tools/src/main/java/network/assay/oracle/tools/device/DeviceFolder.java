@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.reports.ReportCalls;
@@ -36,6 +37,7 @@ final class DeviceFolder {
    * @param rpc the operator's own endpoints; if empty, those of the network are used
    * @param refuseDoubts whether a doubtful column or unit stops the device; if absent, it only
    *     warns
+   * @param follow the address of the network's description; if absent, that of its coordinator
    */
   record Settings(
       Address device,
@@ -43,7 +45,8 @@ final class DeviceFolder {
       long hourS,
       List<URI> rpc,
       NetworkDescription network,
-      Optional<Boolean> refuseDoubts) {
+      Optional<Boolean> refuseDoubts,
+      Optional<String> follow) {
     Schedule schedule() {
       return new Schedule(slotS, hourS);
     }
@@ -89,6 +92,17 @@ final class DeviceFolder {
     }
     Path file = path.resolve(SETTINGS);
     return Json.read(Files.readAllBytes(file), Settings.class, file.toString());
+  }
+
+  FollowedNetwork follow(List<URI> rpc, Consumer<String> warnings) throws IOException {
+    Settings settings = settings();
+    NetworkDescription known = settings.network();
+    Optional<String> address =
+        settings
+            .follow()
+            .or(() -> known.coordinator().map(url -> url.resolve("/") + "#" + known.id()));
+    var origin = new FollowedNetwork.Origin(known, address, rpc);
+    return new FollowedNetwork(origin, path, FollowedNetwork.INTERVAL, warnings);
   }
 
   DeviceClass deviceClass() throws IOException {

@@ -62,14 +62,6 @@ final class ExplainCommand implements Callable<Integer> {
       description = "Show only this hour. It is the Unix time divided by the length of an hour.")
   private @Nullable Long hour;
 
-  @Option(
-      names = "--rpc",
-      paramLabel = "URL",
-      split = ",",
-      defaultValue = "${ASSAY_RPC}",
-      description = "JSON-RPC endpoint. Default: $ASSAY_RPC, or those that the network publishes.")
-  private @Nullable List<URI> urls;
-
   @Mixin private NetworkOptions options = new NetworkOptions();
 
   @Option(names = "--json", description = "Print the result as JSON.")
@@ -82,8 +74,11 @@ final class ExplainCommand implements Callable<Integer> {
     }
     Address device =
         address == null ? options.folder().settings().device() : Units.address(address);
-    NetworkDescription network = options.load();
-    List<URI> endpoints = network.rpcOr(urls == null ? options.savedRpc(network) : urls);
+    NetworkDescription network;
+    try (FollowedNetwork followed = options.follow(spec.commandLine().getErr()::println)) {
+      network = followed.current();
+    }
+    List<URI> endpoints = network.rpcOr(options.ownRpc(network));
     try (RpcEndpoints rpc =
             RpcEndpoints.open(RpcConfig.of(endpoints, network.deployment().chainId()));
         TelemetryClient oracles = TelemetryClient.of(network)) {

@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Create a device key, stake for it and register it with your wallet as its provider.",
       InitCommand.PUBLIC,
-      "Run it again to continue after an interruption, or to update the network's addresses."
+      "Run it again to continue after an interruption, or to change the network's address."
     })
 final class InitCommand implements Callable<Integer> {
   static final String PUBLIC =
@@ -192,6 +192,7 @@ final class InitCommand implements Callable<Integer> {
   private void save(
       Chain chain, Address device, DeviceClass deviceClass, NetworkDescription network) {
     Schedule schedule = DeviceFolder.reports(chain.contracts()).schedule();
+    String address = spec.findOption("--network").getValue();
     try {
       folder.save(deviceClass);
       folder.save(
@@ -201,7 +202,8 @@ final class InitCommand implements Callable<Integer> {
               schedule.hourS(),
               wallet.ownRpc(),
               network,
-              folder.exists() ? folder.settings().refuseDoubts() : Optional.of(true)));
+              folder.exists() ? folder.settings().refuseDoubts() : Optional.of(true),
+              Optional.of(FollowedNetwork.addressOf(address, network))));
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write to " + folder.path() + ": " + e, e);
     }

@@ -60,17 +60,22 @@ final class JoinCommand implements Callable<Integer> {
       LockSupport.parkNanos(REGISTRATION_LAG.toNanos());
     }
     DeviceFolder.Settings settings = init.folder().settings();
-    if (deviceClass.measures(MeasuredField.Quantity.FILES)) {
-      keepFiles(
-          settings, deviceClass, keeping.remembered(init.folder().path().resolve("storage.json")));
-    } else {
-      answerTests(settings);
+    try (FollowedNetwork network = init.folder().follow(settings.rpc(), init.wallet()::progress)) {
+      if (deviceClass.measures(MeasuredField.Quantity.FILES)) {
+        keepFiles(
+            settings,
+            network,
+            deviceClass,
+            keeping.remembered(init.folder().path().resolve("storage.json")));
+      } else {
+        answerTests(settings, network);
+      }
     }
     return 0;
   }
 
-  private void answerTests(DeviceFolder.Settings settings) {
-    try (var _ = connect(settings, Map.of())) {
+  private void answerTests(DeviceFolder.Settings settings, FollowedNetwork network) {
+    try (var _ = connect(settings, network, Map.of())) {
       Thread.sleep(Long.MAX_VALUE);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -78,7 +83,10 @@ final class JoinCommand implements Callable<Integer> {
   }
 
   private void keepFiles(
-      DeviceFolder.Settings settings, DeviceClass deviceClass, KeeperOptions.Terms terms)
+      DeviceFolder.Settings settings,
+      FollowedNetwork network,
+      DeviceClass deviceClass,
+      KeeperOptions.Terms terms)
       throws IOException {
     try (RpcEndpoints rpc = settings.openRpc()) {
       Chain chain = new Chain(rpc, settings.network().deployment(), Optional.empty());
@@ -92,10 +100,10 @@ final class JoinCommand implements Callable<Integer> {
       // An echo that is answered before the copies are known would cost the hour's reward.
       files.refresh();
       keeper.review(files.all(), chain.nowS());
-      try (var _ = connect(settings, keeper.held())) {
+      try (var _ = connect(settings, network, keeper.held())) {
         boolean isBusy = false;
         while (isBusy || StorageCommand.pause(settings.schedule())) {
-          isBusy = update(keeper, files, settings.network(), chain);
+          isBusy = update(keeper, files, network.current(), chain);
         }
       }
     }
@@ -113,13 +121,14 @@ final class JoinCommand implements Callable<Integer> {
     }
   }
 
-  private OracleConnections connect(DeviceFolder.Settings settings, Map<Long, OpenableFile> files) {
+  private OracleConnections connect(
+      DeviceFolder.Settings settings, FollowedNetwork network, Map<Long, OpenableFile> files) {
     Responder responder =
         Responder.ofDevice(
             settings.schedule(), settings.domain(), KeySigner.of(init.folder().key()), files);
     return new OracleConnections(
         settings.schedule(),
-        () -> OracleConnections.urlsOf(settings.network()),
+        () -> OracleConnections.urlsOf(network.current()),
         responder,
         status -> init.wallet().print(new WalletOptions.Result(status, status.describe())));
   }

@@ -2,7 +2,10 @@ package network.assay.oracle.tools.device;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
@@ -19,25 +22,41 @@ final class NetworkOptions {
       description = NetworkAddress.HELP + " Default: $ASSAY_NETWORK, or the device's network.")
   private @Nullable String address;
 
+  @Option(
+      names = "--rpc",
+      paramLabel = "URL",
+      split = ",",
+      defaultValue = "${ASSAY_RPC}",
+      description = "JSON-RPC endpoint. Default: $ASSAY_RPC, or those that the network publishes.")
+  private @Nullable List<URI> urls;
+
   @Mixin private DeviceFolder folder = new DeviceFolder();
 
   DeviceFolder folder() {
     return folder;
   }
 
-  NetworkDescription load() throws IOException {
+  FollowedNetwork follow(Consumer<String> warnings) throws IOException {
     if (address != null) {
-      return NetworkAddress.parse(address).loadCached();
+      NetworkDescription known = NetworkAddress.parse(address).loadCached();
+      var origin =
+          new FollowedNetwork.Origin(
+              known, Optional.of(FollowedNetwork.addressOf(address, known)), ownRpc(known));
+      Path copies = Path.of(".assay", "networks", known.id());
+      return new FollowedNetwork(origin, copies, FollowedNetwork.INTERVAL, warnings);
     }
     if (!folder.exists()) {
       throw new ConfigProblem(
           "Name the network with --network or $ASSAY_NETWORK, or a device's folder with --dir.");
     }
-    return folder.settings().network();
+    return folder.follow(ownRpc(folder.settings().network()), warnings);
   }
 
-  /** The endpoints that {@code assay device init} was given for this network. */
-  List<URI> savedRpc(NetworkDescription network) throws IOException {
+  /** The named endpoints, or those that {@code assay device init} was given for this network. */
+  List<URI> ownRpc(NetworkDescription network) throws IOException {
+    if (urls != null) {
+      return urls;
+    }
     boolean isSaved = folder.exists() && folder.settings().network().id().equals(network.id());
     return isSaved ? folder.settings().rpc() : List.of();
   }

@@ -19,7 +19,6 @@ import network.assay.contracts.service.Json;
 import network.assay.contracts.service.telemetry.BatchSender;
 import network.assay.contracts.service.telemetry.BatchTransport;
 import network.assay.contracts.service.telemetry.ChainClock;
-import network.assay.contracts.service.telemetry.TelemetryClient;
 import network.assay.oracle.tools.device.mqtt.MqttTransport;
 import network.assay.oracle.tools.device.source.FileSource;
 import network.assay.oracle.tools.device.source.ReadingSource;
@@ -152,7 +151,7 @@ final class SendCommand implements Callable<Integer> {
 
   private BatchTransport transport(DeviceFolder.Settings settings) throws IOException {
     return broker == null
-        ? BatchTransport.overHttp(TelemetryClient.of(settings.network()))
+        ? new FollowingTransport(folder.follow(settings.rpc(), this::note))
         : MqttTransport.connect(BridgeCommand.broker(broker), settings.device());
   }
 
