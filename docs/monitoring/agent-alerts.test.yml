@@ -15,7 +15,7 @@ tests:
       - {series: 'assay_agent_gas_runway_seconds{instance="a"}', values: '900000x9 0x50'}
       - {series: 'assay_agent_inference_stopped_models{instance="a"}', values: '0x9 1x50'}
       - {series: 'assay_agent_inference_overdue_windows{instance="a"}', values: '0x9 1x50'}
-      - {series: 'assay_agent_inference_expired_dollars_total{instance="a"}', values: '0x9 1x50'}
+      - {series: 'assay_agent_inference_expired_dollars_total{instance="a"}', values: '0x9 _x120 1x50'}
     alert_rule_test:
       - {eval_time: 5m, alertname: AgentPayExpired, exp_alerts: []}
       - {eval_time: 5m, alertname: AgentPayOverdue, exp_alerts: []}
@@ -97,7 +97,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, instance: a}
             exp_annotations:
-              summary: "A loaded model is not on sale; /health says who must act"
+              summary: "A model is not on sale; /health says who must act"
               runbook_url: docs/provide/alerts.md#a-model-is-not-on-sale
       - eval_time: 30m
         alertname: AgentPayOverdue
@@ -106,7 +106,7 @@ tests:
             exp_annotations:
               summary: "Inference pay is overdue; /health says who must act"
               runbook_url: docs/provide/alerts.md#pay-is-overdue
-      - eval_time: 30m
+      - eval_time: 135m
         alertname: AgentPayExpired
         exp_alerts:
           - exp_labels: {severity: ticket, instance: a}

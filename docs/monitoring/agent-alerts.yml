@@ -67,7 +67,7 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "A loaded model is not on sale; /health says who must act"
+          summary: "A model is not on sale; /health says who must act"
           runbook_url: docs/provide/alerts.md#a-model-is-not-on-sale
       - alert: AgentPayOverdue
         expr: assay_agent_inference_overdue_windows > 0
@@ -77,7 +77,8 @@ groups:
           summary: "Inference pay is overdue; /health says who must act"
           runbook_url: docs/provide/alerts.md#pay-is-overdue
       - alert: AgentPayExpired
-        expr: increase(assay_agent_inference_expired_dollars_total[1h]) > 0
+        # Unlike increase(), this also sees a loss while the agent was down.
+        expr: assay_agent_inference_expired_dollars_total > last_over_time(assay_agent_inference_expired_dollars_total[14d] offset 15m)
         labels: {severity: ticket}
         annotations:
           summary: "Responses were not claimed in time, and their pay is lost"

@@ -13,7 +13,6 @@
   "otherSecrets" (dict "database-password" $database.passwordSecret)
   "settings" (dict
     "KEY_FILE" "/run/assay/coordinator.key"
-    "NETWORK" "/etc/assay/network.json"
     "HTTP_HOST" "0.0.0.0"
     "HTTP_PORT" (int $values.ports.http)
     "GRPC_HOST" "0.0.0.0"

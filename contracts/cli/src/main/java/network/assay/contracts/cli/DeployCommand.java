@@ -152,7 +152,17 @@ final class DeployCommand implements Callable<Integer> {
           spec.commandLine(), "Give --describe without --plan, --yes and --upgrade.");
     }
     Path book = out == null ? Path.of("deployments", file.chainId() + ".json") : out;
-    DescriptionFile written = DescriptionFile.write(file, DeploymentFile.read(book), book);
+    Path upgradedBook = book.resolveSibling(file.chainId() + "-upgraded.json");
+    if (out == null && Files.exists(upgradedBook)) {
+      throw new ParameterException(
+          spec.commandLine(), upgradedBook + " exists. Name the address book in use with --out.");
+    }
+    DescriptionFile written = DescriptionFile.update(file, DeploymentFile.read(book), book);
+    if (!written.description().rpc().equals(DescriptionFile.publicRpc(file))) {
+      spec.commandLine()
+          .getErr()
+          .println("The published RPC endpoints stay, because others would change the network's id.");
+    }
     spec.commandLine()
         .getOut()
         .println(json ? Json.write(Map.of("network", written.json())) : written.text());

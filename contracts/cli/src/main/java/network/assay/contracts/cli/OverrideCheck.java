@@ -9,6 +9,7 @@ import java.util.function.Function;
 import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.config.ConfigLoader;
+import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.network.NetworkDescription.Oracle;
 import tools.jackson.databind.JsonNode;
@@ -30,6 +31,7 @@ record OverrideCheck(JsonNode config, NetworkDescription described) {
     stale.addAll(check.oracles("disputes.oracles", Oracle::ingress));
     stale.addAll(check.oracles("telemetry.peers", oracle -> oracle.telemetry().getAuthority()));
     check.coordinator().ifPresent(stale::add);
+    check.followedNetwork().ifPresent(stale::add);
     return stale.isEmpty()
         ? List.of(new CheckResult.Accepted(CHECK, "none differs from the network's description"))
         : stale;
@@ -49,6 +51,18 @@ record OverrideCheck(JsonNode config, NetworkDescription described) {
           .ifPresent(stale::add);
     }
     return stale;
+  }
+
+  private Optional<CheckResult> followedNetwork() {
+    String followed = config.path("network").asString("");
+    boolean isCurrent =
+        !followed.isEmpty() && NetworkAddress.parse(followed).id().stream().allMatch(described.id()::equals);
+    return isCurrent
+        ? Optional.empty()
+        : Optional.of(
+            new CheckResult.Noted(
+                "network setting",
+                "the node learns no new addresses until \"network\" names the network " + described.id()));
   }
 
   private Optional<CheckResult> coordinator() {

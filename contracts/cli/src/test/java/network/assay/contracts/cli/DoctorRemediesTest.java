@@ -194,6 +194,6 @@ class DoctorRemediesTest {
     assertThat(doctor("--config=" + file)).contains("note  address overrides", "127.0.0.1:7701");
 
     Files.writeString(file, config.replace("AT", "127.0.0.1:" + port));
-    assertThat(doctor("--config=" + file)).doesNotContain("note  address overrides");
+    assertThat(doctor("--config=" + file)).doesNotContain("note  address overrides").contains("note  network setting");
   }
 }

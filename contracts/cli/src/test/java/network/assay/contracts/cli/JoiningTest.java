@@ -127,7 +127,9 @@ class JoiningTest {
     String moved =
         Files.readString(folder.resolve("network.jsonc"))
             .replace("oracle-0.example", "moved.example")
-            .replace(folder.resolve("team").toString(), "no-such-key");
+            .replace(folder.resolve("team").toString(), "no-such-key")
+            .replace("127.0.0.1", "another-endpoint.example");
+    Files.copy(description, other.resolve("book-network.json"));
     Path file = Files.writeString(other.resolve("network.jsonc"), moved);
     Path book = Files.copy(folder.resolve("book.json"), other.resolve("book.json"));
 

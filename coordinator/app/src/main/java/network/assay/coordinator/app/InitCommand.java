@@ -92,6 +92,13 @@ final class InitCommand implements Runnable {
             .withCoordinator(publicUrl(http))
             .withAgentEndpoint(new AgentEndpoint(agents, pin));
     Path file = folder.resolve("coordinator.json");
+    if (NetworkAddress.parse(network).location().startsWith(publicUrl(http).toString())) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "This coordinator would follow its own URL, and never learn an oracle's new address. "
+                  + "Set \"network\" in coordinator.json to the team's description.");
+    }
     checked.write(
         file, config(checked, home, http), data.resolve(NetworkDescription.FILE_NAME), served);
     print(new Result(key, pin, file.toString(), publicUrl(http) + "#" + served.id()), served);

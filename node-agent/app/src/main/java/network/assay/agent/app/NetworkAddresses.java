@@ -155,14 +155,13 @@ final class NetworkAddresses {
         at -> PinnedChannels.openRelay(at, coordinator.pin()));
   }
 
-  /** A description that cannot be read is not the provider's to fix. */
   HealthReading health() {
     String advice =
         stale.stream()
             .map(each -> each.describe() + ". Only the latter answers, so remove yours.")
             .collect(Collectors.joining(" "));
     return advice.isEmpty()
-        ? HealthReading.up(described.problem().orElse("No address in agent.json is stale."))
+        ? described.health()
         : HealthReading.degraded(advice);
   }
 }

@@ -31,21 +31,38 @@ public record DescriptionFile(Path file, NetworkDescription description) {
 
   /** Oracles that were added to an earlier description, for a later committee, are kept. */
   public static DescriptionFile write(NetworkFile network, Deployment deployment, Path book) {
-    String name = String.valueOf(book.getFileName()).replaceFirst("\\.json$", "");
-    Path file = book.resolveSibling(name + "-network.json");
+    return save(network, deployment, book, publicRpc(network));
+  }
+
+  /** Keeps the published endpoints, because the network's id depends on them. */
+  public static DescriptionFile update(NetworkFile network, Deployment deployment, Path book) {
+    List<URI> rpc = earlier(deployment, book).map(NetworkDescription::rpc).orElse(publicRpc(network));
+    return save(network, deployment, book, rpc);
+  }
+
+  private static DescriptionFile save(
+      NetworkFile network, Deployment deployment, Path book, List<URI> rpc) {
     Map<Address, Oracle> oracles = new LinkedHashMap<>();
-    if (Files.exists(file)) {
-      NetworkDescription earlier = new NetworkAddress(file.toString(), Optional.empty()).load();
-      if (earlier.deployment().committee().equals(deployment.committee())) {
-        earlier.oracles().forEach(oracle -> oracles.put(oracle.key(), oracle));
-      }
-    }
+    earlier(deployment, book).stream()
+        .flatMap(earlier -> earlier.oracles().stream())
+        .forEach(oracle -> oracles.put(oracle.key(), oracle));
     oracles(network).forEach(oracle -> oracles.put(oracle.key(), oracle));
     NetworkDescription description =
-        NetworkDescription.of(
-            deployment, publicRpc(network), List.copyOf(oracles.values()), network.coordinator());
-    DurableFile.write(file, description.toJson());
-    return new DescriptionFile(file, description);
+        NetworkDescription.of(deployment, rpc, List.copyOf(oracles.values()), network.coordinator());
+    DurableFile.write(beside(book), description.toJson());
+    return new DescriptionFile(beside(book), description);
+  }
+
+  private static Optional<NetworkDescription> earlier(Deployment deployment, Path book) {
+    return Optional.of(beside(book))
+        .filter(Files::exists)
+        .map(file -> new NetworkAddress(file.toString(), Optional.empty()).load())
+        .filter(earlier -> earlier.deployment().committee().equals(deployment.committee()));
+  }
+
+  private static Path beside(Path book) {
+    String name = String.valueOf(book.getFileName()).replaceFirst("\\.json$", "");
+    return book.resolveSibling(name + "-network.json");
   }
 
   private static List<Oracle> oracles(NetworkFile network) {

@@ -113,7 +113,7 @@ public final class ProposeCommand implements Runnable {
           Draft draft = rotation(session, members == null ? List.of() : members);
           if (members == null && !proposing.planOnly()) {
             Path file =
-                DescriptionFile.write(
+                DescriptionFile.update(
                         session.network().orElseThrow(),
                         session.deployment(),
                         session.book().orElseThrow())

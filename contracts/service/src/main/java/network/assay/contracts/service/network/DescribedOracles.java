@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
+import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.ConfigProblem;
@@ -36,6 +37,9 @@ public final class DescribedOracles {
   private static final Logger LOG = LoggerFactory.getLogger(DescribedOracles.class);
   private static final int CONCURRENT_PROBES = 16;
 
+  /** An hour of refreshes. */
+  static final int FAILURES_TOLERATED = 120;
+
   private final Optional<NetworkAddress> source;
   private final Path copy;
   private final Supplier<Map<Address, Bytes32>> pins;
@@ -43,6 +47,8 @@ public final class DescribedOracles {
   private volatile List<Oracle> inUse;
   private volatile Optional<NetworkDescription> latest;
   private volatile Optional<String> problem = Optional.empty();
+  private int failuresInARow;
+  private volatile HealthReading health = HealthReading.up("No problem is known.");
   private Optional<NetworkDescription> saved = Optional.empty();
 
   /**
@@ -111,6 +117,9 @@ public final class DescribedOracles {
       found.ifPresent(reason -> LOG.warn("{}", reason));
     }
     problem = found;
+    failuresInARow = found.isPresent() ? failuresInARow + 1 : 0;
+    String reason = found.orElse("The description is followed.");
+    health = failuresInARow > FAILURES_TOLERATED ? HealthReading.degraded(reason) : HealthReading.up(reason);
   }
 
   private void save(NetworkDescription description) throws IOException {
@@ -172,6 +181,11 @@ public final class DescribedOracles {
    */
   public Optional<String> problem() {
     return problem;
+  }
+
+  /** A short outage of the description's server needs no action, but a stale id or URL does. */
+  public HealthReading health() {
+    return health;
   }
 
   /**

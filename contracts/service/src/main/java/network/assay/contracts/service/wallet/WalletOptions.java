@@ -77,10 +77,18 @@ public final class WalletOptions {
     return Optional.ofNullable(network).map(address -> NetworkAddress.parse(address).loadCached());
   }
 
-  /** The same for a command that needs the oracles' addresses. */
+  /** The same for a command that needs the oracles' addresses. Those in the cache may be stale. */
   public NetworkDescription requireDescription() {
-    return description()
-        .orElseThrow(() -> new ConfigProblem("Name the network with --network or $ASSAY_NETWORK."));
+    if (network == null) {
+      throw new ConfigProblem("Name the network with --network or $ASSAY_NETWORK.");
+    }
+    NetworkAddress address = NetworkAddress.parse(network);
+    NetworkDescription cached = address.loadCached();
+    try {
+      return address.load();
+    } catch (ConfigProblem unavailable) {
+      return cached;
+    }
   }
 
   /** The wallet's key. It is opened once, so that a password is asked for once. */

@@ -77,6 +77,21 @@ class DescribedOraclesTest {
   }
 
   @Test
+  void healthReportsADescriptionThatStaysUnusable() throws IOException {
+    DescribedOracles node = start();
+    Files.write(folder.resolve("team.json"), description(2, OLD).toJson());
+    for (int i = 0; i <= DescribedOracles.FAILURES_TOLERATED; i++) {
+      assertThat(node.health().isUp()).isTrue();
+      node.refresh();
+    }
+    assertThat(node.health().isUp()).isFalse();
+    assertThat(node.health().reason()).contains("its current address");
+
+    follow(node, OLD);
+    assertThat(node.health().isUp()).isTrue();
+  }
+
+  @Test
   void aWrongDescriptionCutsNoWorkingLink() throws IOException {
     DescribedOracles node = start();
     listening.addAll(List.of(OLD.ingress(), MOVED.ingress()));

@@ -89,6 +89,10 @@ final class HostedModels implements AutoCloseable {
     return progress.getOrDefault(id, "The model is waiting to be loaded.");
   }
 
+  boolean hasFailedToLoad(Bytes32 id) {
+    return retryAtMs.containsKey(id);
+  }
+
   /** Reads the catalog. */
   void followCatalog() {
     ModelSelection selection = ModelSelection.of(config, source::select);

@@ -283,14 +283,14 @@ public final class InferenceService implements AutoCloseable {
     return claims.overdue().size();
   }
 
-  /** How many loaded models are not on sale, although the operator wants to sell them. */
+  /** How many wanted models are not on sale. One that is loading for the first time is not counted. */
   public long stoppedModels() {
     if (draining.getAsBoolean() || membership.isGivenUp()) {
       return 0;
     }
     return models.wanted().stream()
-        .flatMap(wanted -> models.find(wanted.listing().id()).stream())
-        .filter(model -> offers.anyObstacle(model.id()).or(link::failure).isPresent())
+        .map(wanted -> wanted.listing().id())
+        .filter(id -> models.find(id).isPresent() ? offers.anyObstacle(id).or(link::failure).isPresent() : models.hasFailedToLoad(id))
         .count();
   }
 

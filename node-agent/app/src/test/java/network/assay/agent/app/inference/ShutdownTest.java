@@ -26,6 +26,14 @@ class ShutdownTest extends ProviderTestBase {
   }
 
   @Test
+  void aModelThatCannotLoadAfterARestartCountsAsStopped() {
+    provider.isEngineBroken = true;
+    provider.launch();
+    provider.awaitProblem("The card is gone.");
+    until("the metric", () -> provider.service().stoppedModels() == 1);
+  }
+
+  @Test
   void anAgentThatRestartsWithoutOffersStaysReachableForItsSessions() {
     provider.start();
     var _ = provider.ask(provider.open(100), "hello").result();

@@ -91,7 +91,8 @@ class OracleApplication {
   }
 
   @Bean
-  DescribedOracles describedOracles() {
+  DescribedOracles describedOracles(OracleEngine engine) {
+    engine.warn("description", resources.addresses().described()::health);
     return resources.addresses().described();
   }
 

@@ -227,9 +227,10 @@ public final class OperatorService {
       boolean draining,
       boolean safeToStop,
       String why,
-      @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> costs) {
+      @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> costs,
+      @JsonSetter(nulls = Nulls.AS_EMPTY) boolean stopsSales) {
     private static Drained of(boolean draining, boolean safeToStop, String why) {
-      return new Drained(draining, safeToStop, why, List.of());
+      return new Drained(draining, safeToStop, why, List.of(), false);
     }
 
     /** The verdict stays, because scripts wait for it, and waiting lowers none of these costs. */
@@ -237,7 +238,7 @@ public final class OperatorService {
       String sales = cost.stopsSales() ? ", but sales of a model will stop" : "";
       return cost.costs().isEmpty()
           ? this
-          : new Drained(draining, safeToStop, "no job waits for this node" + sales, cost.costs());
+          : new Drained(draining, safeToStop, "no job waits for this node" + sales, cost.costs(), cost.stopsSales());
     }
   }
 

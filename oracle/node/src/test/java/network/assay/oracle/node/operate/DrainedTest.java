@@ -10,7 +10,7 @@ import network.assay.oracle.node.operate.OperatorService.Drained;
 import org.junit.jupiter.api.Test;
 
 class DrainedTest {
-  private static final Drained IDLE = new Drained(true, true, "nothing waits", List.of());
+  private static final Drained IDLE = new Drained(true, true, "nothing waits", List.of(), false);
 
   @Test
   void aStopThatEndsSalesIsNamed() {
@@ -20,7 +20,7 @@ class DrainedTest {
         .asString()
         .endsWith("sales of a model will stop");
     assertThat(IDLE.with(new StopCost(false, List.of("Pay waits."))))
-        .isEqualTo(new Drained(true, true, "no job waits for this node", List.of("Pay waits.")));
+        .isEqualTo(new Drained(true, true, "no job waits for this node", List.of("Pay waits."), false));
   }
 
   @Test
