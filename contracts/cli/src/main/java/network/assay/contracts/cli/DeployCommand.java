@@ -161,7 +161,8 @@ final class DeployCommand implements Callable<Integer> {
     if (!written.description().rpc().equals(DescriptionFile.publicRpc(file))) {
       spec.commandLine()
           .getErr()
-          .println("The published RPC endpoints stay, because others would change the network's id.");
+          .println(
+              "The published RPC endpoints stay, because others would change the network's id.");
     }
     spec.commandLine()
         .getOut()

@@ -56,13 +56,15 @@ record OverrideCheck(JsonNode config, NetworkDescription described) {
   private Optional<CheckResult> followedNetwork() {
     String followed = config.path("network").asString("");
     boolean isCurrent =
-        !followed.isEmpty() && NetworkAddress.parse(followed).id().stream().allMatch(described.id()::equals);
+        !followed.isEmpty()
+            && NetworkAddress.parse(followed).id().stream().allMatch(described.id()::equals);
     return isCurrent
         ? Optional.empty()
         : Optional.of(
             new CheckResult.Noted(
                 "network setting",
-                "the node learns no new addresses until \"network\" names the network " + described.id()));
+                "the node learns no new addresses until \"network\" names the network "
+                    + described.id()));
   }
 
   private Optional<CheckResult> coordinator() {

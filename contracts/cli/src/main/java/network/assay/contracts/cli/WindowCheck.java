@@ -81,7 +81,9 @@ record WindowCheck(
         isRetired || isDoubtful
             ? new CheckResult.Noted(check, found + ". " + remedy)
             : new CheckResult.Rejected(
-                check, found, "its clearance by " + Instant.ofEpochSecond(dueS(first)) + ". " + remedy));
+                check,
+                found,
+                "its clearance by " + Instant.ofEpochSecond(dueS(first)) + ". " + remedy));
   }
 
   private long answersUntilS(long epoch) {

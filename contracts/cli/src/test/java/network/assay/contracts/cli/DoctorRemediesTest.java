@@ -149,7 +149,9 @@ class DoctorRemediesTest {
 
     chain.pass(contracts.market().params().overlapS() - DELAY_S + 2);
     Bytes32 second = commitWindow(2);
-    send(PROVIDER, contracts.inference().demand("-", second, Collections.nCopies(3, SEED_HASH), SEED));
+    send(
+        PROVIDER,
+        contracts.inference().demand("-", second, Collections.nCopies(3, SEED_HASH), SEED));
     assertThat(doctor("-v"))
         .contains("BAD   inference pay of " + PROVIDER, first.hex(), propose + 1);
     assertThat(governance(propose + 2)).contains("Propose it from");
@@ -194,6 +196,8 @@ class DoctorRemediesTest {
     assertThat(doctor("--config=" + file)).contains("note  address overrides", "127.0.0.1:7701");
 
     Files.writeString(file, config.replace("AT", "127.0.0.1:" + port));
-    assertThat(doctor("--config=" + file)).doesNotContain("note  address overrides").contains("note  network setting");
+    assertThat(doctor("--config=" + file))
+        .doesNotContain("note  address overrides")
+        .contains("note  network setting");
   }
 }

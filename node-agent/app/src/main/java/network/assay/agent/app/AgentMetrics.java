@@ -120,8 +120,7 @@ class AgentMetrics {
   }
 
   private void registerOutcomes(InferenceService inference) {
-    gauge(
-        "inference.stopped.models", "Models that are not on sale", inference::stoppedModels);
+    gauge("inference.stopped.models", "Models that are not on sale", inference::stoppedModels);
     gauge("inference.overdue.windows", "Windows whose pay is late", inference::overdueWindows);
     FunctionCounter.builder(
             PREFIX + "inference.expired.dollars",

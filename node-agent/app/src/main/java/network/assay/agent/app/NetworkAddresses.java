@@ -160,8 +160,6 @@ final class NetworkAddresses {
         stale.stream()
             .map(each -> each.describe() + ". Only the latter answers, so remove yours.")
             .collect(Collectors.joining(" "));
-    return advice.isEmpty()
-        ? described.health()
-        : HealthReading.degraded(advice);
+    return advice.isEmpty() ? described.health() : HealthReading.degraded(advice);
   }
 }

@@ -28,14 +28,16 @@ public final class MoneyAudit {
   public MoneyAudit(Devnet devnet) {
     this.devnet = devnet;
     this.market = devnet.contracts().deployment().market();
-    this.consumerFundsBefore = VaultLedger.read(devnet.contracts()).funds(devnet.consumer().address());
+    this.consumerFundsBefore =
+        VaultLedger.read(devnet.contracts()).funds(devnet.consumer().address());
   }
 
   /** Waits until no escrow is left, checks all jobs, and returns them. */
   public List<JobLine> verify() {
     Steps.polling("all escrow to be paid out or refunded")
         .pollInterval(Duration.ofSeconds(2))
-        .untilAsserted(() -> assertThat(VaultLedger.read(devnet.contracts()).held(market)).isZero());
+        .untilAsserted(
+            () -> assertThat(VaultLedger.read(devnet.contracts()).held(market)).isZero());
     VaultLedger ledger = VaultLedger.read(devnet.contracts());
     ChainStory story = ChainStory.read(devnet.rpc(), devnet.contracts());
     List<JobLine> jobs = story.jobs();

@@ -36,7 +36,8 @@ public record DescriptionFile(Path file, NetworkDescription description) {
 
   /** Keeps the published endpoints, because the network's id depends on them. */
   public static DescriptionFile update(NetworkFile network, Deployment deployment, Path book) {
-    List<URI> rpc = earlier(deployment, book).map(NetworkDescription::rpc).orElse(publicRpc(network));
+    List<URI> rpc =
+        earlier(deployment, book).map(NetworkDescription::rpc).orElse(publicRpc(network));
     return save(network, deployment, book, rpc);
   }
 
@@ -48,7 +49,8 @@ public record DescriptionFile(Path file, NetworkDescription description) {
         .forEach(oracle -> oracles.put(oracle.key(), oracle));
     oracles(network).forEach(oracle -> oracles.put(oracle.key(), oracle));
     NetworkDescription description =
-        NetworkDescription.of(deployment, rpc, List.copyOf(oracles.values()), network.coordinator());
+        NetworkDescription.of(
+            deployment, rpc, List.copyOf(oracles.values()), network.coordinator());
     DurableFile.write(beside(book), description.toJson());
     return new DescriptionFile(beside(book), description);
   }

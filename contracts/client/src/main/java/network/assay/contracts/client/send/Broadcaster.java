@@ -221,7 +221,10 @@ final class Broadcaster {
   private Attempt replacement(JournalEntry entry, Fees fees) {
     String id = entry.intent().id();
     LOG.info(
-        "{}: nonce {} not mined, changing its fee to {} wei per gas", id, entry.nonce(), fees.max());
+        "{}: nonce {} not mined, changing its fee to {} wei per gas",
+        id,
+        entry.nonce(),
+        fees.max());
     for (Attempt earlier : entry.attempts()) {
       if (earlier.fees().equals(fees)) {
         return earlier;

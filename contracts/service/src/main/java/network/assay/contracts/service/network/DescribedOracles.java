@@ -119,7 +119,10 @@ public final class DescribedOracles {
     problem = found;
     failuresInARow = found.isPresent() ? failuresInARow + 1 : 0;
     String reason = found.orElse("The description is followed.");
-    health = failuresInARow > FAILURES_TOLERATED ? HealthReading.degraded(reason) : HealthReading.up(reason);
+    health =
+        failuresInARow > FAILURES_TOLERATED
+            ? HealthReading.degraded(reason)
+            : HealthReading.up(reason);
   }
 
   private void save(NetworkDescription description) throws IOException {

@@ -283,14 +283,19 @@ public final class InferenceService implements AutoCloseable {
     return claims.overdue().size();
   }
 
-  /** How many wanted models are not on sale. One that is loading for the first time is not counted. */
+  /**
+   * How many wanted models are not on sale. One that is loading for the first time is not counted.
+   */
   public long stoppedModels() {
     if (draining.getAsBoolean() || membership.isGivenUp()) {
       return 0;
     }
     return models.wanted().stream()
         .map(wanted -> wanted.listing().id())
-        .filter(id -> models.find(id).isPresent() ? offers.anyObstacle(id).or(link::failure).isPresent() : models.hasFailedToLoad(id))
+        .filter(id ->
+            models.find(id).isPresent()
+                ? offers.anyObstacle(id).or(link::failure).isPresent()
+                : models.hasFailedToLoad(id))
         .count();
   }
 

@@ -44,6 +44,7 @@ class ShutdownTest extends ProviderTestBase {
     provider.launch();
 
     until("a new connection", () -> coordinator.connections.get() > earlier);
-    assertThat(provider.ask(provider.open(100), "hello").error()).isEqualTo("503 DEVICE_UNAVAILABLE");
+    assertThat(provider.ask(provider.open(100), "hello").error())
+        .isEqualTo("503 DEVICE_UNAVAILABLE");
   }
 }

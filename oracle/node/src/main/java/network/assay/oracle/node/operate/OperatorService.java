@@ -238,7 +238,12 @@ public final class OperatorService {
       String sales = cost.stopsSales() ? ", but sales of a model will stop" : "";
       return cost.costs().isEmpty()
           ? this
-          : new Drained(draining, safeToStop, "no job waits for this node" + sales, cost.costs(), cost.stopsSales());
+          : new Drained(
+              draining,
+              safeToStop,
+              "no job waits for this node" + sales,
+              cost.costs(),
+              cost.stopsSales());
     }
   }
 

@@ -20,7 +20,8 @@ class DrainedTest {
         .asString()
         .endsWith("sales of a model will stop");
     assertThat(IDLE.with(new StopCost(false, List.of("Pay waits."))))
-        .isEqualTo(new Drained(true, true, "no job waits for this node", List.of("Pay waits."), false));
+        .isEqualTo(
+            new Drained(true, true, "no job waits for this node", List.of("Pay waits."), false));
   }
 
   @Test

@@ -38,13 +38,15 @@ final class Alerts {
   void record(List<Node> nodes, Duration time) {
     Map<String, Double> all = new HashMap<>();
     for (Node node : nodes) {
-      String target = "{job=\"%s\",instance=\"%s\"".formatted(node.role.label(), node.process.name());
-      node.scrape().forEach((series, value) -> {
-        String[] parts = series.split("\\{", 2);
-        if (wordsOfRules.contains(parts[0])) {
-          all.put(parts[0] + target + (parts.length == 1 ? "}" : "," + parts[1]), value);
-        }
-      });
+      String target =
+          "{job=\"%s\",instance=\"%s\"".formatted(node.role.label(), node.process.name());
+      node.scrape()
+          .forEach((series, value) -> {
+            String[] parts = series.split("\\{", 2);
+            if (wordsOfRules.contains(parts[0])) {
+              all.put(parts[0] + target + (parts.length == 1 ? "}" : "," + parts[1]), value);
+            }
+          });
     }
     scrapes.add(new Scrape(all, time.dividedBy(INTERVAL)));
   }
@@ -83,7 +85,8 @@ final class Alerts {
         .writerWithDefaultPrettyPrinter()
         .writeValue(
             folder.resolve("alerts.test.yml"),
-            Map.of("rule_files", ruleFiles, "evaluation_interval", interval, "tests", List.of(test)));
+            Map.of(
+                "rule_files", ruleFiles, "evaluation_interval", interval, "tests", List.of(test)));
     return Tools.run(folder, "promtool", "test", "rules", "alerts.test.yml");
   }
 

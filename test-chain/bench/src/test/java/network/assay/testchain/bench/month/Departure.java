@@ -1,7 +1,5 @@
 package network.assay.testchain.bench.month;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -37,7 +35,8 @@ record Departure(Testnet network, Operators operators, Machines machines, Buyers
     RoleProcess team = network.team().process();
     team.run(
         "governance propose spend %s %s --network network.jsonc"
-            .formatted(team.account("treasury.key"), new BigDecimal(money().credit(treasury()), 6)));
+            .formatted(
+                team.account("treasury.key"), new BigDecimal(money().credit(treasury()), 6)));
 
     machines.advance(UNBONDING_TIME);
     asOwner(agent).run("stake withdraw");
@@ -71,7 +70,10 @@ record Departure(Testnet network, Operators operators, Machines machines, Buyers
   void checkFunds(SoftAssertions softly, Progress progress) {
     VaultLedger logs = VaultLedger.read(network.team().contracts());
     for (Address party : parties()) {
-      softly.assertThat(money().tokenBalance(party)).as("wallet %s", party).isEqualTo(logs.funds(party));
+      softly
+          .assertThat(money().tokenBalance(party))
+          .as("wallet %s", party)
+          .isEqualTo(logs.funds(party));
     }
     for (String module : List.of("StakeManager", "OracleStake", "JobMarket", "InferenceMarket")) {
       softly.assertThat(logs.held(place(module))).as("left in %s", module).isLessThan(DUST);
@@ -81,7 +83,10 @@ record Departure(Testnet network, Operators operators, Machines machines, Buyers
     softly.assertThat(paid).as("paid for chats").isBetween(1L, billed);
     progress.say(
         "In base units, chats cost %,d of the receipts' %,d. The vault keeps %,d, of which %,d is insurance."
-            .formatted(paid, billed, logs.funds(place("TokenVault")),
+            .formatted(
+                paid,
+                billed,
+                logs.funds(place("TokenVault")),
                 logs.held(money().insurance()).add(logs.funds(money().insurance()))));
   }
 

@@ -59,7 +59,10 @@ final class Operators implements AutoCloseable {
     RoleProcess coordinator = network.coordinator().process();
     coordinator.setVariable("ASSAY_COORDINATOR_MANAGEMENT_LISTEN", "127.0.0.1:" + port);
     add(Role.COORDINATOR, coordinator, port);
-    add(Role.AGENT, network.agents().getFirst().process(), network.agents().getFirst().healthPort());
+    add(
+        Role.AGENT,
+        network.agents().getFirst().process(),
+        network.agents().getFirst().healthPort());
     network.startRoles(progress);
     var _ =
         supervisor.scheduleWithFixedDelay(
@@ -181,7 +184,8 @@ final class Operators implements AutoCloseable {
     Waiting.until("the moved oracle", Duration.ofMinutes(5), () -> !oracle.scrape().isEmpty());
     return () -> {
       team.editConfig(
-          NETWORK_FILE, file -> file.withObject("/committee/0").put("address", "127.0.0.1:" + port));
+          NETWORK_FILE,
+          file -> file.withObject("/committee/0").put("address", "127.0.0.1:" + port));
       team.run("deploy --describe --network " + NETWORK_FILE);
     };
   }
@@ -189,7 +193,8 @@ final class Operators implements AutoCloseable {
   private Runnable proposeRotation() throws IOException {
     OracleRole successor = network.addOracle();
     add(successor);
-    team.editConfig(NETWORK_FILE, file -> file.withArray("committee").set(3, successor.createKeys()));
+    team.editConfig(
+        NETWORK_FILE, file -> file.withArray("committee").set(3, successor.createKeys()));
     team.run("governance propose rotate --network " + NETWORK_FILE);
     successor.start(network.team());
     return () -> team.run("governance execute --network " + NETWORK_FILE);

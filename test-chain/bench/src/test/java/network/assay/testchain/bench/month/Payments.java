@@ -36,7 +36,11 @@ record Payments(AssayContracts contracts, Address provider) {
 
   private <T> List<T> events(String contract, EventType<T> type) {
     LogFilter filter = LogFilter.of(List.of(contracts.deployment().place(contract))).events(type);
-    return contracts.rpc().logs().between(filter, 0, contracts.rpc().heads().poll().number()).stream()
+    return contracts
+        .rpc()
+        .logs()
+        .between(filter, 0, contracts.rpc().heads().poll().number())
+        .stream()
         .map(log -> log.decode(type).orElseThrow())
         .toList();
   }

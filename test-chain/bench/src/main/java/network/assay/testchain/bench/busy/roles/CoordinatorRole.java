@@ -26,9 +26,7 @@ public record CoordinatorRole(RoleProcess process, int port) {
 
   /** What providers and consumers join. */
   public String networkAddress(ProtocolTeam team) {
-    return url()
-        + "#"
-        + NetworkAddress.parse(team.description().toString()).load().id();
+    return url() + "#" + NetworkAddress.parse(team.description().toString()).load().id();
   }
 
   Optional<JsonNode> offerAtFull(Address device) {

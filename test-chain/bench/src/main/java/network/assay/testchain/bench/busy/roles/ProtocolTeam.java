@@ -49,7 +49,12 @@ public final class ProtocolTeam implements AutoCloseable {
   private final TransactionSender sender;
   private final AssayContracts contracts;
 
-  ProtocolTeam(RoleProcess process, Secp256k1.PrivateKey key, TestChain chain, List<JsonNode> committee, String coordinator)
+  ProtocolTeam(
+      RoleProcess process,
+      Secp256k1.PrivateKey key,
+      TestChain chain,
+      List<JsonNode> committee,
+      String coordinator)
       throws IOException {
     this.process = process;
     this.chain = chain;
