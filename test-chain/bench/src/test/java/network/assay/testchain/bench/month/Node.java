@@ -46,7 +46,11 @@ final class Node {
         .mapToDouble(Map.Entry::getValue);
   }
 
+  /** An oracle without a seat always reports that in its component {@code committee}. */
   boolean isUp() {
+    if (role == Role.ORACLE && metric("seated") == 0) {
+      return describe().endsWith("[committee]");
+    }
     return values("health").min().orElse(0) == 2;
   }
 
