@@ -67,7 +67,7 @@ record Departure(Testnet network, Operators operators, Machines machines, Buyers
   }
 
   /** The replay of the logs itself checks that the vault balances after every transaction. */
-  void checkFunds(SoftAssertions softly, Progress progress) {
+  void checkFunds(long expiredPay, SoftAssertions softly, Progress progress) {
     VaultLedger logs = VaultLedger.read(network.team().contracts());
     for (Address party : parties()) {
       softly
@@ -80,7 +80,7 @@ record Departure(Testnet network, Operators operators, Machines machines, Buyers
     }
     long billed = buyers.proxy.bills().stream().mapToLong(ProxyRole.Bill::cost).sum();
     long paid = network.team().spentBy(buyers.proxy.wallet());
-    softly.assertThat(paid).as("paid for chats").isBetween(1L, billed);
+    softly.assertThat(paid).as("paid for chats").isEqualTo(billed - expiredPay);
     progress.say(
         "In base units, chats cost %,d of the receipts' %,d. The vault keeps %,d, of which %,d is insurance."
             .formatted(

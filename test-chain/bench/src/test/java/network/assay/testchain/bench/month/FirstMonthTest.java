@@ -61,9 +61,10 @@ class FirstMonthTest {
     progress.say(alerts.output());
     softly.assertThat(alerts.succeeded()).as(alerts.output()).isTrue();
 
+    double expired = operators.affected(Role.AGENT).metric("inference_expired_dollars_total");
     Departure departure = new Departure(network, operators, machines, buyers);
     departure.leave();
-    departure.checkFunds(softly, progress);
+    departure.checkFunds(Math.round(expired * 1e6), softly, progress);
     softly.assertThat(payments.penalties()).as("penalties").isEmpty();
   }
 }
