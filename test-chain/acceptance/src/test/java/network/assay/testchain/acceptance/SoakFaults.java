@@ -58,7 +58,7 @@ final class SoakFaults {
       case KILLED_DATABASE -> assertThat(KilledNetwork.killDatabase(devnet)).isTrue();
       case FULL_ORACLE_DISK -> {
         fill(UNSTABLE_ORACLE);
-        // An oracle that could not write stays out of consensus until its operator restarts it.
+        // An oracle that could not write exits, and its supervisor restarts it.
         network.kill(UNSTABLE_ORACLE);
       }
       case FULL_AGENT_DISK -> fill(UNSTABLE_AGENT);

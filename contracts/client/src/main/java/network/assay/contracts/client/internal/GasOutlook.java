@@ -1,4 +1,4 @@
-package network.assay.contracts.client.send;
+package network.assay.contracts.client.internal;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
