@@ -14,7 +14,7 @@ import network.assay.testchain.bench.busy.roles.Testnet;
 import network.assay.testchain.bench.busy.standin.WordCheckpoint;
 import network.assay.testchain.devnet.Parallel;
 
-/** One consumer who buys chats through its proxy, and one who orders jobs. */
+/** Two consumers: one buys chats through its proxy, and the other orders jobs. */
 final class Buyers {
   /** With so many, about every third window has an audit. */
   private static final int CHATS = 12;

@@ -78,7 +78,10 @@ final class Month {
     } else {
       trade(() -> {});
     }
-    started.forEach(each -> await("health to show " + each.event(), () -> each.event().kind() == Event.Kind.ROTATION || !each.node().isUp()));
+    started.forEach(each ->
+        await(
+            "health to show " + each.event(),
+            () -> each.event().kind() == Event.Kind.ROTATION || !each.node().isUp()));
     progress.say("  Not UP: " + notUp());
     pass(EVENING);
     Waiting.pause(PAUSE);
