@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
-import network.assay.contracts.client.internal.GasOutlook;
+import network.assay.contracts.client.send.GasOutlook;
 import network.assay.contracts.service.DiskHealth;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -7,7 +7,7 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import network.assay.contracts.client.internal.GasOutlook;
+import network.assay.contracts.client.send.GasOutlook;
 import network.assay.contracts.protocol.Address;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

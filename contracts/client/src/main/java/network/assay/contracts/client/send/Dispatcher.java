@@ -4,7 +4,6 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
-import network.assay.contracts.client.internal.GasOutlook;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;

@@ -3,7 +3,6 @@ package network.assay.contracts.client.send;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Optional;
-import network.assay.contracts.client.internal.GasOutlook;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.Reconciler.View;
 import network.assay.contracts.protocol.Address;

@@ -4,7 +4,6 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Optional;
 import network.assay.contracts.client.HealthReading;
-import network.assay.contracts.client.internal.GasOutlook;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.protocol.Address;

@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import network.assay.contracts.client.HealthReading;
-import network.assay.contracts.client.internal.GasOutlook;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.HeadSource;
 import network.assay.contracts.client.rpc.RpcEndpoints;

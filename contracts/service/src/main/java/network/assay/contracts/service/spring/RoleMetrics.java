@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import network.assay.contracts.client.HealthReading;
-import network.assay.contracts.client.internal.GasOutlook;
+import network.assay.contracts.client.send.GasOutlook;
 import network.assay.contracts.service.Health;
 
 /** The gauges that every role exports, as {@code assay_ROLE_*}. */

@@ -9,7 +9,7 @@ import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.HealthReading.Level;
 import network.assay.contracts.client.assay.OracleParams;
 import network.assay.contracts.client.assay.OracleStakeCalls.Bond;
-import network.assay.contracts.client.internal.GasOutlook;
+import network.assay.contracts.client.send.GasOutlook;
 import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Keccak;

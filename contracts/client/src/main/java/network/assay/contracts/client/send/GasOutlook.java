@@ -1,4 +1,4 @@
-package network.assay.contracts.client.internal;
+package network.assay.contracts.client.send;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
