@@ -17,7 +17,8 @@ import tools.jackson.databind.JsonNode;
 /** Finds the entries of an attestation policy that do not identify an application. */
 public final class PolicyChecks {
   public static final String CHECK = "attestation policy";
-  public static final String REMEDY = "delete that entry, and add it again with assay attest pin";
+  public static final String REMEDY =
+      "unless the image contains the application, delete that entry, and add it again with assay attest pin";
 
   private PolicyChecks() {}
 
@@ -29,6 +30,9 @@ public final class PolicyChecks {
   public static List<String> of(Path policy) {
     List<String> problems = new ArrayList<>();
     for (Map.Entry<String, JsonNode> family : read(policy).path("families").properties()) {
+      if (family.getValue().path("accept").isString()) {
+        problems.add("%s admits any application on %s".formatted(policy, family.getKey()));
+      }
       int number = 0;
       for (JsonNode entry : family.getValue().path("accept")) {
         number++;
@@ -56,10 +60,12 @@ public final class PolicyChecks {
     return switch (family) {
       case "tdx" ->
           unless(
-                  entry.has("rtmr3") || isNonZero(entry.path("mrconfigid")),
-                  "rtmr3 or a non-zero mrconfigid")
+                  isNonZero(entry.path("rtmr3")) || isNonZero(entry.path("mrconfigid")),
+                  "a non-zero rtmr3 or mrconfigid")
               .or(() -> firstAbsent(entry, "mrtd", "rtmr1", "rtmr2"));
-      case "snp" -> firstAbsent(entry, "measurement", "host-data");
+      case "snp" ->
+          firstAbsent(entry, "measurement")
+              .or(() -> unless(isNonZero(entry.path("host-data")), "a non-zero host-data"));
       case "sgx" ->
           unless(
               entry.has("mrenclave") || (entry.has("mrsigner") && entry.has("isvprodid")),
@@ -67,13 +73,13 @@ public final class PolicyChecks {
       case "nitro" -> unless(entry.has("pcr0") || entry.has("pcr2"), "pcr0 or pcr2");
       case "tpm" ->
           unless(
-              IntStream.rangeClosed(8, 15).anyMatch(index -> entry.has("pcr" + index)),
-              "pcr8 to pcr15");
+              IntStream.rangeClosed(8, 15).anyMatch(index -> isNonZero(entry.path("pcr" + index))),
+              "a non-zero value in pcr8 to pcr15");
       default -> Optional.empty();
     };
   }
 
-  /** dstack boots any application if mrconfigid is zero. */
+  /** A zero measures nothing. For example, dstack boots any application if mrconfigid is zero. */
   private static boolean isNonZero(JsonNode fact) {
     return fact.isArray()
         ? fact.valueStream().allMatch(PolicyChecks::isNonZero)

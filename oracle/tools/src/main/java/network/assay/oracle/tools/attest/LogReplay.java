@@ -1,10 +1,12 @@
 package network.assay.oracle.tools.attest;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.attest.Appraisal;
 import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.Claims;
@@ -18,6 +20,7 @@ import network.assay.oracle.verify.attest.eventlog.TdxRegisters;
 
 /** A TD's event log, replayed against the quote that it belongs to. */
 record LogReplay(EvidencePart quote, Appraisal appraisal) {
+  private static final int RTMR_BYTES = 48;
   private static final String JSON_EVENT =
       "integers in imr (0 to 3) and event_type, hex data, and no contradictory preimage";
 
@@ -33,7 +36,7 @@ record LogReplay(EvidencePart quote, Appraisal appraisal) {
             .flatMap(quote -> against(quote, log).stream())
             .toList();
     return replays.stream()
-        .filter(replay -> replay.appraisal.accepted())
+        .filter(replay -> !(replay.appraisal.finding() instanceof Finding.Rejected))
         .findFirst()
         .or(() -> replays.stream().findFirst());
   }
@@ -48,6 +51,10 @@ record LogReplay(EvidencePart quote, Appraisal appraisal) {
       Map<Integer, byte[]> rtmrs = new TreeMap<>();
       TdxRegisters.of(quote.bytes()).rtmrs().forEach(value -> rtmrs.put(rtmrs.size(), value));
       RegisterChecks.rtmrs(claims, log, rtmrs);
+      if (claims.noneFails()) {
+        boolean hasRtmr3 = !Arrays.equals(rtmrs.get(3), new byte[RTMR_BYTES]);
+        StatedApplication.check(claims, part.holder(), hasRtmr3);
+      }
     } catch (AttestException e) {
       if (EventLog.looksLike(part.bytes())) {
         claims.fails("eventlog.format", e.got(), e.want());

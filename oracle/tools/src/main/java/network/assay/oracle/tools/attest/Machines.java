@@ -1,7 +1,9 @@
 package network.assay.oracle.tools.attest;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,9 +53,13 @@ record Machines(List<Piece> pieces) {
   /** As for oracles, only distinct and fully verified GPUs meet the policy's minimum. */
   void requireGpus(long required, Claims claims) {
     boolean verified = true;
+    Map<String, Appraisal> owners = new HashMap<>();
     for (Piece host : hosts()) {
       List<Piece> gpus = gpus(host);
-      long present = gpus.stream().map(Machines::deviceId).distinct().count();
+      // A report that is copied under several machines counts only for the first.
+      gpus.forEach(gpu -> owners.putIfAbsent(deviceId(gpu), host.appraisal()));
+      long present =
+          owners.values().stream().filter(owner -> isSame(owner, host.appraisal())).count();
       if (present < required) {
         claims.fails(
             "compose.gpus",

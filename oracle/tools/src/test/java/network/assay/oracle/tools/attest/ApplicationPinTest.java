@@ -74,6 +74,16 @@ class ApplicationPinTest {
   }
 
   @Test
+  void oneGpuMeetsTheMinimumOfOnlyOneMachine() throws IOException {
+    ObjectNode first = withGpu(host("model", "1"));
+    assertThat(service.pin(first)).contains("devices.min is 1");
+    var response = JSON.createArrayNode().add(first).add(first);
+    assertThat(service.verifyPinned(response)).startsWith("0 ");
+    assertThat(service.verifyPinned(response.add(withGpu(host("model", "2")))))
+        .contains("COMPOSE_GPUS");
+  }
+
+  @Test
   void aGpuWithoutItsCertificatesIsNotPinned() throws IOException {
     ObjectNode response = withGpu(host("first", "1"));
     response.withObject("/gpu_evidence/0").remove("certificate");

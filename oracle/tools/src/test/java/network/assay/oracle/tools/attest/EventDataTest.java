@@ -72,6 +72,27 @@ class EventDataTest {
   }
 
   @Test
+  void theResponseCannotStateAnotherApplicationThanItsLog() throws IOException {
+    ObjectNode response = host("model", "1");
+    ObjectNode info = response.putObject("info").put("compose_hash", Hashes.hex(hash("model")));
+    info.put("tcb_info", "{\"app_compose\":\"model\"}");
+    assertThat(service.verify(response, "--all")).startsWith("0 ");
+    info.put("tcb_info", "{\"app_compose\":\"other\"}");
+    assertThat(service.verify(response)).contains("REJECTED EVENTLOG_STATED");
+    info.put("compose_hash", Hashes.hex(hash("other"))).remove("tcb_info");
+    assertThat(service.verify(response)).contains("REJECTED EVENTLOG_STATED");
+  }
+
+  @Test
+  void aLogWithoutItsApplicationIsUnchecked() throws IOException {
+    ObjectNode response = host("model", "1");
+    response.withObject("/event_log/1").remove(List.of("event", "event_payload"));
+    assertThat(service.verify(response)).contains("ACCEPTED, but unchecked: eventlog.application");
+    response.withArrayProperty("event_log").removeIf(event -> event.path("imr").intValue() == 3);
+    assertThat(service.verify(response, "--all")).startsWith("2 ");
+  }
+
+  @Test
   void anApplicationCannotNameItselfLater() throws IOException {
     ObjectNode first = event("compose-hash", "real");
     ObjectNode response = host(first, event("compose-hash", "claimed"));

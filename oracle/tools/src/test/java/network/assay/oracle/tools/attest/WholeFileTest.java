@@ -65,6 +65,7 @@ class WholeFileTest {
   @CsvSource({
     "/gateway, intel_quote, 632",
     "/models/0, intel_quote, 632",
+    "/models/1, report, 672",
     "/models/0/gpu_evidence/0, evidence, 9999",
     "/gateway/event_log/0, digest, 48",
     "/gateway/event_log/0, event_payload, 32",
@@ -78,6 +79,10 @@ class WholeFileTest {
     // Missing collateral must not hide a broken piece.
     service.remove("driver", "vbios");
     ObjectNode genuine = twoMachines();
+    genuine
+        .withArrayProperty("models")
+        .addObject()
+        .put("report", Hashes.hex(trustedChip().signed()));
     assertThat(service.verify(genuine)).startsWith("0 ");
     for (int range : new int[] {2, 8, 48, 9999, 9999, 9999}) {
       byte[] piece = bytes(genuine, object + "/" + field);
@@ -163,12 +168,17 @@ class WholeFileTest {
     assertThat(service.verify(response)).startsWith("1 ");
   }
 
-  @Test
-  void aSecondSnpHostWithoutItsVcekIsUnchecked() throws IOException {
+  private SnpForge trustedChip() throws IOException {
     SnpForge chip = SnpForge.of(SnpForge.Line.GENOA);
     service.trust(chip.root());
     service.add("vcek", chip.leaf().der());
     service.add("ask", chip.intermediate().der());
+    return chip;
+  }
+
+  @Test
+  void aSecondSnpHostWithoutItsVcekIsUnchecked() throws IOException {
+    SnpForge chip = trustedChip();
     ObjectNode response = JSON.createObjectNode().put("first", Hashes.hex(chip.signed()));
     int chipIdAt = 0x1a0;
     response.put("second", Hashes.hex(chip.report(bytes -> bytes[chipIdAt] ^= 1).signed()));

@@ -296,7 +296,7 @@ class FetchForEvidenceTest {
     Map<BigInteger, TestOcsp.Spec> known = new HashMap<>();
     gpu.allStatuses().forEach(spec -> known.put(spec.subject().serial(), spec));
     BigInteger chip = gpu.statuses().getLast().subject().serial();
-    Instant now = Instant.now();
+    Instant now = TestAuthority.NOW;
     answers.put(
         "/ocsp",
         posted -> {
@@ -322,8 +322,7 @@ class FetchForEvidenceTest {
   }
 
   private Run gpuVerified(Path evidence) throws Exception {
-    String now = Long.toString(Instant.now().getEpochSecond());
-    return verified(evidence, now, gpu.root(), rimRoot());
+    return verified(evidence, AT, gpu.root(), rimRoot());
   }
 
   private static TestAuthority rimRoot() {
