@@ -155,10 +155,10 @@ final class AgentService implements AgentControl, AutoCloseable {
 
   private static Ports withHealthyCards(Ports ports, LoadedAgent config, GpuFaults faults) {
     Availability healthy =
-        new HealthyCards(
+        HealthyCards.atStart(
             availability(ports),
             faults,
-            ports.gpu().uuids(),
+            ports.gpu(),
             new ResourceAllocator(ports.journal())::lentCards,
             config.settings().containers().flatMap(AgentContainers.Choice::kubernetes).isPresent());
     return ports.withContainers(ports.containers().map(here -> here.with(healthy)));

@@ -58,6 +58,10 @@ final class EngineChoices {
   /** Takes from {@code base} what the command line does not choose. */
   EngineOptions options(CommandLine command, EngineOptions base) {
     boolean choosesEngine = vllm.isPresent() || !gpus.isEmpty() || quant.isPresent();
+    if (vllm.isPresent() && !gpus.isEmpty()) {
+      throw new ParameterException(
+          command, "--gpus applies only to llama.cpp. Choose them in vLLM's own command line.");
+    }
     ChatServing chat = base.chat();
     try {
       return new EngineOptions(

@@ -5,7 +5,6 @@ import java.util.Optional;
 import network.assay.agent.app.cards.SharedGpus;
 import network.assay.agent.app.fault.GuardedEngine;
 import network.assay.agent.app.fault.MachineHealth;
-import network.assay.agent.app.host.GpuPlan;
 import network.assay.agent.app.host.LlamaGpus;
 import network.assay.agent.app.host.LocalServer;
 import network.assay.agent.app.inference.EngineOpener;
@@ -13,6 +12,7 @@ import network.assay.agent.execute.Gpu;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.ManifestJson;
+import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineOptions;
@@ -32,9 +32,14 @@ record PlacedEngines(
     if (health.uuids().isEmpty()) {
       return engine;
     }
-    List<String> cards =
-        model.manifest().modelKind().isChat() ? ofChat(model, chat) : ofEmbeddings(engine);
-    return new GuardedEngine(engine, () -> health.faultAmong(cards));
+    try {
+      List<String> cards =
+          model.manifest().modelKind().isChat() ? ofChat(model, chat) : ofEmbeddings(engine);
+      return new GuardedEngine(engine, () -> health.faultAmong(cards));
+    } catch (ModelException e) {
+      engine.close();
+      throw e;
+    }
   }
 
   /** In doubt, these are all GPUs that the engine could use. */
@@ -43,15 +48,12 @@ record PlacedEngines(
       return new LlamaGpus(gpu.cards(), System.getenv()).usedBy(chat);
     }
     LocalServer server = new LocalServer(chat.vllm().get().url());
-    if (!LocalServer.of(settings.fixedModels()).contains(server)) {
+    if (chat.gpus().isEmpty() && !LocalServer.of(settings.fixedModels()).contains(server)) {
       // It is remote, or the ledger of cards has just placed it.
       Bytes32 id = ManifestJson.id(model.manifest());
       return shared.map(gpus -> gpus.ask((ledger, _) -> ledger.cardsOf(id))).orElse(List.of());
     }
-    GpuPlan plan = settings.gpuPlan(gpu);
-    List<String> rest =
-        health.uuids().stream().filter(uuid -> !plan.isForContainers(uuid)).toList();
-    return rest.isEmpty() ? health.uuids() : rest;
+    return settings.gpuPlan(gpu).ofServer(chat.gpus());
   }
 
   private List<String> ofEmbeddings(Engine engine) {

@@ -16,6 +16,11 @@ public record NoGpu(String reason) implements Gpu {
     return List.of();
   }
 
+  /** After an update, the driver lists no GPU, while running containers keep theirs. */
+  public boolean isDriverUpdated() {
+    return reason.contains(NvmlReturn.describe(NvmlReturn.VERSION_MISMATCH));
+  }
+
   @Override
   public String describe() {
     return "no GPU: " + reason;

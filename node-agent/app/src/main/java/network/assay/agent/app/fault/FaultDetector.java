@@ -8,11 +8,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import network.assay.agent.app.fault.GpuFault.Kind;
 import network.assay.agent.execute.GpuErrors;
 import network.assay.contracts.protocol.TelemetrySample;
 
-/** Decides which of the driver's reports are faults or warnings. For one thread. */
+/** Decides which of the driver's reports are faults or warnings. */
 public final class FaultDetector {
   /**
    * Xids of the hardware and its firmware. Others, such as 13, 31 and 43, are left out because a
@@ -33,10 +34,14 @@ public final class FaultDetector {
   /** A vendor's tool may fail a few times under load. */
   private static final long SILENCE_MAX_S = 60;
 
+  /** Longer, because it ends the work of every GPU. */
+  private static final long HANG_MAX_S = 120;
+
   private final GpuFaults faults;
   private final List<String> uuids;
   private final Map<Integer, Long> answeredAtS = new HashMap<>();
   private final Map<String, Slowdown> slowdowns = new HashMap<>();
+  private long uncheckedS;
 
   public FaultDetector(GpuFaults faults, List<String> uuids) {
     this.faults = faults;
@@ -44,7 +49,9 @@ public final class FaultDetector {
   }
 
   /** Checks one sample of all GPUs. {@code errors} is empty if the driver has no error state. */
-  public void check(List<TelemetrySample.Gpu> readings, List<GpuErrors> errors, long nowS) {
+  public synchronized void check(
+      List<TelemetrySample.Gpu> readings, List<GpuErrors> errors, long nowS) {
+    uncheckedS = 0;
     List<GpuFault> found = new ArrayList<>();
     Map<String, Set<GpuWarning>> warnings = new HashMap<>();
     for (int index = 0; index < readings.size(); index++) {
@@ -61,6 +68,18 @@ public final class FaultDetector {
     }
     faults.warn(warnings);
     faults.observe(found);
+  }
+
+  /**
+   * Call it once a second, from a thread that never calls the driver. It counts calls and not time,
+   * so that a suspended agent loses no GPU.
+   */
+  public synchronized void tick() {
+    uncheckedS++;
+    if (uncheckedS > HANG_MAX_S) {
+      List<String> all = IntStream.range(0, uuids.size()).mapToObj(i -> name(uuids, i)).toList();
+      faults.lose(all, "the driver no longer responds");
+    }
   }
 
   static String name(List<String> uuids, int index) {

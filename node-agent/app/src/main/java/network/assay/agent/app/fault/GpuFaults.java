@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -124,6 +125,23 @@ public final class GpuFaults {
 
   /** Records what one check of all GPUs found. */
   synchronized void observe(List<GpuFault> found) {
+    update(
+        activeWith(found),
+        state.cleared().stream().filter(fault -> contains(found, fault)).toList());
+    CountDownLatch done = nextCheck;
+    nextCheck = new CountDownLatch(1);
+    done.countDown();
+  }
+
+  /** Records GPUs that no check can reach. */
+  synchronized void lose(List<String> gpus, String detail) {
+    long nowS = Instant.now().getEpochSecond();
+    List<GpuFault> lost =
+        gpus.stream().map(gpu -> new GpuFault(gpu, GpuFault.Kind.LOST, detail, nowS)).toList();
+    update(activeWith(lost), state.cleared());
+  }
+
+  private List<GpuFault> activeWith(List<GpuFault> found) {
     List<GpuFault> added =
         found.stream()
             .filter(fault -> !contains(state.active(), fault) && !contains(state.cleared(), fault))
@@ -131,12 +149,7 @@ public final class GpuFaults {
             .toList();
     added.forEach(
         fault -> LOG.error("GPU fault on {}: {}. It is withdrawn.", fault.gpu(), fault.detail()));
-    update(
-        Stream.concat(state.active().stream(), added.stream()).toList(),
-        state.cleared().stream().filter(fault -> contains(found, fault)).toList());
-    CountDownLatch done = nextCheck;
-    nextCheck = new CountDownLatch(1);
-    done.countDown();
+    return Stream.concat(state.active().stream(), added.stream()).toList();
   }
 
   /** Lets the agent offer again. A new error, or a GPU that is still lost, withdraws it again. */

@@ -4,8 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.container.Availability;
 import network.assay.agent.execute.container.GpuPool;
+import network.assay.agent.gpu.NoGpu;
 import network.assay.contracts.protocol.ContainerFeature;
 
 /**
@@ -22,6 +24,22 @@ public record HealthyCards(
     Supplier<Set<String>> lent,
     boolean onKubernetes)
     implements Availability {
+  /** Also records the jobs' GPUs that vanished while the agent was down. */
+  public static HealthyCards atStart(
+      Availability tested,
+      GpuFaults faults,
+      Gpu gpu,
+      Supplier<Set<String>> lent,
+      boolean onKubernetes) {
+    List<String> uuids = gpu.uuids();
+    boolean isListReliable = gpu instanceof NoGpu none ? !none.isDriverUpdated() : !uuids.isEmpty();
+    if (isListReliable && !onKubernetes) {
+      List<String> gone = lent.get().stream().filter(uuid -> !uuids.contains(uuid)).toList();
+      faults.lose(gone, "the driver no longer lists the GPU");
+    }
+    return new HealthyCards(tested, faults, uuids, lent, onKubernetes);
+  }
+
   @Override
   public Optional<String> withheld(String uuid) {
     if (onKubernetes) {
@@ -29,27 +47,17 @@ public record HealthyCards(
           ? Optional.of("a GPU of this node has failed")
           : tested.withheld(uuid);
     }
-    return faults.fault(uuid).or(() -> maintenance(uuid)).or(() -> tested.withheld(uuid));
-  }
-
-  /**
-   * A job's GPU stays in the offer, or the coordinator would subtract a healthy one for that job.
-   */
-  private Optional<String> maintenance(String uuid) {
-    return faults.warnings(uuid).stream()
-        .findFirst()
+    // A job's GPU stays in the offer, or the coordinator would subtract a healthy one for that job.
+    return faults
+        .fault(uuid)
+        .or(() -> faults.warnings(uuid).stream().findFirst().map(GpuWarning::detail))
         .filter(_ -> !lent.get().contains(uuid))
-        .map(GpuWarning::detail);
+        .or(() -> tested.withheld(uuid));
   }
 
   @Override
   public Optional<String> gpuFault(String uuid) {
-    if (onKubernetes) {
-      return Optional.empty();
-    }
-    // After an update, the driver lists no GPU at all, while running containers keep theirs.
-    boolean isGone = !uuids.isEmpty() && !uuids.contains(uuid);
-    return isGone ? Optional.of("the driver no longer lists the GPU") : faults.fault(uuid);
+    return onKubernetes ? Optional.empty() : faults.fault(uuid);
   }
 
   @Override

@@ -2,6 +2,7 @@ package network.assay.agent.app.host;
 
 import java.util.List;
 import java.util.Optional;
+import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.models.llama.Devices;
 
@@ -39,6 +40,33 @@ public final class GpuPlan {
     return forContainers
         .map(chosen -> chosen.stream().anyMatch(name -> names(name, uuid)))
         .orElse(true);
+  }
+
+  /** The UUIDs of the GPUs with these numbers or UUIDs. */
+  public List<String> named(List<String> names) {
+    return uuids.stream()
+        .filter(uuid -> names.stream().anyMatch(name -> names(name, uuid)))
+        .toList();
+  }
+
+  /**
+   * The GPUs of a vLLM server on this machine. Unless its model names them, they are all that it
+   * could use.
+   *
+   * @throws ModelException if the driver lacks a named GPU
+   */
+  public List<String> ofServer(List<String> names) {
+    if (names.isEmpty()) {
+      List<String> rest = uuids.stream().filter(uuid -> !isForContainers(uuid)).toList();
+      return rest.isEmpty() ? uuids : rest;
+    }
+    List<String> found = named(names);
+    if (found.size() < names.size()) {
+      throw new ModelException(
+          "The driver does not list all of the model's gpus, %s. Use the numbers or UUIDs that nvidia-smi -L prints."
+              .formatted(names));
+    }
+    return found;
   }
 
   private boolean names(String name, String uuid) {

@@ -15,9 +15,9 @@ public final class ModelGpus implements GpuUse.Models {
   private final List<LocalServer> servers;
   private final Supplier<Optional<List<InferenceConfig.Model>>> listedChat;
   private final Function<ChatServing, List<String>> llama;
-  private final boolean mayRunLlama;
+  private final boolean reserves;
   private List<InferenceConfig.Model> chatModels;
-  private Map<String, String> ofLlama = Map.of();
+  private Map<String, String> reserved = Map.of();
   private long rounds;
 
   /**
@@ -32,34 +32,37 @@ public final class ModelGpus implements GpuUse.Models {
       List<InferenceConfig.Model> configured,
       Supplier<Optional<List<InferenceConfig.Model>>> listedChat,
       Function<ChatServing, List<String>> llama) {
+    List<InferenceConfig.Model> unplaced =
+        configured.stream()
+            .filter(model -> model.chat().vllm().isPresent() && model.chat().gpus().isEmpty())
+            .toList();
     this.plan = plan;
-    this.servers = plan.isExplicit() ? List.of() : LocalServer.of(configured);
+    this.servers = plan.isExplicit() ? List.of() : LocalServer.of(unplaced);
     this.listedChat = listedChat;
     this.llama = llama;
-    this.mayRunLlama = configured.stream().anyMatch(model -> model.chat().vllm().isEmpty());
+    this.reserves = unplaced.size() < configured.size();
     this.chatModels = configured;
   }
 
   @Override
   public Map<String, String> needs(boolean useIsVisible) {
-    if (mayRunLlama && rounds % TestedHost.RETEST_ROUNDS == 0) {
+    if (reserves && rounds % TestedHost.RETEST_ROUNDS == 0) {
       chatModels = listedChat.get().orElse(chatModels);
-      ofLlama = llamaNeeds();
+      reserved = reservations();
     }
     rounds++;
-    Map<String, String> reasons = new HashMap<>(ofLlama);
+    Map<String, String> reasons = new HashMap<>(reserved);
     serverDoubt(useIsVisible)
         .ifPresent(why -> plan.uuids().forEach(uuid -> reasons.putIfAbsent(uuid, why)));
     return reasons;
   }
 
-  private Map<String, String> llamaNeeds() {
+  private Map<String, String> reservations() {
     Map<String, String> reasons = new HashMap<>();
     for (InferenceConfig.Model model : chatModels) {
-      if (model.chat().vllm().isEmpty()) {
-        for (String uuid : llama.apply(plan.assign(model.chat()))) {
-          reasons.putIfAbsent(uuid, "it is reserved for the model " + model.name());
-        }
+      ChatServing chat = plan.assign(model.chat());
+      for (String uuid : chat.vllm().isEmpty() ? llama.apply(chat) : plan.named(chat.gpus())) {
+        reasons.putIfAbsent(uuid, "it is reserved for the model " + model.name());
       }
     }
     return reasons;

@@ -35,6 +35,7 @@ public final class GpuMonitor implements AutoCloseable {
     if (!gpu.read().isEmpty()) {
       Duration pause = Duration.ofMillis(Math.clamp(scaledMs, SAMPLE_MIN_MS, SAMPLE_MS));
       tasks.every("sample the GPUs", pause, this::sample);
+      tasks.every("watch the GPU driver", Duration.ofSeconds(1), detector::tick);
     }
   }
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import network.assay.agent.execute.GpuErrors;
 import network.assay.contracts.protocol.Bytes32;
@@ -47,6 +48,16 @@ class FaultDetectorTest {
     report(0, 13L, 31L, 43L, 45L, 68L, 109L);
     assertThat(faults.active()).isEmpty();
     assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
+  void aDriverThatHangsForTwoMinutesHasLostItsGpus() {
+    IntStream.range(0, 120).forEach(_ -> detector.tick());
+    report(0);
+    IntStream.range(0, 120).forEach(_ -> detector.tick());
+    assertThat(faults.active()).isEmpty();
+    detector.tick();
+    assertThat(faults.fault("GPU-a")).contains("the driver no longer responds");
   }
 
   @Test

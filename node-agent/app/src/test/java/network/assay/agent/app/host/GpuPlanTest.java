@@ -1,6 +1,7 @@
 package network.assay.agent.app.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetAddress;
@@ -96,6 +97,17 @@ class GpuPlanTest {
     } finally {
       server.stop(0);
     }
+  }
+
+  @Test
+  void aServerThatNamesItsGpusDependsOnlyOnThem() {
+    ChatServing chat =
+        ChatServing.on(ChatServing.Vllm.at("http://127.0.0.1:8000")).withGpus(List.of("1"));
+    assertThat(new ModelGpus(all, model(chat), Optional::empty, _ -> UUIDS).needs(false))
+        .containsOnlyKeys("GPU-b");
+    assertThat(all.ofServer(chat.gpus())).containsExactly("GPU-b");
+    assertThat(all.ofServer(List.of())).isEqualTo(UUIDS);
+    assertThatThrownBy(() -> all.ofServer(List.of("7"))).hasMessageContaining("nvidia-smi -L");
   }
 
   @Test

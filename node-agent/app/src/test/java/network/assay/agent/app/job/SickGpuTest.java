@@ -48,6 +48,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work on the second of two simulated GPUs, from the driver's report to the consumer's note. */
 @Timeout(120)
@@ -80,12 +82,8 @@ class SickGpuTest {
     Journal journal = new SqliteJournal(store, _ -> {});
     faults = new GpuFaults(folder);
     var healthy =
-        new HealthyCards(
-            Availability.FULL,
-            faults,
-            gpu.uuids(),
-            new ResourceAllocator(journal)::lentCards,
-            false);
+        HealthyCards.atStart(
+            Availability.FULL, faults, gpu, new ResourceAllocator(journal)::lentCards, false);
     containers = new Containers(machine, ContainerLimits.small()).withCards(POOL).with(healthy);
     ports =
         new Ports(
@@ -193,16 +191,31 @@ class SickGpuTest {
     assertThat(machine.events).doesNotContain("billed");
   }
 
-  @Test
-  void aGpuThatVanishedWhileTheAgentWasDownHasFailed() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aGpuThatVanishedWhileTheAgentWasDownHasFailed(int cardsLeft) throws Exception {
     Ticket ticket = rental();
-    driver.cards = 1;
+    driver.cards = cardsLeft;
     restart();
     assertThat(new RentalWork(ticket, ports).gpuFault()).isPresent();
+    assertThat(faults.failed()).containsExactly(CARD);
+  }
 
-    driver.initCode = 18; // The driver was updated.
+  @Test
+  void anUpdatedDriverEndsNoRental() throws Exception {
+    Ticket ticket = rental();
+    driver.initCode = 18;
     restart();
     assertThat(new RentalWork(ticket, ports).gpuFault()).isEmpty();
+  }
+
+  @Test
+  void aFailedGpuIsSubtractedFromTheOfferOnlyOnceItsRentalHasLeft() throws Exception {
+    RentalWork work = new RentalWork(rental(), ports);
+    become(FakeHealth.RESET);
+    assertThat(containers.offeredCards()).isEqualTo(POOL);
+    WorkOutcome _ = start(work).get();
+    assertThat(containers.offeredCards().cards()).isEmpty();
   }
 
   @Test

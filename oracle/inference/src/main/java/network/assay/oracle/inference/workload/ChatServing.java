@@ -13,7 +13,8 @@ import network.assay.oracle.inference.manifest.RatioLimits;
  *
  * @param vllm serves the model instead of llama.cpp
  * @param llamaHome an installation of llama.cpp other than the machine's
- * @param gpus llama.cpp's device names or their positions; empty for all
+ * @param gpus llama.cpp's device names or their positions, or the driver's numbers or UUIDs of the
+ *     GPUs that vLLM uses; empty for all
  * @param contextTokens empty to size it to the memory
  * @param quant the type of the weights that llama.cpp serves; Q8_0 by default
  */
@@ -53,9 +54,9 @@ public record ChatServing(
 
   public ChatServing {
     gpus = List.copyOf(gpus);
-    if (vllm.isPresent() && (!gpus.isEmpty() || quant.isPresent())) {
+    if (vllm.isPresent() && quant.isPresent()) {
       throw new IllegalArgumentException(
-          "gpus and quant apply only to llama.cpp. Choose them in vLLM's own command line.");
+          "quant applies only to llama.cpp. Choose the weights in vLLM's own command line.");
     }
     if (contextTokens.filter(tokens -> tokens < CONTEXT_TOKENS_MIN).isPresent()) {
       throw new IllegalArgumentException(
