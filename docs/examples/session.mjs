@@ -51,12 +51,14 @@ function depositOf({ depositFactory, depositCode }, digest, consumer, refundable
  * A fetch that pays. The first request opens a session for so many requests by one signature; each one after that costs
  * a signature and no transaction. `requests` bounds what this can ever spend: when they are used up it throws.
  *
+ * `seconds` shortens the session, so that its unused money returns sooner.
+ *
  * With `owner`, another wallet, he pays: `wallet` may then be a key that a program made for itself, which can spend this
  * one session and has no money. The chain holds it to amount, price and time, the provider to the model.
  *
  * `book` is the network's address book, as `assay deploy` writes it: with it nothing is signed for another contract.
  */
-export function sessionFetch(fetch, wallet, { requests, owner, book }) {
+export function sessionFetch(fetch, wallet, { requests, seconds, owner, book }) {
   let opening; // promise of the session
   let count = 0;
   const unused = []; // vouchers that bought nothing
@@ -82,6 +84,7 @@ export function sessionFetch(fetch, wallet, { requests, owner, book }) {
     const chainId = Number(accepted.network.split(":")[1]);
     const price = BigInt(accepted.amount);
     const order = { ...orderOf(extra.order), consumer: wallet.address, amount: price * BigInt(requests), lane: owner ? 4n : 1n };
+    if (seconds) order.runWindowS = BigInt(seconds);
     if (order.amount < BigInt(extra.minDeposit ?? 0)) throw new Error(`want ${extra.minDeposit} in escrow, got ${order.amount}`);
     const domain = { name: "Assay", version: "1", chainId, verifyingContract: extra.market };
     const digest = hashTypedData({ domain, types: { Order: fields(ORDER) }, primaryType: "Order", message: order });

@@ -89,6 +89,11 @@ public interface Coordinator {
     return Optional.empty();
   }
 
+  /** Whether the consumer has stopped a per-second job, so that no acceptance will be relayed. */
+  default boolean isStopped(long jobId) throws PortException {
+    return false;
+  }
+
   /**
    * Reports a container's run time. Returns the unchecked words and signature of a voucher, or no
    * bytes.

@@ -48,6 +48,9 @@ public sealed interface Effect {
   /** Fetch the consumer's newest voucher, and end the container if it is overdue. */
   record CollectVoucher() implements Effect {}
 
+  /** Give the job up if its consumer has stopped it, which frees the machine and the escrow. */
+  record CheckStop() implements Effect {}
+
   /** Redeem the newest voucher if it adds more than this many seconds. */
   record RedeemVoucher(long aboveS) implements Effect {}
 

@@ -231,10 +231,22 @@ public final class JobMachine {
     if (job.ticket().spec().has(ContainerFeature.VOUCHERS) && job.chain().isPresent()) {
       wants.addAll(voucherWants(job));
     }
+    if (mayBeStopped(job, now)) {
+      wants.add(new Effect.CheckStop());
+    }
     if (isAbandoned(job, now)) {
       wants.add(new Effect.Expire());
     }
     return wants;
+  }
+
+  /** Without vouchers, only the coordinator knows that a consumer has stopped paying. */
+  private boolean mayBeStopped(AgentJob job, Moment now) {
+    return isMetered(job)
+        && job.ticket().spec().needsAcceptance()
+        && !job.ticket().spec().has(ContainerFeature.VOUCHERS)
+        && (job.phase() == Phase.EXECUTING || job.phase() == Phase.COMMITTED)
+        && !isLate(job, now);
   }
 
   /** A verdict without an acceptance ends the job unpaid, so the voucher must be redeemed first. */

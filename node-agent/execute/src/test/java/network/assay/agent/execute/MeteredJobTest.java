@@ -164,7 +164,7 @@ class MeteredJobTest {
     executing();
     nowS = RUN_UNTIL_S - 2;
     happens(new Event.Tick());
-    assertThat(wants).containsExactly(new Effect.Execute());
+    assertThat(wants).containsExactly(new Effect.Execute(), new Effect.CheckStop());
     nowS = RUN_UNTIL_S - 1;
     happens(new Event.Tick());
     assertThat(job.phase()).isEqualTo(Phase.EXECUTING);
@@ -180,7 +180,7 @@ class MeteredJobTest {
     runsUntil(RUN_UNTIL_S + 30);
     nowS = RUN_UNTIL_S;
     happens(new Event.Tick());
-    assertThat(wants).containsExactly(new Effect.Execute());
+    assertThat(wants).containsExactly(new Effect.Execute(), new Effect.CheckStop());
     runsUntil(RUN_UNTIL_S + 1);
     assertThat(wants).containsExactly(new Effect.Execute(), new Effect.EndRun());
   }

@@ -77,6 +77,7 @@ class MeteredJobTest {
       until("an offer", 90, () -> quoted(consumer, request(image, "true", FUNDED_S)));
       isToppedUp(devnet, consumer, image);
       isStopped(devnet, consumer, image);
+      isStoppedWithoutGas(devnet, consumer, image);
     } catch (AssertionError | Exception e) {
       progress.say("failed: " + e); // what is cleaned up next may fail, too, and hide it
       throw e;
@@ -149,6 +150,22 @@ class MeteredJobTest {
                 .subtract(before)
                 .equals(BigInteger.valueOf(200_000).subtract(paid)));
     isTakenOut(devnet);
+  }
+
+  /** One container still runs, and one has delivered. Both are funded for five minutes. */
+  private static void isStoppedWithoutGas(Devnet devnet, ConsumerClient consumer, String image)
+      throws Exception {
+    for (int sleepS : List.of(600, 0)) {
+      String script = "echo half >/assay/out/result; echo begun; sleep " + sleepS;
+      ConsumerClient.Submitted order = consumer.submit(consumer.quote(request(image, script, 300)));
+      String hash = order.orderHash().hex();
+      long jobId = Long.parseUnsignedLong(order.jobId());
+      until("its first word", 90, () -> lines(consumer, order).contains("begun"));
+      until("its result", 90, () -> sleepS > 0 || consumer.status(hash).newest().hasResult());
+      assertThat(assay(devnet, "stop", hash)).contains("billing has ended");
+      until("the provider's stop", 60, () -> job(devnet, jobId).stopping());
+      until("the refund", 180, () -> consumer.status(hash).newest().refunded().equals("300000"));
+    }
   }
 
   /** What is left of a budget goes wherever its owner says. */

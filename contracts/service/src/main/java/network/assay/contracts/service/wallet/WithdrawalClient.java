@@ -81,8 +81,8 @@ public record WithdrawalClient(URI coordinator, Deployment deployment, EcdsaSign
   }
 
   /** Repeats a signed request while it is being sent, for at most this long. Throws if it fails. */
-  public Progress send(String request, Duration patience) {
-    long endNs = System.nanoTime() + patience.toNanos();
+  public Progress send(String request, Duration timeout) {
+    long endNs = System.nanoTime() + timeout.toNanos();
     Progress progress = post(request);
     while (progress.state() == RelayState.SENDING && System.nanoTime() - endNs < 0) {
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());

@@ -50,6 +50,7 @@ import network.assay.coordinator.app.placement.AcceptRequests;
 import network.assay.coordinator.app.placement.EarlyAccepts;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Acceptances;
+import network.assay.coordinator.app.store.Billing;
 import network.assay.coordinator.app.store.ChangeNotifier;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.JobLogs;
@@ -251,12 +252,18 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
           Acceptance.Signed signed =
               database
                   .transaction(tx -> Acceptances.find(tx, attempt.jobId()))
-                  .orElseThrow(() ->
-                      Status.NOT_FOUND
-                          .withDescription("the consumer has not accepted the result yet")
-                          .asRuntimeException());
+                  .orElseThrow(() -> whyNotAccepted(attempt).asRuntimeException());
           return struct(signed.message(), signed.signature());
         });
+  }
+
+  private Status whyNotAccepted(Attempt attempt) {
+    boolean isAbandoned =
+        database.transaction(
+            tx -> Billing.isAbandoned(tx, Jobs.find(tx, attempt.orderHash()).orElseThrow()));
+    return isAbandoned
+        ? Status.ABORTED.withDescription("the consumer has stopped the job")
+        : Status.NOT_FOUND.withDescription("the consumer has not accepted the result yet");
   }
 
   @Override

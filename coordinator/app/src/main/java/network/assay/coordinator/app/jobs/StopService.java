@@ -159,10 +159,9 @@ public final class StopService {
 
   private static String refund(Transaction tx, Job job, Attempt attempt) {
     if (Billing.isAbandoned(tx, job)) {
-      return "the container may keep running, unpaid, until "
-          + Instant.ofEpochSecond(attempt.deadlineS())
-          + ". The escrow is refunded after that, at the time that assay wallet balance shows."
-          + " To end it sooner, add --rpc URL, which needs ETH";
+      return "the device ends the container, and the whole escrow is refunded at the time that"
+          + " assay wallet balance shows. An agent of release 0.5.0 or earlier runs on, unpaid, until "
+          + Instant.ofEpochSecond(attempt.deadlineS());
     }
     String rest = "the rest of the escrow is refunded when the job closes on chain";
     return job.isMeteredWith(ContainerFeature.RENTAL)

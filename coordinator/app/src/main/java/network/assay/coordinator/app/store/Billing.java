@@ -56,7 +56,7 @@ public final class Billing {
         && Acceptances.find(tx, job.jobId()).isEmpty();
   }
 
-  /** Whether it can no longer be accepted, and so costs nothing. Its device is not told. */
+  /** Whether it can no longer be accepted, and so costs nothing. */
   public static boolean isAbandoned(Transaction tx, Jobs.Job job) {
     return isCapped(tx, job) && !job.isMeteredWith(ContainerFeature.VOUCHERS);
   }

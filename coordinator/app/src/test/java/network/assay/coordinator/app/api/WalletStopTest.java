@@ -193,7 +193,7 @@ class WalletStopTest {
   void anAbandonedJobsChangeIsItsWholeEscrow() {
     Job job = running(1);
     assertThat(database.transaction(tx -> Change.of(tx, job)).amount()).isZero();
-    assertThat(endBilling(job).sentence()).contains("may keep running", "refunded after");
+    assertThat(endBilling(job).sentence()).contains("ends the container", "whole escrow");
     assertThat(database.transaction(tx -> Change.of(tx, job)).amount()).isEqualTo(300);
   }
 

@@ -16,6 +16,7 @@ import network.assay.contracts.client.testing.Await;
 import network.assay.contracts.protocol.Accept;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.Eip712Domain;
@@ -29,6 +30,7 @@ import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TopUp;
 import network.assay.contracts.protocol.payment.PaymentAuthorization;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.chain.Sender;
 import network.assay.coordinator.app.follower.JobProjection;
@@ -42,6 +44,7 @@ import network.assay.coordinator.app.outbox.OutboxWorker;
 import network.assay.coordinator.app.placement.EarlyAccepts;
 import network.assay.coordinator.app.placement.Placer;
 import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.coordinator.app.store.Billing;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.JobEvent;
 import network.assay.coordinator.app.store.Jobs;
@@ -139,6 +142,46 @@ class MeteredFlowTest {
         ContentRoot.of(TestParties.NO_FILES),
         TestParties.NO_FILES.length,
         100_000);
+  }
+
+  private static JobSpec machineOfService(String word) {
+    var terms = new ServiceTerms("web", 80, "", Optional.empty(), List.of());
+    ContainerJob plain = container().container().orElseThrow();
+    ContainerJob machine =
+        new ContainerJob(
+                plain.image(),
+                "",
+                List.of(word),
+                new TreeMap<>(terms.toVariables()),
+                plain.outputs(),
+                List.of(),
+                plain.limits())
+            .with(ContainerFeature.VOUCHERS)
+            .with(ContainerFeature.WRITABLE_ROOT)
+            .with(ContainerFeature.RENTAL)
+            .with(ContainerFeature.HTTP_SERVICE);
+    return JobSpec.ofContainer(
+        machine, ContentRoot.of(TestParties.NO_FILES), TestParties.NO_FILES.length, 100_000);
+  }
+
+  @Test
+  void aServiceThatItsWalletHasStoppedGetsNoFurtherMachine() {
+    Submission first = submission(machineOfService("first"));
+    var job =
+        new Jobs.Job(
+            first.order().digest(terms()),
+            first.order(),
+            first.spec(),
+            first.payment(),
+            1,
+            7,
+            Offer.RATE);
+    database.run(tx -> {
+      boolean _ = Jobs.insert(tx, job, TestParties.NO_FILES);
+      Billing.endByWallet(tx, job);
+    });
+    assertThatThrownBy(() -> intake.submit(submission(machineOfService("next"))))
+        .hasMessageContaining("The wallet has stopped this service");
   }
 
   /** 300 for a start, at 5 a second at most. */

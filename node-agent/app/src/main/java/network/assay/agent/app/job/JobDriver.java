@@ -156,6 +156,7 @@ final class JobDriver {
     // Polls succeed all the time, and must not hide why something else is failing.
     boolean isPoll =
         effect instanceof Effect.AskUnopened
+            || effect instanceof Effect.CheckStop
             || effect instanceof Effect.CollectVoucher
             || effect instanceof Effect.RedeemVoucher;
     if (!isPoll || trouble.startsWith(effect.key())) {

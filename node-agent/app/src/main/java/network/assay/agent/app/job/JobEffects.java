@@ -45,6 +45,7 @@ final class JobEffects {
   private final Evidence evidence;
   private final VoucherCollector vouchers;
   private final Vacancy vacancy;
+  private final StopCheck stopCheck;
 
   JobEffects(Ticket ticket, Ports ports, DeviceSigner signer, Worker worker, Executor executor) {
     this.ticket = ticket;
@@ -55,6 +56,7 @@ final class JobEffects {
     this.work = JobWork.of(ticket, ports);
     this.vouchers = new VoucherCollector(ticket, ports, signer.markets());
     this.vacancy = new Vacancy(ticket.jobId(), ports);
+    this.stopCheck = new StopCheck(ticket, ports);
     this.evidence =
         new Evidence(
             ticket, work, ports.journal(), signer, new BundleAssembler(signer, ports.tee()));
@@ -103,6 +105,7 @@ final class JobEffects {
         }
         yield Optional.empty();
       }
+      case Effect.CheckStop _ -> stopCheck.run();
       case Effect.RedeemVoucher redeem -> {
         vouchers.redeem(redeem.aboveS());
         yield Optional.empty();

@@ -350,6 +350,19 @@ public final class GrpcCoordinator implements Coordinator, AutoCloseable {
   }
 
   @Override
+  public boolean isStopped(long jobId) throws PortException {
+    try {
+      var _ = acceptance(jobId);
+      return false;
+    } catch (PortException e) {
+      if (Status.fromThrowable(e).getCode() == Status.Code.ABORTED) {
+        return true;
+      }
+      throw e;
+    }
+  }
+
+  @Override
   public byte[] voucher(long jobId, long runS) throws PortException {
     VoucherQuery query =
         VoucherQuery.newBuilder()

@@ -34,6 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(2_400)
 class LostLaptopTest {
   private static final long FUNDS = 20_000_000;
+  private static final long VOUCHER_PRICE = 50;
   private static final String CHAT =
       """
       {"model": "%s", "max_tokens": 4, "messages": [{"role": "user", "content": "Hello!"}]}\
@@ -127,6 +128,7 @@ class LostLaptopTest {
     String answer =
         laptop.run("curl -sSf --noproxy '*' --json \"$CHAT\" " + proxy + "/chat/completions");
     return Long.parseLong(x402)
+        + VOUCHER_PRICE
         + units(JsonMapper.shared().readTree(answer).requiredAt("/usage/cost").asString());
   }
 

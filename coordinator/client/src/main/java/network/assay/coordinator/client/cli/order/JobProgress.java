@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.JobStatus;
 
@@ -80,7 +81,10 @@ public final class JobProgress implements Consumer<JobStatus> {
   }
 
   private static String sentence(String state, JobStatus.Attempt attempt) {
-    String note = note(attempt.lastNote());
+    boolean isRate =
+        attempt.lastNote().startsWith("MATCHED ")
+            && JobIds.isMetered(Long.parseUnsignedLong(attempt.jobId()));
+    String note = isRate ? rentalNote(attempt.lastNote()) : note(attempt.lastNote());
     return switch (state) {
       case "SUBMITTED" -> note.isEmpty() ? "looking for a device" : note;
       case "FUNDED", "ASSIGNED" ->

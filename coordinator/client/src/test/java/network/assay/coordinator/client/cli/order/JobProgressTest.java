@@ -12,11 +12,12 @@ import org.junit.jupiter.api.Test;
 class JobProgressTest {
   private final StringWriter out = new StringWriter();
   private final JobProgress progress = new JobProgress(new PrintWriter(out, true));
+  private String jobId = "7";
 
   private void report(String state, String verdict, String note) {
     var attempt =
         new JobStatus.Attempt(
-            "7",
+            jobId,
             1,
             state,
             "",
@@ -31,6 +32,13 @@ class JobProgressTest {
             0,
             false);
     progress.accept(new JobStatus("0x01", state, List.of(attempt)));
+  }
+
+  @Test
+  void aPriceBySecondHasItsUnit() {
+    jobId = Long.toUnsignedString(-7);
+    report("SUBMITTED", "", "MATCHED matched with 0x5d at 100");
+    assertThat(out.toString()).contains("for $0.36 an hour");
   }
 
   @Test
