@@ -152,10 +152,9 @@ final class DoctorCommand implements Callable<Integer> {
     if (config == null) {
       return List.of();
     }
-    return OverrideCheck.run(
-        config,
-        described.orElseThrow(
-            () -> new ParameterException(spec.commandLine(), "--config needs --network.")));
+    return described.isPresent()
+        ? OverrideCheck.run(config, described.get())
+        : List.of(new CheckResult.Noted("addresses", "not compared, because --network is missing"));
   }
 
   private static RpcEndpoints open(NetworkDescription described) {

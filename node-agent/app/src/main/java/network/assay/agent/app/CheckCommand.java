@@ -133,6 +133,7 @@ final class CheckCommand implements Callable<Integer> {
 
   private void check(AgentSettings settings, Gpu gpu) throws InterruptedException {
     add(DriverChecks.forVllm(gpu.driverVersion(), LocalServer.of(settings.configuredModels())));
+    add(DriverChecks.forModels(settings.configuredModels(), settings.gpuPlan(gpu)));
     add(OfferChecks.deviceClass(settings.deviceClass(), gpu.cards().size()));
     add(List.of(HostChecks.disk(settings.dataFolder())));
     settings.network().ifPresent(network -> add(AddressOverride.check(settings, network)));

@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 public final class PolicyChecks {
   public static final String CHECK = "attestation policy";
   public static final String REMEDY =
-      "unless the image contains the application, delete that entry, and add it again with assay attest pin";
+      "if the entry omits that fact, replace it with assay attest pin; if the machine reports zero, make sure that the application is part of the measured image";
 
   private PolicyChecks() {}
 

@@ -102,21 +102,31 @@ record ComposeTool(List<String> program) {
     words.addAll(List.of(flags));
     Answer answer = run(command(words, variables), TIME_MAX);
     if (!answer.succeeded()) {
-      throw problem("Docker Compose refuses the file: " + reason(answer));
+      throw problem("Docker Compose refuses the file: " + reason(answer) + advice(answer));
     }
     try {
-      return new Config(
-          JsonMapper.shared().readTree(answer.out()),
-          UNSET
-              .matcher(answer.errors())
-              .results()
-              .map(found -> found.group(1))
-              .distinct()
-              .sorted()
-              .toList());
+      return new Config(JsonMapper.shared().readTree(answer.out()), unset(answer));
     } catch (JacksonException _) {
       throw problem("Docker Compose did not answer in JSON. Update it.");
     }
+  }
+
+  private static List<String> unset(Answer answer) {
+    return UNSET
+        .matcher(answer.errors())
+        .results()
+        .map(found -> found.group(1))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private static String advice(Answer refusal) {
+    List<String> unset = unset(refusal);
+    String variables = unset.isEmpty() ? "" : " (not set: " + String.join(", ", unset) + ")";
+    return refusal.errors().contains("undefined volume")
+        ? variables + ". To mount a folder, start its path with ./"
+        : variables;
   }
 
   private ProcessBuilder command(List<String> words, Map<String, String> variables) {

@@ -1,6 +1,7 @@
 package network.assay.coordinator.client.spec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,6 +109,14 @@ class ResolvedComposeTest {
     JobFile file = read("a: {image: 'a:$C', command: [$A, $MISSING]}");
     assertThat(file.notes().toString())
         .contains("sent: TAG, TOKEN.", "TAG (a.image)", "empty: MISSING.");
+  }
+
+  @Test
+  void aRefusalOfComposeGetsItsRemedy() {
+    assertThatThrownBy(() -> setup(read("a: {image: a, volumes: ['${DATA}:/db']}")))
+        .hasMessageContaining("not set: DATA");
+    assertThatThrownBy(() -> setup(read("a: {image: 'a:$TAG', volumes: ['b/c:/db']}")))
+        .hasMessageContaining("with ./");
   }
 
   @Test

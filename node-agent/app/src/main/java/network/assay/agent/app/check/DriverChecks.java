@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +17,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import network.assay.agent.app.fault.FaultDetector;
 import network.assay.agent.app.fault.GpuWarning;
+import network.assay.agent.app.host.GpuPlan;
 import network.assay.agent.app.host.LocalServer;
+import network.assay.agent.app.inference.InferenceConfig;
 import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.GpuErrors;
 import network.assay.agent.gpu.NoGpu;
@@ -24,7 +28,8 @@ import network.assay.contracts.service.preflight.Finding;
 
 /** The GPUs and their driver. */
 public final class DriverChecks {
-  private static final String REPAIR = "reset or replace the GPU";
+  private static final String REPAIR =
+      "reset the GPU, or reboot if it is lost or the reset fails; see docs/provide/alerts.md";
   private static final String NVIDIA_VENDOR = "10DE";
 
   /** The first with CUDA 13. */
@@ -93,6 +98,31 @@ public final class DriverChecks {
           .forEach(fault -> found.add(Finding.stop(name, fault.detail(), REPAIR)));
       GpuWarning.in(errors.get(index))
           .forEach(warning -> found.add(Finding.look(name, warning.detail(), warning.remedy())));
+    }
+    return found;
+  }
+
+  /** The models' servers that the agent would not use. */
+  public static List<Finding> forModels(List<InferenceConfig.Model> models, GpuPlan plan) {
+    List<Finding> found = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    for (InferenceConfig.Model model : models) {
+      String check = "model " + model.name();
+      if (!names.add(model.name())) {
+        found.add(
+            Finding.look(
+                check,
+                "only its first entry is used",
+                "give one vLLM server all its GPUs with -dp, or run an agent for each server"));
+      }
+      List<String> gpus = model.chat().gpus();
+      if (model.chat().vllm().isPresent() && plan.named(gpus).size() < gpus.size()) {
+        found.add(
+            Finding.stop(
+                check,
+                "the driver does not list all of its gpus",
+                "use the numbers or UUIDs that nvidia-smi -L prints"));
+      }
     }
     return found;
   }

@@ -99,7 +99,7 @@ public final class GpuFaults {
       fault(gpu).ifPresent(detail -> sentences.add("GPU fault on " + gpu + ": " + detail + "."));
     }
     if (isActive()) {
-      sentences.add("Reset or replace the GPU, and run assay agent faults --clear.");
+      sentences.add("Reset the GPU, or reboot if it is lost. Then run assay agent faults --clear.");
     }
     warnings.forEach((gpu, all) -> all.forEach(warning -> sentences.add(advice(gpu, warning))));
     return String.join(" ", sentences);

@@ -108,6 +108,10 @@ class GpuPlanTest {
     assertThat(all.ofServer(chat.gpus())).containsExactly("GPU-b");
     assertThat(all.ofServer(List.of())).isEqualTo(UUIDS);
     assertThatThrownBy(() -> all.ofServer(List.of("7"))).hasMessageContaining("nvidia-smi -L");
+    var twice = List.of(model(chat).getFirst(), model(chat.withGpus(List.of("7"))).getFirst());
+    assertThat(DriverChecks.forModels(model(chat), all)).isEmpty();
+    assertThat(DriverChecks.forModels(twice, all).toString())
+        .contains("only its first entry", "does not list all");
   }
 
   @Test

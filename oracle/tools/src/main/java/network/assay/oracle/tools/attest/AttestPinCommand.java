@@ -69,6 +69,12 @@ public final class AttestPinCommand implements Callable<Integer> {
           "Pin these facts instead of the family's usual measurements. They may be of any layer.")
   private List<String> facts = new ArrayList<>();
 
+  @Option(
+      names = "--piece",
+      paramLabel = "PATH",
+      description = "Pin the host at this place of a file with several. Default: the main one.")
+  private Optional<String> chosenPlace = Optional.empty();
+
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
@@ -107,7 +113,9 @@ public final class AttestPinCommand implements Callable<Integer> {
       }
     }
     boolean allHaveGpus = machines.hosts().stream().map(machines::gpus).noneMatch(List::isEmpty);
-    if (!hadGpu && file.hasGpu() && allHaveGpus) {
+    // The policy's other hosts may have no GPU. A GPU's own file is meant for those hosts.
+    boolean hasOtherHosts = !machines.hosts().isEmpty() && file.entryCount() > entries.size();
+    if (!hadGpu && file.hasGpu() && allHaveGpus && !hasOtherHosts) {
       file.requireGpu();
     }
     requiresGpu = file.requiresGpu();
@@ -124,15 +132,34 @@ public final class AttestPinCommand implements Callable<Integer> {
   /** Leaves out hosts with other software, since whoever relays a response can add their own. */
   private List<Piece> ofMainSoftware(Result result) {
     List<Piece> kept = new ArrayList<>(result.pieces());
-    List<Map<String, String>> main = software(result.appraisal().orElseThrow());
+    List<Map<String, String>> main = software(chosenHost(result));
     for (Piece host : new Machines(result.pieces()).hosts()) {
       if (host.host().isEmpty() && !software(host.appraisal()).equals(main)) {
         Place place = host.part().place();
         kept.removeIf(piece -> piece.host().orElse(piece.part().place()).equals(place));
-        warnings.add("Not pinned: other software at " + place + ". Pin it from its own file.");
+        warnings.add(
+            "Not pinned: other software at "
+                + place
+                + ". If you trust it, give that place as --piece.");
       }
     }
     return kept;
+  }
+
+  private Appraisal chosenHost(Result result) {
+    if (chosenPlace.isEmpty()) {
+      return result.appraisal().orElseThrow();
+    }
+    Map<String, Appraisal> hosts = new LinkedHashMap<>();
+    new Machines(result.pieces())
+        .hosts().stream()
+            .filter(AttestPinCommand::isPinnable)
+            .forEach(host -> hosts.put(host.part().place().toString(), host.appraisal()));
+    return chosenPlace
+        .map(hosts::get)
+        .orElseThrow(() ->
+            new AttestException(
+                "UNKNOWN_EVIDENCE", chosenPlace.get(), "a verified host among " + hosts.keySet()));
   }
 
   private List<Map<String, String>> software(Appraisal top) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import network.assay.oracle.verify.attest.Appraisal;
 import network.assay.oracle.verify.attest.Claim;
 import network.assay.oracle.verify.attest.Claims;
@@ -36,9 +37,11 @@ final class FileCheck {
     collateral = pile.at(verifier.request().at());
     unused = new LinkedHashMap<>(submission.collateralFiles());
     main = recordUse(new CollateralUse(submission.evidence(), collateral, verifier::main));
-    // Logs come last, because each needs its quote's result.
+    // A log needs its quote's result, and a quote in a certificate needs its machine's.
     submission.parts().stream()
-        .sorted(Comparator.comparing(part -> part.is(Family.EVENTLOG)))
+        .sorted(
+            Comparator.comparing((EvidencePart part) -> part.is(Family.EVENTLOG))
+                .thenComparing(part -> part.place().isInCertificate()))
         .forEach(part ->
             check(part)
                 .ifPresentOrElse(
@@ -58,7 +61,7 @@ final class FileCheck {
       return piece;
     }
     Collateral byChip = (kind, key) -> key.equals("vcek") ? List.of() : collateral.find(kind, key);
-    Appraisal found = verifier.other(keys.removeFrom(evidence), byChip, main, part.place());
+    Appraisal found = verifier.other(keys.removeFrom(evidence), byChip, main, List.of());
     return new Piece(part, found, piece.host());
   }
 
@@ -95,16 +98,23 @@ final class FileCheck {
   }
 
   private Appraisal separately(EvidencePart part) {
+    List<Appraisal> fresh = part.place().isInCertificate() ? freshMachines() : List.of();
     Appraisal own =
         recordUse(
             new CollateralUse(
                 part.evidence(pile, verifier.attestation()),
                 collateral,
-                (evidence, items) -> verifier.other(evidence, items, main, part.place())));
+                (evidence, items) -> verifier.other(evidence, items, main, fresh)));
     // The report below a vTPM keeps its place as a layer of the main evidence.
     return own.accepted() && main.underlying().isPresent() && Machines.isSame(main, own)
         ? main
         : own;
+  }
+
+  private List<Appraisal> freshMachines() {
+    Stream<Appraisal> others =
+        pieces.values().stream().map(Piece::appraisal).filter(Appraisal::accepted);
+    return Stream.concat(Stream.of(main), others).toList();
   }
 
   private Piece log(EvidencePart part, LogReplay replay) {
@@ -134,8 +144,20 @@ final class FileCheck {
                 || !(piece.part().is(Family.EVENTLOG) || submission.isInside(piece.part())))
         .collect(Collectors.groupingBy(Piece::family, TreeMap::new, Collectors.toList()))
         .forEach((_, open) -> lines.add(summary(open)));
+    pieces.values().stream()
+        .map(Piece::part)
+        .filter(this::statesApplicationWithoutLog)
+        .forEach(quote ->
+            lines.add("the application that is stated, without a log, beside " + quote.place()));
     lines.addAll(submission.notRead(skipped, main, this::repeatMain));
     return lines;
+  }
+
+  private boolean statesApplicationWithoutLog(EvidencePart quote) {
+    return quote.isHost()
+        && !quote.place().isInCertificate()
+        && StatedApplication.isIn(quote.holder())
+        && pieces.values().stream().noneMatch(piece -> piece.isLogOf(quote));
   }
 
   private static String summary(List<Piece> open) {

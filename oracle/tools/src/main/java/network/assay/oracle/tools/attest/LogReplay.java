@@ -53,7 +53,7 @@ record LogReplay(EvidencePart quote, Appraisal appraisal) {
       RegisterChecks.rtmrs(claims, log, rtmrs);
       if (claims.noneFails()) {
         boolean hasRtmr3 = !Arrays.equals(rtmrs.get(3), new byte[RTMR_BYTES]);
-        StatedApplication.check(claims, part.holder(), hasRtmr3);
+        StatedApplication.check(claims, part.holder(), quote.holder(), hasRtmr3);
       }
     } catch (AttestException e) {
       if (EventLog.looksLike(part.bytes())) {

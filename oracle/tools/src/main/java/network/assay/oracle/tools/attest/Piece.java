@@ -7,6 +7,7 @@ import java.util.Optional;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.attest.Appraisal;
 import network.assay.oracle.verify.attest.Claim;
+import network.assay.oracle.verify.attest.Family;
 
 /**
  * The result for one piece of the evidence file.
@@ -17,6 +18,10 @@ record Piece(EvidencePart part, Appraisal appraisal, Optional<Place> host) {
 
   boolean isInconclusive() {
     return appraisal.finding() instanceof Finding.Inconclusive;
+  }
+
+  boolean isLogOf(EvidencePart quote) {
+    return part.is(Family.EVENTLOG) && host.equals(Optional.of(quote.place()));
   }
 
   String family() {

@@ -1,6 +1,7 @@
 package network.assay.oracle.tools.attest;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
@@ -54,8 +55,11 @@ record PieceVerifier(
 
   /**
    * Each service derives its other pieces' nonces in its own way, so an unknown one is unchecked.
+   *
+   * @param exempt for a quote in a certificate, the machines that have shown the nonce elsewhere
    */
-  Appraisal other(Evidence evidence, Collateral collateral, Appraisal main, Place place) {
+  Appraisal other(
+      Evidence evidence, Collateral collateral, Appraisal main, List<Appraisal> exempt) {
     Appraisal found;
     try {
       found =
@@ -73,7 +77,7 @@ record PieceVerifier(
       met = expected();
     } else if (nonces().anyMatch(data.map(Hashes::hex).orElse("")::contains)) {
       met = new Expectations(data, data);
-    } else if (isSameMachine && place.isInCertificate()) {
+    } else if (exempt.stream().anyMatch(machine -> Machines.isSame(machine, found))) {
       met = expected();
       claims.holds("piece.nonce", "nonce not compared", "a certificate's quote binds its key");
     } else if (request.nonce().isPresent() || request.reportData().isPresent()) {

@@ -74,14 +74,8 @@ final class PinFacts {
     };
   }
 
-  /** What these pinned values leave open. */
+  /** What a TD's pin means for rtmr3. PolicyChecks names a pin that covers no application. */
   static Optional<String> warning(Appraisal layer, Map<String, String> pinned) {
-    List<String> names = application(layer);
-    if (!names.isEmpty() && names.stream().noneMatch(name -> isSet(pinned, name))) {
-      return Optional.of(
-          "The %s pin has no non-zero value for %s. It covers the application only if that is part of the measured image."
-              .formatted(layer.family().label(), String.join(", ", names)));
-    }
     if (layer.family() != Family.TDX || !isSet(known(layer), "rtmr3")) {
       return Optional.empty();
     }

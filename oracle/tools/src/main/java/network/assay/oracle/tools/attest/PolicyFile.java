@@ -86,6 +86,10 @@ final class PolicyFile {
     return true;
   }
 
+  int entryCount() {
+    return root.path("families").valueStream().mapToInt(rules -> rules.path("accept").size()).sum();
+  }
+
   boolean hasGpu() {
     return !root.at("/families/nvidia-gpu/accept").isEmpty();
   }

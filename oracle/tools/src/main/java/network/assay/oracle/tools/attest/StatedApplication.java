@@ -25,8 +25,8 @@ final class StatedApplication {
    * @param response the JSON object around the log
    * @param hasRtmr3 whether the quote has a value in the register into which dstack measures
    */
-  static void check(Claims claims, JsonNode response, boolean hasRtmr3) {
-    List<String> stated = hashes(response).distinct().toList();
+  static void check(Claims claims, JsonNode response, JsonNode aroundQuote, boolean hasRtmr3) {
+    List<String> stated = Stream.concat(hashes(response), hashes(aroundQuote)).distinct().toList();
     Optional<String> proved =
         Appraisal.of(Family.EVENTLOG, claims, Facts.none()).claim(PROVED).map(Claim::got);
     if (proved.isPresent()) {
@@ -40,6 +40,11 @@ final class StatedApplication {
     } else if ((hasRtmr3 && hasJsonLog(response)) || !stated.isEmpty()) {
       claims.missing(PROVED, "a log that proves the application");
     }
+  }
+
+  /** Whether the JSON object around a quote names an application. */
+  static boolean isIn(JsonNode response) {
+    return hashes(response).findAny().isPresent();
   }
 
   private static boolean hasJsonLog(JsonNode response) {

@@ -46,7 +46,7 @@ class ApplicationPinTest {
   void aPinSaysWhatItDoesNotCover() throws IOException {
     assertThat(service.pin(host()))
         .startsWith("0 ")
-        .contains("only if that is part of the measured image");
+        .contains("may admit any application", "is part of the measured image");
     assertThat(service.pin(host("first", "1"), "--fact", "mrtd", "--json"))
         .contains("\"facts\":{\"mrtd\"", "tdx entry 2", "may admit any application");
   }
@@ -96,11 +96,17 @@ class ApplicationPinTest {
   @Test
   void aSecondApplicationIsNamedAndNotPinned() throws IOException {
     ObjectNode model = withGpu(host("model", "2"));
-    assertThat(service.pin(JSON.createArrayNode().add(host("gateway", "1")).add(model)))
+    var response = JSON.createArrayNode().add(host("gateway", "1")).add(model);
+    assertThat(service.pin(response))
         .contains("Not pinned: other software at $[1].intel_quote")
         .doesNotContain("nvidia-gpu driver");
     assertThat(service.verifyPinned(host("model", "2"))).contains("MEASUREMENTS");
-    assertThat(service.pin(model)).contains("devices.min is 1");
+    assertThat(service.pin(response, "--piece", "$[2]"))
+        .startsWith("3 ")
+        .contains("$[1].intel_quote");
+    assertThat(service.pin(response, "--piece", "$[1].intel_quote"))
+        .contains("nvidia-gpu driver", "Set devices.min");
+    assertThat(service.verifyPinned(response)).startsWith("0 ");
   }
 
   @Test

@@ -84,6 +84,15 @@ class EventDataTest {
   }
 
   @Test
+  void anApplicationThatIsStatedWithoutALogIsUnchecked() throws IOException {
+    ObjectNode response = host("model", "1");
+    response.remove("event_log");
+    assertThat(service.verify(response, "--all")).startsWith("0 ");
+    response.putObject("info").put("compose_hash", Hashes.hex(hash("other")));
+    assertThat(service.verify(response, "--all")).startsWith("2 ").contains("without a log");
+  }
+
+  @Test
   void aLogWithoutItsApplicationIsUnchecked() throws IOException {
     ObjectNode response = host("model", "1");
     response.withObject("/event_log/1").remove(List.of("event", "event_payload"));

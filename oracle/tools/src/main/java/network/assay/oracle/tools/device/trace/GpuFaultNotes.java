@@ -2,6 +2,7 @@ package network.assay.oracle.tools.device.trace;
 
 import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -13,11 +14,22 @@ final class GpuFaultNotes {
       Pattern.compile("(?i)\\[(GPU is lost|GPU requires reset|Unknown Error)]");
   private static final Pattern SNAPSHOT =
       Pattern.compile("(?m)NVSMI LOG|\\| NVIDIA-SMI |Pwr:Usage/Cap|^GPU \\p{XDigit}{4,8}:");
+  private static final Pattern FAULT_COLUMN =
+      Pattern.compile(
+          "(?i)(remapped_rows|retired_pages)\\.(pending|failure)|reasons\\.hw_|recovery_action|reset_status");
+  private static final Pattern FAULT_VALUE =
+      Pattern.compile("(?i)yes|true|active|[1-9]\\d*|.*(reset|reboot|drain).*");
+
+  /** A recording can end within a round of the cards, so a card must miss more than one. */
+  private static final int ROUNDS_MISSED_MAX = 2;
+
   private static final int FAULTS_SHOWN_MAX = 64;
 
   private record Fault(String device, String description) {}
 
   private final Map<Fault, IntSummaryStatistics> lines = new LinkedHashMap<>();
+  private final Map<String, IntSummaryStatistics> rowsOfCards = new LinkedHashMap<>();
+  private List<Heading> faultColumns = List.of();
 
   /** Whether nvidia-smi printed an error of the driver in place of a value. */
   static boolean isDriverError(String cell) {
@@ -37,6 +49,27 @@ final class GpuFaultNotes {
     return row.cells().stream().filter(GpuFaultNotes::isDriverError).findFirst();
   }
 
+  /** Notes a line that nvidia-smi printed in place of a card's row. */
+  static void noteLostCard(Table.Row row, Notes notes) {
+    if (row.cell(0).startsWith("Unable to determine the device handle")) {
+      notes.skipped("lines in which nvidia-smi reports a lost GPU", row, "");
+    }
+  }
+
+  /** Reads a card's errors, and the faults in columns that are no field of its class. */
+  void addRow(String device, Table.Row row) {
+    rowsOfCards.computeIfAbsent(device, _ -> new IntSummaryStatistics()).accept(row.line());
+    driverError(row).ifPresent(error -> add(device, row, error));
+    faultColumns.stream()
+        .filter(heading -> FAULT_VALUE.matcher(row.cell(heading.column())).matches())
+        .forEach(heading -> add(device, row, heading.text()));
+  }
+
+  void findColumns(List<Heading> unused) {
+    faultColumns =
+        unused.stream().filter(heading -> FAULT_COLUMN.matcher(heading.text()).find()).toList();
+  }
+
   void addValue(String device, Table.Row row, Field field, long value) {
     if (value > 0) {
       switch (field.name()) {
@@ -54,7 +87,21 @@ final class GpuFaultNotes {
         .accept(row.line());
   }
 
+  private boolean endsEarly(IntSummaryStatistics rows) {
+    return rowsOfCards.values().stream()
+        .anyMatch(other ->
+            other.getCount() > rows.getCount() + ROUNDS_MISSED_MAX
+                && other.getMax() > rows.getMax() + ROUNDS_MISSED_MAX * rowsOfCards.size());
+  }
+
   void writeTo(Notes notes) {
+    rowsOfCards.entrySet().stream()
+        .limit(FAULTS_SHOWN_MAX)
+        .filter(card -> endsEarly(card.getValue()))
+        .forEach(card ->
+            notes.add(
+                "Card %s may be lost: its rows end on line %d, while others go on."
+                    .formatted(card.getKey(), card.getValue().getMax())));
     lines.entrySet().stream()
         .limit(FAULTS_SHOWN_MAX)
         .forEach(each -> notes.add(sentence(each.getKey(), each.getValue())));

@@ -65,6 +65,7 @@ record Sheet(List<Heading> headings, List<Table.Row> rows, Numbers numbers, bool
       } else if (!row.cells().equals(below.getFirst().cells())) {
         // The row below the header has units or a rule, and is repeated with it.
         notes.skipped("lines without a number", row, row.cell(0));
+        GpuFaultNotes.noteLostCard(row, notes);
       }
     }
     return data;

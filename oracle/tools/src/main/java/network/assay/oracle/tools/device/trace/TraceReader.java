@@ -114,6 +114,7 @@ public final class TraceReader {
     DeviceNames devices = DeviceNames.of(sheet, free, ms, notes);
     devices = deviceClass.compute() ? devices.orByBursts(ms, notes) : devices;
     free.removeAll(devices.columns());
+    faults.findColumns(free);
     if (!arrivalsMs.isEmpty() && ms.stream().allMatch(time -> time.orElse(0) < UNDATED_BEFORE_MS)) {
       ms =
           sheet.rows().stream()
@@ -185,7 +186,9 @@ public final class TraceReader {
     }
     // A logger may be faster than its timestamps. Such rows stay in order, 1 ms apart.
     long timeMs = time.getAsLong() + earlier.size() - 1;
-    GpuFaultNotes.driverError(row).ifPresent(error -> faults.add(device, row, error));
+    if (deviceClass.compute()) {
+      faults.addRow(device, row);
+    }
     if (fields.stream()
         .allMatch(column -> Numbers.isMissing(row.cell(column.heading().column())))) {
       notes.skipped("rows without a value", row, "");

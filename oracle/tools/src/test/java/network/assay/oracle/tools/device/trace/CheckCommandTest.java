@@ -121,7 +121,25 @@ class CheckCommandTest {
         .contains(
             "Xid 120 in 1 row,",
             "[GPU requires reset] in 1 row,",
-            "lines without a number: 1, first on line 5");
+            "lines without a number: 1, first on line 5",
+            "nvidia-smi reports a lost GPU");
+  }
+
+  @Test
+  void aCardThatWarnsAndThenVanishesIsNamed(@TempDir Path folder) throws IOException {
+    StringBuilder trace =
+        new StringBuilder(
+            "timestamp, index, power.draw [W], remapped_rows.pending, gpu_recovery_action\n");
+    for (int minute = 10; minute < 20; minute++) {
+      trace.append("2026/11/03 10:%1$d:00.000, 0, 3%1$d W, No, None\n".formatted(minute));
+      if (minute < 14) {
+        trace.append("2026/11/03 10:%1$d:00.000, 1, 2%1$d W, Yes, Reset\n".formatted(minute));
+      }
+    }
+    assertThat(checkGpus(0, Files.writeString(folder.resolve("t"), trace)).get("notes").toString())
+        .contains(
+            "1 may be lost", "1 reports remapped_rows.pending", "1 reports gpu_recovery_action")
+        .doesNotContain("0 may be lost", "0 reports");
   }
 
   @ParameterizedTest

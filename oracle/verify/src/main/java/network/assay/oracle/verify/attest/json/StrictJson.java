@@ -50,7 +50,11 @@ public final class StrictJson {
     try {
       node = MAPPER.readTree(bytes);
     } catch (JacksonException e) {
-      throw new AttestException(reason, String.valueOf(e.getOriginalMessage()), "JSON");
+      // Jackson advises settings of its own, which no user can change.
+      String cause =
+          String.valueOf(e.getOriginalMessage())
+              .replaceFirst("( \\(not recognized as one since|: enable `).*", "");
+      throw new AttestException(reason, cause, "JSON");
     }
     if (node == null || node.isMissingNode()) {
       throw new AttestException(reason, "nothing", "JSON");
