@@ -5,87 +5,103 @@ import tempfile
 import unittest
 from concurrent.futures import CancelledError, ThreadPoolExecutor
 from pathlib import Path
+from unittest import mock
 
 import torch
-from reference_branches import MODEL_TYPES
-from reference_model import BFLOAT16, FLOAT32, Model
-from reference_passes import Passes, Text
-from reference_weights import Unsupported
+from reference_blocks import MODEL_TYPES
+from reference_memory import Plan, plan
+from reference_model import Model
+from reference_pass import Text
+from reference_passes import Passes
+from reference_rounding import BFLOAT16, FLOAT8, FLOAT32
+from reference_server import describe_unused_gpu, exit_if_fatal
+from reference_weights import Stored, Unsupported
 from safetensors.torch import load_file, save_file
-from transformers import AutoConfig, AutoModelForCausalLM
+from tiny_models import FAMILIES, TINY, publish, settings_of
+from transformers import AutoConfig, AutoModelForCausalLM, AutoModelForImageTextToText
 
-TINY = {
-    "vocab_size": 200,
-    "hidden_size": 64,
-    "intermediate_size": 96,
-    "num_hidden_layers": 8,
-    "num_attention_heads": 4,
-    "num_key_value_heads": 2,
-    "head_dim": 16,
-    "initializer_range": 0.1,
-    "pad_token_id": 0,
-    "bos_token_id": 1,
-    "eos_token_id": 2,
-}
-EXPERTS = {"num_experts": 4, "num_experts_per_tok": 2, "moe_intermediate_size": 32}
-LATENT = {"kv_lora_rank": 16, "q_lora_rank": 16, "qk_nope_head_dim": 8, "qk_rope_head_dim": 16, "v_head_dim": 8}
-FAMILIES = {
-    "llama": {"tie_word_embeddings": True},
-    "granitemoe": {"num_local_experts": 4, "num_experts_per_tok": 2, "logits_scaling": 6.0},
-    "qwen3_moe": EXPERTS,
-    "qwen3_next": {**EXPERTS, "linear_key_head_dim": 8, "linear_value_head_dim": 8},
-    "gemma2": {"sliding_window": 8, "final_logit_softcapping": 1.0},
-    "gpt_oss": {"num_local_experts": 4, "num_experts_per_tok": 2, "sliding_window": 8},
-    "glm4_moe": {"n_routed_experts": 4, "num_experts_per_tok": 2, "moe_intermediate_size": 32},
-    "deepseek_v3": {
-        **LATENT,
-        "num_key_value_heads": 4,
-        "n_routed_experts": 4,
-        "num_experts_per_tok": 2,
-        "moe_intermediate_size": 32,
-        "n_group": 1,
-        "topk_group": 1,
-    },
-}
+IN_BLOCKS = Plan({7: 1_000}, 1 << 20)
+AT_ONCE = Plan({1_000: 1_000}, 1 << 20)
 TOKENS = tuple(range(5, 125, 4))
 FP4 = torch.tensor([0, 0.5, 1, 1.5, 2, 3, 4, 6, 0, -0.5, -1, -1.5, -2, -3, -4, -6])
 
 
 class CheckServer(unittest.TestCase):
     def publish(self, family):
-        torch.manual_seed(1)
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        config = AutoConfig.for_model(family, **{**TINY, **FAMILIES.get(family, {})})
-        AutoModelForCausalLM.from_config(config, dtype=torch.bfloat16).save_pretrained(folder)
+        publish(family, folder)
         return folder
 
     def streamed(self, folder):
-        """A limit of the model's own size in both precisions is too small to keep its layers."""
-        whole = Model(folder, "cpu", 1 << 30).networks[FLOAT32].model
-        model = Model(folder, "cpu", 11 * sum(each.numel() for each in whole.parameters()))
+        """With this limit, no layer stays loaded, and attention takes only a few queries at a time."""
+        model = Model(folder, "cpu", 50_000)
         self.assertFalse(model.keeps_layers)
         return model
 
     def logits(self, model, passes, precision=FLOAT32):
         states = passes.states(Text(TOKENS, 0, precision))
         with model.computing(precision):
-            return model.networks[precision].logits(states).float()
+            return model.network(precision).logits(states).float()
 
-    def expected(self, folder):
-        model = AutoModelForCausalLM.from_pretrained(folder, dtype=torch.float32, experts_implementation="eager")
+    def expected(self, folder, factory=AutoModelForCausalLM):
+        model = factory.from_pretrained(folder, dtype=torch.float32, experts_implementation="eager")
         with torch.no_grad():
             return model(torch.tensor([TOKENS]), use_cache=False).logits[0]
 
     def test_each_family_gives_the_logits_of_from_pretrained(self):
-        for family in FAMILIES:
+        for family in sorted({*FAMILIES, *MODEL_TYPES}):
             with self.subTest(family):
                 folder = self.publish(family)
                 model = self.streamed(folder)
-                passes = Passes(model)
+                passes = Passes(model, IN_BLOCKS)
                 expected = self.expected(folder)
                 torch.testing.assert_close(self.logits(model, passes), expected, atol=1e-4, rtol=1e-4)
                 noise = (self.logits(model, passes, BFLOAT16) - expected).abs().median() / expected.std()
                 self.assertTrue(1e-4 < noise < 0.2, noise)
+
+    def test_a_multimodal_checkpoint_reads_text_without_its_encoder(self):
+        tower = {"hidden_size": 32, "intermediate_size": 32, "num_hidden_layers": 4, "num_attention_heads": 4}
+        for family, text, vision in [
+            ("gemma3", "gemma3_text", tower),
+            ("gemma4", "gemma4_text", tower),
+            ("idefics3", "llama", tower),
+            ("qwen3_5_moe", "qwen3_5_moe_text", {"hidden_size": 32, "intermediate_size": 32, "depth": 4}),
+        ]:
+            with self.subTest(family):
+                folder = self.publish(text)
+                config = AutoConfig.for_model(family, text_config=settings_of(text), vision_config=vision)
+                AutoModelForImageTextToText.from_config(config, dtype=torch.bfloat16).save_pretrained(folder)
+                model = self.streamed(folder)
+                expected = self.expected(folder, AutoModelForImageTextToText)
+                torch.testing.assert_close(self.logits(model, Passes(model, IN_BLOCKS)), expected, atol=1e-4, rtol=1e-4)
+                self.assertLess(model.weights.read_bytes, 0.95 * model.weights.total_bytes)
+                self.assertGreater(plan(folder, 1 << 34).context_tokens, 131_072)
+
+    def test_short_texts_share_the_unpacking_of_each_expert(self):
+        folder = self.publish("qwen3_moe")
+        passes = Passes(self.streamed(folder), AT_ONCE)
+        texts = [Text(TOKENS[first:], 0, FLOAT32) for first in range(20)]
+        with mock.patch.object(Stored, "unpacked", autospec=True, side_effect=Stored.unpacked) as unpacked:
+            with ThreadPoolExecutor(len(texts)) as threads:
+                together = list(threads.map(passes.states, texts))
+            self.assertLess(unpacked.call_count, len(load_file(folder / "model.safetensors")))
+        alone = passes.states(Text(TOKENS[7:], 0, FLOAT32))
+        torch.testing.assert_close(together[7], alone, atol=1e-4, rtol=1e-4)
+
+    def test_only_a_cuda_error_other_than_a_lack_of_memory_ends_the_server(self):
+        with mock.patch("os._exit") as end:
+            exit_if_fatal(torch.OutOfMemoryError("CUDA out of memory."))
+            exit_if_fatal(FileNotFoundError("model.safetensors"))
+            end.assert_not_called()
+            exit_if_fatal(RuntimeError("CUDA error: an illegal memory access was encountered"))
+            end.assert_called_once()
+
+    def test_a_gpu_that_pytorch_cannot_use_is_named(self):
+        devices = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        with mock.patch("torch.cuda.is_available", return_value=False):
+            self.assertEqual(describe_unused_gpu(devices), "")
+            (devices / "nvidia0").touch()
+            self.assertIn("driver", describe_unused_gpu(devices))
 
     def quantise(self, folder, settings, pack):
         """Stores the packed tensors, and returns the logits of the values that they stand for."""
@@ -105,7 +121,13 @@ class CheckServer(unittest.TestCase):
         folder = self.publish(family)
         expected = self.quantise(folder, settings, pack)
         model = self.streamed(folder)
-        torch.testing.assert_close(self.logits(model, Passes(model)), expected, atol=1e-4, rtol=1e-4)
+        passes = Passes(model, IN_BLOCKS)
+        torch.testing.assert_close(self.logits(model, passes), expected, atol=1e-4, rtol=1e-4)
+        self.assertEqual(FLOAT8 in model.precisions, settings["quant_method"] == "fp8")
+        if FLOAT8 in model.precisions:
+            noise = [(self.logits(model, passes, each) - expected).abs().median() for each in (BFLOAT16, FLOAT8)]
+            self.assertTrue(2 < noise[1] / noise[0] < 30, noise)
+        self.assertGreater(plan(folder, 1 << 34).context_tokens, 131_072)
 
     def test_fp8_with_blocks_that_do_not_divide_the_matrix(self):
         def pack(name, matrix):
@@ -148,14 +170,14 @@ class CheckServer(unittest.TestCase):
         tensors = load_file(folder / "model.safetensors")
         save_file({n: t.clone() for n, t in tensors.items() if "0.mlp.up" not in n}, folder / "model.safetensors")
         with self.assertRaisesRegex(Unsupported, "up_proj"):
-            Model(folder, "cpu", 1 << 30)
+            Model(folder, "cpu", 1 << 30).load(0)
         self.quantise(folder, {"quant_method": "awq"}, lambda *_: None)
         with self.assertRaisesRegex(Unsupported, "awq"):
             Model(folder, "cpu", 1 << 30)
 
     def test_waiting_texts_share_one_read_and_one_failure_ends_no_other(self):
         model = self.streamed(self.publish("llama"))
-        passes = Passes(model)
+        passes = Passes(model, IN_BLOCKS)
         before = model.weights.read_bytes
         texts = [Text(TOKENS[first:], 0, precision) for first in range(10) for precision in (FLOAT32, BFLOAT16)]
         prefix = Text(TOKENS[:12], 4, FLOAT32)
@@ -170,7 +192,7 @@ class CheckServer(unittest.TestCase):
         self.assertLess(model.weights.read_bytes - before, model.weights.total_bytes)
 
     def test_a_conversation_takes_the_room_of_its_longest_turn(self):
-        passes = Passes(self.streamed(self.publish("llama")))
+        passes = Passes(self.streamed(self.publish("llama")), IN_BLOCKS)
         passes._tokens_max = len(TOKENS)
         turns = [Text(TOKENS[:end], end - 1, FLOAT32) for end in range(20, len(TOKENS) + 1)]
         with ThreadPoolExecutor(len(turns) + 1) as threads:
@@ -178,7 +200,7 @@ class CheckServer(unittest.TestCase):
         self.assertEqual(passes.count, 2)
 
     def test_turns_whose_answers_were_dropped_share_their_prompts(self):
-        for family in (*MODEL_TYPES, "qwen3_next"):
+        for family in (*MODEL_TYPES, "phi3"):
             with self.subTest(family):
                 folder = self.publish(family)
                 self.check_branches(self.streamed(folder), Model(folder, "cpu", 1 << 30), family in MODEL_TYPES)
@@ -193,9 +215,9 @@ class CheckServer(unittest.TestCase):
             for precision in (FLOAT32, BFLOAT16)
         ]
         with ThreadPoolExecutor(len(turns)) as threads:
-            found = list(threads.map(Passes(model).states, turns))
-        self.assertEqual(sorted(embedded), [4, 4, 33] if has_branches else [20, 25, 33])
-        passes = Passes(alone)
+            found = list(threads.map(Passes(model, IN_BLOCKS).states, turns))
+        self.assertEqual(sum(embedded), 4 + 4 + 33 if has_branches else 20 + 25 + 33)
+        passes = Passes(alone, AT_ONCE)
         for turn, states in zip(turns, found, strict=True):
             expected = passes.states(Text(turn.tokens, turn.start, turn.precision))
             if turn.precision == FLOAT32:
@@ -207,13 +229,13 @@ class CheckServer(unittest.TestCase):
         model = self.streamed(self.publish("llama"))
         before = model.weights.read_bytes
         with self.assertRaises(CancelledError):
-            Passes(model).states(Text(TOKENS, 0, FLOAT32, is_awaited=lambda: False))
+            Passes(model, IN_BLOCKS).states(Text(TOKENS, 0, FLOAT32, is_awaited=lambda: False))
         self.assertEqual(model.weights.read_bytes, before)
 
     def test_a_pass_fails_while_the_weights_are_gone_and_works_again_later(self):
         folder = self.publish("llama")
         model = self.streamed(folder)
-        passes = Passes(model)
+        passes = Passes(model, IN_BLOCKS)
         (folder / "model.safetensors").rename(folder / "away")
         with self.assertRaises(FileNotFoundError):
             self.logits(model, passes)

@@ -12,6 +12,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.LoopbackPorts;
@@ -34,21 +36,37 @@ public final class ReferenceServer implements AutoCloseable {
   private static final List<String> SOURCES =
       List.of(
           "reference_server.py",
-          "reference_passes.py",
-          "reference_branches.py",
+          "reference_allocations.py",
+          "reference_attention.py",
+          "reference_blocks.py",
+          "reference_experts.py",
+          "reference_memory.py",
           "reference_model.py",
+          "reference_network.py",
+          "reference_pass.py",
+          "reference_passes.py",
+          "reference_rounding.py",
           "reference_weights.py");
 
   /** How the server's error starts if it cannot read a checkpoint on any machine. */
   private static final String UNSUPPORTED = "Unsupported checkpoint.";
 
-  private static final Map<String, String> ENVIRONMENT =
+  private static final Pattern TOO_LITTLE_MEMORY =
+      Pattern.compile("The reference server has too little memory\\. [^.]*\\.");
+
+  public static final Map<String, String> ENVIRONMENT =
       Map.of(
           "HF_HUB_OFFLINE", "1",
           // Converting several tensors at once would take more memory than the server plans for.
           "HF_DEACTIVATE_ASYNC_LOAD", "1",
           // Each text has a thread, and each further arena would keep freed memory.
-          "MALLOC_ARENA_MAX", "1");
+          "MALLOC_ARENA_MAX", "1",
+          // Gaps in the heap would double a pass's memory on a CPU. Huge pages keep the mappings
+          // fast.
+          "MALLOC_MMAP_THRESHOLD_", "131072",
+          "THP_MEM_ALLOC_ENABLE", "1",
+          // A cache that grows with each block would otherwise fragment a GPU's memory.
+          "PYTORCH_ALLOC_CONF", "expandable_segments:True");
 
   private final List<String> command;
   private final Path log;
@@ -93,6 +111,15 @@ public final class ReferenceServer implements AutoCloseable {
         .map(cause -> cause.replaceFirst(" Its log is .*", "").strip());
   }
 
+  /** The server's own explanation, if a start failed for lack of memory. */
+  public static Optional<String> lackOfMemory(ModelException failedStart) {
+    return TOO_LITTLE_MEMORY
+        .matcher(String.valueOf(failedStart.getMessage()))
+        .results()
+        .map(MatchResult::group)
+        .findFirst();
+  }
+
   private VllmProcess start(int port) {
     return VllmProcess.start("The reference server", command, port, ENVIRONMENT, log);
   }
@@ -125,8 +152,11 @@ public final class ReferenceServer implements AutoCloseable {
     }
   }
 
-  /** Each version of the program has its own folder, so running servers keep theirs. */
-  private static Path stage() {
+  /**
+   * Returns the folder of the Python modules. Each version has its own, so running servers keep
+   * theirs.
+   */
+  public static Path stage() {
     try {
       Map<String, byte[]> contents = new TreeMap<>();
       StringBuilder hashes = new StringBuilder();

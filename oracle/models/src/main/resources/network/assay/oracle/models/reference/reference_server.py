@@ -5,6 +5,7 @@ It answers the part of vLLM's token route that audits use, with the additional f
 
 import argparse
 import json
+import os
 import select
 import sys
 import threading
@@ -17,8 +18,11 @@ from typing import Any
 import psutil
 import torch
 import transformers
-from reference_model import FLOAT32, Model
-from reference_passes import Passes, Text
+from reference_memory import LOGIT_ROWS, Plan, plan
+from reference_model import Model
+from reference_pass import Text
+from reference_passes import Passes
+from reference_rounding import FLOAT32
 from reference_weights import Unsupported
 
 Json = dict[str, Any]
@@ -27,16 +31,16 @@ Json = dict[str, Any]
 OWNER = "assay-reference"
 BODY_BYTES_MAX = 16 << 20
 LOGITS_MAX = 64
-# The logits of so many positions are computed at once.
-ROWS_AT_ONCE = 64
 # What Python, PyTorch and Transformers take on the CPU before any weights.
 PROGRAM_BYTES = 400_000_000
+CUDA_ERRORS = ("CUDA error", "CUDA driver error", "CUBLAS_STATUS", "CUDNN_STATUS")
 
 
 class Evaluator:
-    def __init__(self, model: Model) -> None:
+    def __init__(self, model: Model, memory: Plan, unused_gpu: str = "") -> None:
         self.model = model
-        self.passes = Passes(model)
+        self.passes = Passes(model, memory)
+        self._unused_gpu = unused_gpu
         self._head = threading.Lock()
 
     def describe(self) -> Json:
@@ -45,6 +49,8 @@ class Evaluator:
             "version": transformers.__version__,
             "reference": {
                 "device": self.model.device,
+                "unused_gpu": self._unused_gpu,
+                "precisions": self.model.precisions,
                 "keeps_layers": self.model.keeps_layers,
                 "weight_bytes": weights.total_bytes,
                 "read_bytes": weights.read_bytes,
@@ -56,7 +62,7 @@ class Evaluator:
         return {
             "id": "model",
             "owned_by": OWNER,
-            "max_model_len": self.passes.context_tokens(),
+            "max_model_len": self.passes.plan.context_tokens,
             "has_branches": self.passes.has_branches,
         }
 
@@ -71,10 +77,10 @@ class Evaluator:
             raise ValueError("The reference server generates no text, and reads no images.")
         if not all(type(token) is int and 0 <= token < self.model.config.vocab_size for token in (*tokens, *chosen)):
             raise ValueError("A token is not in the model's vocabulary.")
-        if len(tokens) > self.passes.context_tokens():
-            raise ValueError(f"The server's memory suffices for {self.passes.context_tokens():,} tokens.")
-        if precision not in self.model.networks:
-            raise ValueError("The precision is float32 or bfloat16.")
+        if len(tokens) > self.passes.plan.context_tokens:
+            raise ValueError(f"The server's memory suffices for {self.passes.plan.context_tokens:,} tokens.")
+        if precision not in self.model.precisions:
+            raise ValueError(f"The precision is one of {', '.join(self.model.precisions)}.")
         if type(start) is not int or not 0 <= start < len(tokens):
             raise ValueError("prompt_logprob_start must be a position in token_ids, which cannot be empty.")
         count = parameters.get("prompt_logprobs", len(chosen))
@@ -86,8 +92,8 @@ class Evaluator:
         """For each token, the largest logits that predict it, and its own."""
         yield from [None] * (text.start + 1)
         following = text.tokens[text.start + 1 :]
-        for first in range(0, len(following), ROWS_AT_ONCE):
-            tokens = following[first : first + ROWS_AT_ONCE]
+        for first in range(0, len(following), LOGIT_ROWS):
+            tokens = following[first : first + LOGIT_ROWS]
             yield from self._largest(states[first : first + len(tokens)], text.precision, tokens, count)
 
     def _largest(self, states: torch.Tensor, precision: str, tokens: tuple[int, ...], count: int) -> list[Json]:
@@ -107,12 +113,24 @@ class Evaluator:
 
     def _logits(self, states: torch.Tensor, precision: str) -> torch.Tensor:
         with self.model.computing(precision):
-            return self.model.networks[precision].logits(states.to(self.model.device)).float().cpu()
+            return self.model.network(precision).logits(states.to(self.model.device)).float().cpu()
 
 
 class Server(ThreadingHTTPServer):
     request_queue_size = 1024
     evaluator: Evaluator
+
+    def handle_error(self, request: Any, client_address: Any) -> None:
+        exit_if_fatal(sys.exc_info()[1])
+        super().handle_error(request, client_address)
+
+
+def exit_if_fatal(error: BaseException | None) -> None:
+    """After a CUDA error other than a lack of memory, no kernel runs in this process. Its node starts another."""
+    is_cuda = isinstance(error, torch.AcceleratorError) or any(word in str(error) for word in CUDA_ERRORS)
+    if is_cuda and not isinstance(error, torch.OutOfMemoryError):
+        print(f"Error: {error}", file=sys.stderr, flush=True)
+        os._exit(1)
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -163,6 +181,7 @@ class Handler(BaseHTTPRequestHandler):
         except CancelledError:
             self.close_connection = True
         except Exception as error:
+            exit_if_fatal(error)
             self._refuse(500, f"The reference server's pass failed: {error}")
         else:
             self._send_rows(evaluator.rows(text, states, parameters["prompt_logprobs"]))
@@ -200,11 +219,28 @@ def choose_device(wanted: str) -> str:
     return wanted
 
 
+def describe_unused_gpu(devices: Path = Path("/dev")) -> str:
+    """Empty unless the machine has an NVIDIA GPU that PyTorch cannot use."""
+    if torch.cuda.is_available() or not any(devices.glob("nvidia[0-9]*")):
+        return ""
+    return f"PyTorch cannot use this machine's GPU. It needs access to it, and a driver for CUDA {torch.version.cuda}."
+
+
 def usable_memory(device: str, limit_mb: int | None) -> int:
     """Without a limit, a CPU leaves half of its free memory to other programs."""
     if device != "cpu":
         return limit_mb * 1_000_000 if limit_mb else int(0.9 * torch.cuda.mem_get_info(device)[0])
     return (limit_mb * 1_000_000 if limit_mb else int(psutil.virtual_memory().available) // 2) - PROGRAM_BYTES
+
+
+def start(folder: Path, wanted_device: str, limit_mb: int | None) -> Evaluator:
+    device = choose_device(wanted_device)
+    memory_bytes = usable_memory(device, limit_mb)
+    memory = plan(folder, memory_bytes)
+    model = Model(folder, device, memory_bytes)
+    # Shows whether the checkpoint's tensors fit the architecture.
+    with model.layer(0):
+        return Evaluator(model, memory, describe_unused_gpu() if wanted_device == "auto" else "")
 
 
 def main() -> None:
@@ -222,12 +258,12 @@ def main() -> None:
     if options.threads:
         torch.set_num_threads(options.threads)
     try:
-        device = choose_device(options.device)
-        evaluator = Evaluator(Model(options.folder, device, usable_memory(device, options.memory_mb)))
+        evaluator = start(options.folder, options.device, options.memory_mb)
     except Unsupported as error:
         sys.exit(f"Error: Unsupported checkpoint. {error}")
     except MemoryError as error:
-        sys.exit(f"Error: {error}")
+        advice = "Raise --memory-mb, or an oracle's inference.reference.memoryMb."
+        sys.exit(f"Error: The reference server has too little memory. {error} {advice}")
     with Server((options.host, options.port), Handler) as server:
         server.evaluator = evaluator
         server.serve_forever()

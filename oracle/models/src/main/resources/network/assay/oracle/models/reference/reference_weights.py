@@ -1,8 +1,9 @@
-"""Reads a checkpoint's tensors from its safetensors files, and unpacks quantised ones."""
+"""Reads a checkpoint's tensors from its safetensors files, as they are stored, and unpacks quantised ones."""
 
 import json
-import re
 from collections import defaultdict
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -10,11 +11,6 @@ import torch
 from safetensors import safe_open
 from transformers.integrations.mxfp4 import convert_moe_packed_tensors
 
-Tensors = dict[str, torch.Tensor]
-
-LAYER = re.compile(r"(?:^|\.)(?:layers|h|blocks)\.(\d+)\.")
-# The group of the tensors that belong to no layer, such as the embeddings.
-OUTER = -1
 FP8_SCALES = ("_scale_inv", "_scale")
 FORMATS = "BF16, FP16, FP32, FP8 (fp8, or compressed-tensors with float-quantized) and MXFP4"
 
@@ -23,21 +19,68 @@ class Unsupported(Exception):
     """The checkpoint needs something that this server lacks."""
 
 
+@dataclass(frozen=True)
+class Stored:
+    """A tensor with its scales, if it is quantised."""
+
+    values: torch.Tensor
+    scale: torch.Tensor | None = None
+    # The rows and columns that an FP8 scale covers. The last block may be smaller, so the shapes do not tell.
+    block: list[int] | None = None
+
+    @property
+    def is_fp8(self) -> bool:
+        return bool(self.values.dtype == torch.float8_e4m3fn)
+
+    @property
+    def nbytes(self) -> int:
+        return sum(each.nbytes for each in (self.values, self.scale) if each is not None)
+
+    def expert(self, index: int) -> "Stored":
+        """One matrix of a stack, as a stack of one."""
+        scale = self.scale
+        if scale is not None and scale.dim() > 2:
+            scale = scale[index : index + 1]
+        return replace(self, values=self.values[index : index + 1], scale=scale)
+
+    def unpacked(self) -> torch.Tensor:
+        if self.scale is None:
+            return self.values
+        if self.is_fp8:
+            return self._from_fp8(self.scale.float())
+        return convert_moe_packed_tensors(self.values, self.scale)
+
+    def _from_fp8(self, scale: torch.Tensor) -> torch.Tensor:
+        """A scale covers the whole matrix, a row or a block."""
+        matrix = self.values.float()
+        if scale.dim() < 2:
+            return matrix.mul_(scale.reshape(-1, 1))
+        for axis in (-1, -2):
+            if scale.shape[axis] not in (1, matrix.shape[axis]):
+                block = self.block[axis] if self.block else matrix.shape[axis] // scale.shape[axis]
+                scale = scale.repeat_interleave(block, axis).narrow(axis, 0, matrix.shape[axis])
+        return matrix.mul_(scale)
+
+
 class Weights:
     def __init__(self, folder: Path) -> None:
         config = json.loads((folder / "config.json").read_text(encoding="utf-8"))
         self.quantisation: dict[str, Any] = config.get("quantization_config") or {}
         self._require_known_format()
+        groups = self.quantisation.get("config_groups", {}).values()
+        blocks = [(group.get("weights") or {}).get("block_structure") for group in groups]
+        self.block = next(filter(None, [self.quantisation.get("weight_block_size"), *blocks]), None)
+        # Whether engines may round the inputs of the FP8 matrices to FP8 too.
+        self.has_fp8_activations = self.quantisation.get("quant_method") == "fp8" or any(
+            group.get("input_activations") for group in groups
+        )
         files = sorted(folder.glob("*.safetensors"))
         self.total_bytes = sum(file.stat().st_size for file in files)
         self.read_bytes = 0
-        self._groups: dict[int, dict[Path, list[str]]] = defaultdict(lambda: defaultdict(list))
+        self._files: dict[str, Path] = {}
         for file in files:
             with safe_open(file, "pt") as tensors:
-                names = tensors.keys()
-            for name in names:
-                layer = LAYER.search(name)
-                self._groups[int(layer[1]) if layer else OUTER][file].append(name)
+                self._files.update(dict.fromkeys(tensors.keys(), file))
 
     def _require_known_format(self) -> None:
         method = self.quantisation.get("quant_method")
@@ -45,47 +88,34 @@ class Weights:
         if self.quantisation and method not in ("fp8", "mxfp4") and not is_float:
             raise Unsupported(f"The reference server reads {FORMATS}, but not this checkpoint's {method}.")
 
-    def read(self, group: int) -> Tensors:
-        """The tensors of one layer, or the outer ones. The files are closed again, so their pages can be freed."""
-        stored: Tensors = {}
-        for file, names in self._groups[group].items():
+    def names(self) -> list[str]:
+        """Those that an unquantised copy would have."""
+        names = [key.removesuffix("_blocks") for key in self._files]
+        scales = {key for name in names for key in self._keys(name)[1:]}
+        return [name for name in names if name not in scales]
+
+    def _keys(self, name: str) -> list[str]:
+        """The key of a tensor's values, and then that of its scales."""
+        if name + "_blocks" in self._files:
+            return [name + "_blocks", name + "_scales"]
+        return [name, *(name + end for end in FP8_SCALES if self.quantisation and name + end in self._files)]
+
+    def read(self, names: Iterable[str], device: str) -> dict[str, Stored]:
+        """The files are closed again, so their pages can be freed. The device `meta` gets only the shapes."""
+        keys = {name: self._keys(name) for name in names}
+        by_file = defaultdict(list)
+        for parts in keys.values():
+            for key in parts:
+                by_file[self._files[key]].append(key)
+        found = {}
+        for file, wanted in by_file.items():
             with safe_open(file, "pt") as tensors:
-                stored.update({name: tensors.get_tensor(name) for name in names})
-        self.read_bytes += sum(tensor.nbytes for tensor in stored.values())
-        return self._unpacked(stored)
+                found.update({key: tensors.get_tensor(key).to(device) for key in wanted})
+        self.read_bytes += sum(tensor.nbytes for tensor in found.values() if not tensor.is_meta)
+        return {name: self._stored(name, [found[key] for key in parts]) for name, parts in keys.items()}
 
-    def _unpacked(self, stored: Tensors) -> Tensors:
-        plain = dict(stored)
-        for name, tensor in stored.items():
-            if tensor.dtype == torch.float8_e4m3fn:
-                plain[name] = self._from_fp8(name, stored)
-            elif name.endswith("_blocks"):
-                matrix = name.removesuffix("_blocks")
-                plain[matrix] = convert_moe_packed_tensors(plain.pop(name), plain.pop(matrix + "_scales"))
-        return {name: tensor for name, tensor in plain.items() if not self._is_scale(name, stored)}
-
-    def _is_scale(self, name: str, stored: Tensors) -> bool:
-        belongs_to_matrix = any(name.endswith(end) and name.removesuffix(end) in stored for end in FP8_SCALES)
-        return bool(self.quantisation) and (belongs_to_matrix or name.endswith(".input_scale"))
-
-    def _from_fp8(self, name: str, stored: Tensors) -> torch.Tensor:
-        """A scale covers the whole matrix, a row or a block."""
-        matrix = stored[name].float()
-        scales = [stored[name + end].float() for end in FP8_SCALES if name + end in stored]
-        if not scales:
+    def _stored(self, name: str, parts: list[torch.Tensor]) -> Stored:
+        stored = Stored(parts[0], parts[1] if len(parts) > 1 else None, self.block)
+        if stored.is_fp8 and stored.scale is None:
             raise Unsupported(f"The FP8 tensor {name} has no scale.")
-        scale = scales[0]
-        if scale.dim() < 2:
-            return matrix * scale.reshape(-1, 1)
-        for axis in (-2, -1):
-            if scale.shape[axis] not in (1, matrix.shape[axis]):
-                block = self._block_size(axis) or matrix.shape[axis] // scale.shape[axis]
-                scale = scale.repeat_interleave(block, axis).narrow(axis, 0, matrix.shape[axis])
-        return matrix * scale
-
-    def _block_size(self, axis: int) -> int | None:
-        """The last block of a row may be shorter, so the shapes do not tell."""
-        groups = self.quantisation.get("config_groups", {}).values()
-        stated = [self.quantisation.get("weight_block_size")]
-        stated += [(group.get("weights") or {}).get("block_structure") for group in groups]
-        return next((int(sizes[axis]) for sizes in stated if sizes), None)
+        return stored

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The reference server on the renderer's installation, with tiny models. */
 @Tag("deep")
@@ -27,8 +29,9 @@ class ReferenceServerTest {
         RendererInstallation.obstacle().isEmpty(), RendererInstallation.obstacle().orElse(""));
   }
 
-  @Test
-  void allFamiliesAndFormatsGiveTheLogitsOfTransformers() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"check_server.py", "check_memory.py"})
+  void allFamiliesGiveTheLogitsOfTransformersWithinTheirMemory(String script) throws Exception {
     Path log = folder.resolve("log");
     ProcessBuilder python =
         new ProcessBuilder(
@@ -36,12 +39,13 @@ class ReferenceServerTest {
                     .resolveSibling("python")
                     .toString(),
                 "-B",
-                "src/test/resources/reference/check_server.py")
+                "src/test/resources/reference/" + script)
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
     python
         .environment()
         .put("PYTHONPATH", "src/main/resources/network/assay/oracle/models/reference");
+    python.environment().putAll(ReferenceServer.ENVIRONMENT);
     int status = python.start().waitFor();
     assertThat(status).as(Files.readString(log)).isZero();
   }
