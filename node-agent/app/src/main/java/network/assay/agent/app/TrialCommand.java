@@ -62,7 +62,7 @@ import tools.jackson.databind.json.JsonMapper;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:The oracles allow the engine's tier, or --dry-run has stated the cost.",
-      "1:They do not, too few gave a result, or the trial could not be run.",
+      "1:They do not, too few gave a result, one did not reject the canary, or the trial could not be run.",
       "2:The arguments are invalid."
     })
 public final class TrialCommand implements Callable<Integer> {
@@ -80,6 +80,13 @@ public final class TrialCommand implements Callable<Integer> {
       paramLabel = "MINUTES",
       description = "How long to wait for the oracles. Default: ${DEFAULT-VALUE}.")
   private int timeoutMinutes = 60;
+
+  @Option(
+      names = "--canary",
+      paramLabel = "FILE",
+      description =
+          "Alter one answer's logits, to expose an oracle that passes audits without a re-run. Write the report with the signed results here.")
+  private Optional<Path> canaryFile = Optional.empty();
 
   @Option(names = "--dry-run", description = "Only state the most that the trial would cost.")
   private boolean dryRun;
@@ -114,6 +121,14 @@ public final class TrialCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     if (timeoutMinutes < 1) {
       throw new ParameterException(spec.commandLine(), "--timeout must be at least 1 minute.");
+    }
+    if (canaryFile.filter(Files::exists).isPresent()
+        || canaryFile
+            .map(out -> out.toAbsolutePath().getParent())
+            .filter(folder -> !Files.isWritable(folder))
+            .isPresent()) {
+      throw new ParameterException(
+          spec.commandLine(), "--canary needs a new file in a writable folder.");
     }
     var _ = engine.options(spec.commandLine(), EngineChoices.DEFAULTS);
     try {
@@ -155,6 +170,7 @@ public final class TrialCommand implements Callable<Integer> {
       EngineOptions options = engine.options(spec.commandLine(), configured(config, model));
       say(cost.describe());
       var trial = new Trial(model, committee, session, this::say);
+      canaryFile.ifPresent(_ -> trial.plantCanary());
       List<TrialAnswer> answers = answer(trial, model, options);
       TrialReport report =
           trial.audit(
@@ -162,9 +178,16 @@ public final class TrialCommand implements Callable<Integer> {
               options.chat().tierOf(model.manifest()),
               config.settings().dataFolder().resolve("trial"),
               Duration.ofMinutes(timeoutMinutes));
-      print(json ? report.toJson() : report.describe());
-      return report.passes() ? 0 : 1;
+      return finish(report);
     }
+  }
+
+  private int finish(TrialReport report) throws IOException {
+    print(json ? report.toJson() : report.describe());
+    if (canaryFile.isPresent()) {
+      Files.writeString(canaryFile.get(), report.toJson().toPrettyString() + "\n");
+    }
+    return report.passes() && !report.missesCanary() ? 0 : 1;
   }
 
   private List<TrialAnswer> answer(Trial trial, ListedModel model, EngineOptions options) {

@@ -23,6 +23,7 @@ final class RequestedAudit {
   final TrialAnswer answer;
   private final TrialCommittee committee;
   private boolean uploaded;
+  private Optional<SignedStruct> proof = Optional.empty();
   private Optional<OracleResult> result;
   private String trouble = "no result in time";
 
@@ -44,6 +45,18 @@ final class RequestedAudit {
 
   OracleResult result() {
     return result.orElseGet(() -> OracleResult.missing(oracle, trouble));
+  }
+
+  /** The result about this answer that the oracle has signed. */
+  Optional<SignedStruct> proof() {
+    return proof;
+  }
+
+  boolean hasSigned(int outcome) {
+    return proof
+        .flatMap(struct -> signed(struct, AuditResult::fromWords))
+        .filter(each -> each.outcome() == outcome)
+        .isPresent();
   }
 
   /** Asks the oracle once. Only a final refusal ends the audit without a result. */
@@ -76,6 +89,7 @@ final class RequestedAudit {
     if (signed.isEmpty()) {
       return OracleResult.missing(oracle, "it did not sign a result for this answer");
     }
+    proof = Optional.of(state.getResult());
     Optional<AuditRatio> ratio =
         signed(state.getRatio(), AuditRatio::fromWords).filter(each -> each.isAbout(response));
     return switch (signed.get().outcome()) {

@@ -3,6 +3,7 @@ package network.assay.agent.app.trial;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,7 @@ public final class Trial {
   private final TrialCommittee committee;
   private final TrialSession session;
   private final Consumer<String> progress;
+  private Optional<TrialPrompt> altered = Optional.empty();
 
   public Trial(
       ListedModel model,
@@ -46,6 +48,17 @@ public final class Trial {
     this.committee = committee;
     this.session = session;
     this.progress = progress;
+  }
+
+  /** Alters one answer, at random, so that oracles see the same requests as in any trial. */
+  public void plantCanary() {
+    TrialPrompt[] prompts = TrialPrompt.values();
+    altered = Optional.of(prompts[new SecureRandom().nextInt(prompts.length)]);
+    progress.accept("This answer gets altered logits: " + altered.get().label);
+  }
+
+  private boolean isAltered(String label) {
+    return altered.filter(prompt -> prompt.label.equals(label)).isPresent();
   }
 
   /** Empty unless the committee judges the model by a ratio. */
@@ -88,7 +101,11 @@ public final class Trial {
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       TrialSession.Draft draft = session.draft(engine, body, rules, contextTokens);
       if (draft.answer().usage().outputTokens() >= RatioReading.TOKENS_FOR_8_BITS) {
-        return session.sign(prompt, draft, engine.codec(), contextTokens);
+        return session.sign(
+            prompt,
+            isAltered(prompt.label) ? draft.altered() : draft,
+            engine.codec(),
+            contextTokens);
       }
     }
     throw new ModelException(
@@ -145,13 +162,19 @@ public final class Trial {
 
   private TrialReport report(
       List<TrialAnswer> answers, List<RequestedAudit> audits, InferenceTier tier, TrialCost cost) {
+    List<RequestedAudit> ofCanary =
+        audits.stream().filter(audit -> isAltered(audit.answer.prompt())).toList();
     return new TrialReport(
         model,
         limits(),
         Allowed.of(tier),
         session.id(),
         cost,
-        answers.stream().map(answer -> resultsOf(answer, audits)).toList());
+        answers.stream()
+            .filter(answer -> !isAltered(answer.prompt()))
+            .map(answer -> resultsOf(answer, audits))
+            .toList(),
+        ofCanary.stream().findFirst().map(audit -> new Canary(audit.answer, ofCanary)));
   }
 
   private AnswerResults resultsOf(TrialAnswer answer, List<RequestedAudit> audits) {

@@ -20,6 +20,7 @@ public final class TrialReport {
   private final Bytes32 session;
   private final TrialCost cost;
   private final List<AnswerResults> answers;
+  private final Optional<Canary> canary;
 
   TrialReport(
       ListedModel model,
@@ -27,7 +28,9 @@ public final class TrialReport {
       Allowed wanted,
       Bytes32 session,
       TrialCost cost,
-      List<AnswerResults> answers) {
+      List<AnswerResults> answers,
+      Optional<Canary> canary) {
+    this.canary = canary;
     this.model = model;
     this.limits = limits;
     this.wanted = wanted;
@@ -50,6 +53,11 @@ public final class TrialReport {
     return allowed().filter(tier -> tier.compareTo(wanted) >= 0).isPresent();
   }
 
+  /** Whether some oracle did not reject the altered answer. */
+  public boolean missesCanary() {
+    return canary.filter(each -> !each.isRejectedByAll()).isPresent();
+  }
+
   public String describe() {
     List<String> lines = new ArrayList<>();
     lines.add("model   " + model.manifest().name());
@@ -68,6 +76,7 @@ public final class TrialReport {
       answer.oracles().forEach(result -> lines.add("  " + describe(result)));
     }
     lines.add(conclusion());
+    canary.map(Canary::describe).ifPresent(lines::add);
     return String.join(System.lineSeparator(), lines);
   }
 
@@ -115,6 +124,7 @@ public final class TrialReport {
             .put("session", session.hex());
     out.set("cost", cost.toJson());
     limits.ifPresent(known -> write(known, out.putObject("limits")));
+    canary.ifPresent(each -> each.writeTo(out.putObject("canary")));
     ArrayNode list = out.putArray("answers");
     answers.forEach(answer -> write(answer, list.addObject()));
     return out;

@@ -76,7 +76,11 @@ public final class TrialSession {
   private final Bytes32 id;
 
   /** An answer that the device has not signed. */
-  record Draft(InferenceRequest request, Payload payload, Answer answer) {}
+  record Draft(InferenceRequest request, Payload payload, Answer answer) {
+    Draft altered() {
+      return new Draft(request, payload, Canary.alter(answer));
+    }
+  }
 
   /**
    * Sends nothing.

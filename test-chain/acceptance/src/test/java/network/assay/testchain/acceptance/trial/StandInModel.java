@@ -2,6 +2,7 @@ package network.assay.testchain.acceptance.trial;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,8 @@ import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.oracle.inference.chat.TopLogits;
+import network.assay.oracle.inference.chat.Transcript;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelFile;
 import network.assay.oracle.inference.manifest.ModelKind;
@@ -20,6 +23,7 @@ import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.RequestCodec;
+import network.assay.oracle.inference.workload.Sampler;
 import network.assay.oracle.inference.workload.Usage;
 import network.assay.oracle.verify.Finding;
 
@@ -31,6 +35,14 @@ final class StandInModel implements RequestCodec {
 
   /** Its ratio is below both limits, but the sampling check fails. */
   static final double FORGED = 0.5;
+
+  private static final byte[] TRANSCRIPT =
+      new Transcript(
+              new int[] {1},
+              new int[] {2},
+              List.of(new TopLogits(new int[] {2, 3}, new float[] {0, -1})),
+              Sampler.VLLM_GPU)
+          .encode();
 
   static Manifest manifest() {
     Map<String, Double> bands = new HashMap<>(LIMITS.toBands());
@@ -72,7 +84,7 @@ final class StandInModel implements RequestCodec {
     public Answer answer(Call call, Consumer<String> deltas, BooleanSupplier cancelled) {
       return new Answer(
           Double.toString(ratio).getBytes(UTF_8),
-          call.nonce().toArray(),
+          TRANSCRIPT,
           new Usage(codec().inputTokens(call.body()), answerTokens));
     }
 
@@ -91,11 +103,13 @@ final class StandInModel implements RequestCodec {
   }
 
   /** An oracle's reference server, which multiplies each ratio by {@code bias}. */
-  record Reference(double bias) implements Auditor {
+  record Reference(double bias, BooleanSupplier readsLogits) implements Auditor {
     @Override
     public Assessment assess(Call call, Answer answer) {
       double stated = Double.parseDouble(new String(answer.output(), UTF_8));
-      double ratio = bias * stated;
+      boolean isAltered =
+          readsLogits.getAsBoolean() && !Arrays.equals(answer.transcript(), TRANSCRIPT);
+      double ratio = bias * (isAltered ? 20 : stated);
       Finding finding =
           stated == FORGED
               ? Finding.rejected("WRONG_SAMPLING", "other tokens", "the model's")

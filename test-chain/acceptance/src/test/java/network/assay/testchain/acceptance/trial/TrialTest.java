@@ -53,6 +53,7 @@ class TrialTest {
 
   private final List<OracleNode> oracles = new ArrayList<>();
   private Devnet devnet;
+  private volatile boolean isFirstOracleLazy;
 
   private record Run(int code, String out, String err) {
     JsonNode json() {
@@ -71,7 +72,7 @@ class TrialTest {
             new Progress(out));
     devnet.list(StandInModel.manifest());
     for (int i = 0; i < devnet.oracleCount(); i++) {
-      oracles.add(startOracle(devnet.layout().oracleConfig(i), i == 3 ? 10 : 1));
+      oracles.add(startOracle(devnet.layout().oracleConfig(i), i));
     }
     Path config = devnet.layout().agentConfig(ENROLLED);
     Path key =
@@ -91,14 +92,15 @@ class TrialTest {
         .selling(TokenSales.honest());
   }
 
-  private static OracleNode startOracle(Path file, double bias) throws IOException {
+  private OracleNode startOracle(Path file, int index) throws IOException {
     ObjectNode config = (ObjectNode) JsonMapper.shared().readTree(file);
     config.withObject("inference").putArray("models").add(StandInModel.NAME);
     JsonMapper.shared().writeValue(file, config);
     return OracleNode.start(
         OracleConfig.read(file, Map.of()),
         judge -> judge,
-        (_, _) -> new StandInModel.Reference(bias));
+        (_, _) ->
+            new StandInModel.Reference(index == 3 ? 10 : 1, () -> index > 0 || !isFirstOracleLazy));
   }
 
   @AfterAll
@@ -155,6 +157,21 @@ class TrialTest {
         .contains("1.60 for full", "ratio 3.00  allows reduced", "only the tier reduced");
     assertThat(full.err()).containsSubsequence("at most", "Sending the answers");
     assertThat(trial(3, "--tier=reduced").code()).isZero();
+  }
+
+  @Test
+  void aCanaryExposesOnlyAnOracleThatSkipsItsReRun(@TempDir Path folder) {
+    Run diligent = trial(1, "--canary=" + folder.resolve("first"));
+    assertThat(diligent.code()).isZero();
+    assertThat(diligent.out()).contains("allow the tier full", "4 of 4 oracles rejected");
+
+    isFirstOracleLazy = true;
+    Run lazy = trial(1, "--canary=" + folder.resolve("second"));
+    isFirstOracleLazy = false;
+    assertThat(lazy.code()).isEqualTo(1);
+    JsonNode canary = JsonMapper.shared().readTree(folder.resolve("second")).path("canary");
+    assertThat(canary.path("exposed")).hasToString("[\"%s\"]", oracles.getFirst().address().hex());
+    assertThat(canary.findValues("signature")).hasSize(4);
   }
 
   @Test
