@@ -2,6 +2,7 @@ package network.assay.testchain.bench.economics;
 
 import java.util.Optional;
 import java.util.stream.Stream;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.Option;
 
 /**
@@ -10,6 +11,10 @@ import picocli.CommandLine.Option;
 final class AuditHardware {
   /** The most that an oracle sends to its reference server at once. */
   private static final int AUDITS_PER_READ = 128;
+
+  // What unpacking and using an expert's parameter reads and writes, for each block.
+  private static final int TRAFFIC_BYTES_BF16 = 13;
+  private static final int TRAFFIC_BYTES_QUANTISED = 30;
 
   @Option(names = "--gpu-memory", description = "Assumed GB of the GPU that costs --gpu-cost.")
   double gpuGb = 24;
@@ -36,8 +41,13 @@ final class AuditHardware {
 
   @Option(
       names = "--attention-factor",
-      description = "The assumed work of a pass, relative to its products with weights.")
-  double attentionFactor = 1.25;
+      description =
+          "The assumed work of a pass, relative to its products with weights. By default it follows from the text's length.",
+      showDefaultValue = Help.Visibility.NEVER)
+  Optional<Double> attentionFactor = Optional.empty();
+
+  @Option(names = "--memory-speed", description = "Assumed GB a second in either GPU's memory.")
+  double memoryGbPerS = 900;
 
   @Option(names = "--disk-speed", description = "Assumed GB a second from the disk into the GPU.")
   double diskGbPerS = 7;
@@ -69,7 +79,8 @@ final class AuditHardware {
                 largeFp32,
                 largeBf16,
                 weightsShare,
-                attentionFactor,
+                attentionFactor.orElse(1.0),
+                memoryGbPerS,
                 diskGbPerS,
                 diskCost,
                 auditTokens)
@@ -80,42 +91,57 @@ final class AuditHardware {
    * A reference server on one GPU. Both of its passes use 32-bit products, and it computes nothing
    * while it reads. Empty if it starts on neither GPU.
    */
-  Optional<Machine> fromDisk(LargeModel model, double gpuCost) {
-    return memory(model)
+  Optional<Machine> fromDisk(LargeModel model, AuditedText text, double gpuCost) {
+    return memory(model, text)
         .map(memory ->
-            new ReferenceMemory(model, gpuGb).fits()
-                ? referenceServer(memory, gpuCost, gpuFp32)
-                : referenceServer(memory, largeCost, largeFp32));
+            memory.gpuGb() == gpuGb
+                ? referenceServer(memory, text, gpuCost, gpuFp32)
+                : referenceServer(memory, text, largeCost, largeFp32));
   }
 
-  /** The memory of the first GPU on which a reference server starts. */
-  Optional<ReferenceMemory> memory(LargeModel model) {
+  /** The memory of the first GPU that has room for the text. */
+  Optional<ReferenceMemory> memory(LargeModel model, AuditedText text) {
     return Stream.of(gpuGb, largeGb)
         .map(gb -> new ReferenceMemory(model, gb))
-        .filter(ReferenceMemory::fits)
+        .filter(memory -> memory.blockFor(text).isPresent())
         .findFirst();
   }
 
-  double tokensPerRead(ReferenceMemory memory) {
-    return Math.min(memory.tokensPerRead(), AUDITS_PER_READ * auditTokens);
+  double tokensPerRead(ReferenceMemory memory, AuditedText text) {
+    double texts =
+        Math.floor(memory.passTokens(memory.blockFor(text).orElseThrow()) / text.tokens());
+    return text.tokens() * Math.min(texts / ReferenceMemory.PRECISIONS, AUDITS_PER_READ);
   }
 
-  private Machine referenceServer(ReferenceMemory memory, double gpuCost, double teraflops) {
+  private Machine referenceServer(
+      ReferenceMemory memory, AuditedText text, double gpuCost, double teraflops) {
     LargeModel model = memory.model();
-    double computeS =
-        ReferenceMemory.PRECISIONS * attentionFactor * model.teraflopPerToken() / teraflops;
+    double computeS = teraflopPerToken(model, text) / teraflops;
+    double unpackS = unpackedGb(model) / memoryGbPerS / memory.blockFor(text).orElseThrow();
     double readS =
-        memory.keepsLayers() ? 0 : model.weightsGb() / diskGbPerS / tokensPerRead(memory);
-    return new Machine(1, gpuCost + diskCost(model), 1 / (computeS + readS));
+        memory.keepsLayers() ? 0 : model.weightsGb() / diskGbPerS / tokensPerRead(memory, text);
+    return new Machine(
+        1,
+        gpuCost + diskCost(model),
+        1 / (ReferenceMemory.PRECISIONS * (computeS + unpackS) + readS));
+  }
+
+  private static double unpackedGb(LargeModel model) {
+    return (model.billions() - model.activeBillions())
+        * (model.bytesPerParameter() < 2 ? TRAFFIC_BYTES_QUANTISED : TRAFFIC_BYTES_BF16);
+  }
+
+  private double teraflopPerToken(LargeModel model, AuditedText text) {
+    return attentionFactor
+        .map(factor -> factor * model.teraflopPerToken())
+        .orElse(model.teraflopPerToken() + model.attentionTeraflopPerToken(text.tokens()));
   }
 
   /** vLLM on as many large GPUs as hold the weights. It makes one pass. */
-  Machine inMemory(LargeModel model) {
+  Machine inMemory(LargeModel model, AuditedText text) {
     int gpus = (int) Math.ceil(model.weightsGb() / (largeGb * weightsShare));
     return new Machine(
-        gpus,
-        gpus * largeCost + diskCost(model),
-        gpus * largeBf16 / (attentionFactor * model.teraflopPerToken()));
+        gpus, gpus * largeCost + diskCost(model), gpus * largeBf16 / teraflopPerToken(model, text));
   }
 
   private double diskCost(LargeModel model) {

@@ -27,6 +27,10 @@ import picocli.CommandLine.Option;
     description = "Measure the gas of inference, and derive each role's daily income and cost.")
 public final class EconomicsBenchCommand extends BenchmarkCommand {
   private static final int GOAL_GPUS = 100;
+  private static final int GOAL_DOLLARS = 4_000;
+
+  /** An hourly window has 60 turns of an agent, which make two runs. */
+  private static final int TURNS_PER_RUN = 30;
 
   @Mixin private Prices prices = new Prices();
 
@@ -44,9 +48,9 @@ public final class EconomicsBenchCommand extends BenchmarkCommand {
       names = "--models",
       split = ",",
       paramLabel = "SIZE",
-      defaultValue = "30:3:48:2:0.1:2048,120:12:46:2:0.3:4096,700:40:78:1:1:6144",
+      defaultValue = "30:3:48:2:0.1:2048:4096,120:12:46:2:0.3:4096:12288,700:40:78:1:1:6144:16384",
       description =
-          "Assumed checkpoints, each as billions of parameters:billions active:layers:bytes a parameter:dollars a million tokens:hidden size.")
+          "Assumed checkpoints, each as billions of parameters:billions active:layers:bytes a parameter:dollars a million tokens:hidden size[:width of all query heads].")
   private List<String> models = List.of();
 
   private final PartResults results = new PartResults();
@@ -131,29 +135,46 @@ public final class EconomicsBenchCommand extends BenchmarkCommand {
     String prefix = "model_" + model.billions() + "b_";
     results.figure(
         prefix + "reference_memory_mb", Math.round(ReferenceMemory.neededBytes(model) / 1e6));
+    addMachines(prefix, model, new AuditedText(hardware.auditTokens, model.price()));
+    addMachines(prefix + "team_", model, AuditedText.ofCodingAgent(TURNS_PER_RUN));
+  }
+
+  private void addMachines(String prefix, LargeModel model, AuditedText text) {
     hardware
-        .memory(model)
+        .memory(model, text)
         .filter(memory -> !memory.keepsLayers())
         .ifPresent(memory ->
             results.figure(
-                prefix + "disk_tokens_per_read", Math.round(hardware.tokensPerRead(memory))));
-    hardware
-        .fromDisk(model, prices.gpuCost)
-        .ifPresentOrElse(
-            machine -> addCoverage(prefix + "disk_", model, machine),
-            () ->
-                notes.put(
-                    prefix + "disk", "not possible: one layer and the embeddings fit neither GPU"));
-    addCoverage(prefix + "vllm_", model, hardware.inMemory(model));
+                prefix + "disk_tokens_per_read", Math.round(hardware.tokensPerRead(memory, text))));
+    Optional<AuditHardware.Machine> reference = hardware.fromDisk(model, text, prices.gpuCost);
+    reference.ifPresentOrElse(
+        machine -> addCoverage(prefix + "disk_", text, machine),
+        () -> notes.put(prefix + "disk", "not possible: one layer and the text fit neither GPU"));
+    addCoverage(prefix + "vllm_", text, hardware.inMemory(model, text));
+    long dollars =
+        reference
+            .map(machine -> new ModelCoverage(text, machine, sizes.getFirst(), prices.oracleCost))
+            .map(coverage -> Math.round(coverage.breakEven().orElse(0)))
+            .orElse(0L);
+    results.goal(
+        new BenchReport.Goal(
+            prefix + "break_even",
+            dollars,
+            GOAL_DOLLARS,
+            "dollars a day",
+            dollars > 0 && dollars <= GOAL_DOLLARS));
   }
 
-  private void addCoverage(String prefix, LargeModel model, AuditHardware.Machine machine) {
+  private void addCoverage(String prefix, AuditedText text, AuditHardware.Machine machine) {
     results.figure(prefix + "gpus", machine.gpus());
     results.figure(prefix + "machine_cost_cents", cents(machine.cost()));
     results.figure(prefix + "tokens_per_s", Math.round(machine.tokensPerS()));
     for (int oracles : sizes) {
-      var coverage = new ModelCoverage(model, machine, oracles, prices.oracleCost);
+      var coverage = new ModelCoverage(text, machine, oracles, prices.oracleCost);
       results.figure(prefix + "price_min_microdollars", Math.round(1e6 * coverage.priceMin()));
+      results.figure(
+          prefix + "price_min_percent", Math.round(100 * coverage.priceMin() / text.price()));
+      results.figure(prefix + "fee_min_bps", Math.round(1e4 * coverage.feeMin()));
       results.figure(
           prefix + "n" + oracles + "_break_even_dollars",
           Math.round(coverage.breakEven().orElse(0)));

@@ -7,6 +7,7 @@ package network.assay.testchain.bench.economics;
  * @param bytesPerParameter as published: 2 for BF16, 1 for FP8
  * @param price dollars for a million sold tokens, input and output together
  * @param hiddenSize the width of a token's hidden state
+ * @param attentionWidth the width of all query heads together
  */
 record LargeModel(
     int billions,
@@ -14,7 +15,8 @@ record LargeModel(
     int layers,
     double bytesPerParameter,
     double price,
-    int hiddenSize) {
+    int hiddenSize,
+    int attentionWidth) {
   private static final int VOCABULARY = 150_000;
 
   LargeModel {
@@ -24,17 +26,19 @@ record LargeModel(
         && bytesPerParameter > 0
         && price > 0
         && hiddenSize > 0
+        && attentionWidth > 0
         && embeddings(hiddenSize) < billions * 1e9)) {
       throw new IllegalArgumentException(
           "Use values above 0, and no more active or embedding parameters than there are in all.");
     }
   }
 
-  /** Parses the six values in their order, joined by colons. */
+  /** Parses the values in their order, joined by colons. The last defaults to the one before. */
   static LargeModel parse(String text) {
     String[] parts = text.split(":", -1);
-    if (parts.length != 6) {
-      throw new IllegalArgumentException("Use six values, such as 30:3:48:2:0.1:2048.");
+    if (parts.length != 6 && parts.length != 7) {
+      throw new IllegalArgumentException(
+          "Use six or seven values, such as 30:3:48:2:0.1:2048:4096.");
     }
     return new LargeModel(
         Integer.parseInt(parts[0]),
@@ -42,7 +46,8 @@ record LargeModel(
         Integer.parseInt(parts[2]),
         Double.parseDouble(parts[3]),
         Double.parseDouble(parts[4]),
-        Integer.parseInt(parts[5]));
+        Integer.parseInt(parts[5]),
+        Integer.parseInt(parts[parts.length - 1]));
   }
 
   double weightsGb() {
@@ -60,6 +65,11 @@ record LargeModel(
 
   double layerParameters() {
     return (billions * 1e9 - embeddingParameters()) / layers;
+  }
+
+  /** A token's query meets, on average, the keys and the values of half of its text. */
+  double attentionTeraflopPerToken(double textTokens) {
+    return 2.0 * layers * attentionWidth * textTokens / 1e12;
   }
 
   /** One multiplication and one addition for each active parameter, in one pass. */

@@ -12,7 +12,7 @@ import network.assay.contracts.protocol.inference.AuditSampling;
  * @param oracleCost dollars a day for each oracle, besides those machines
  */
 record ModelCoverage(
-    LargeModel model, AuditHardware.Machine machine, int oracles, double oracleCost) {
+    AuditedText text, AuditHardware.Machine machine, int oracles, double oracleCost) {
   private static final double FEE =
       InferenceParams.defaults(MarketParams.testnet(), 4).feesOrDefaults().oracleBps() / 1e4;
   private static final double SAMPLE = AuditSampling.BASE_RATE_PPM / 1e6;
@@ -20,12 +20,17 @@ record ModelCoverage(
 
   /** The dollars of daily sales whose sample keeps one machine of each oracle busy. */
   double salesMax() {
-    return machine.tokensPerS() * DAY_S * oracles / SAMPLE * model.price() / 1e6;
+    return machine.tokensPerS() * DAY_S * oracles / SAMPLE * text.price() / 1e6;
   }
 
   /** The dollars for a million tokens below which even a busy machine earns less than it costs. */
   double priceMin() {
-    return model.price() * machine.cost() / busyIncome();
+    return text.price() * machine.cost() / busyIncome();
+  }
+
+  /** The oracles' share of the price below which the same holds. */
+  double feeMin() {
+    return FEE * machine.cost() / busyIncome();
   }
 
   /** The lowest daily sales in dollars that cover every oracle's cost. Empty if none do. */

@@ -10,25 +10,33 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ModelCoverageTest {
   private static final LargeModel LARGE = LargeModel.parse("700:40:78:1:1:6144");
+  private static final AuditedText CHAT = new AuditedText(2_000, 1);
   private final AuditHardware hardware = new AuditHardware();
 
   @Test
-  void aReferenceServerMakesTwo32BitPassesAndWaitsForItsDisk() {
+  void aReferenceServerMakesTwo32BitPassesUnpacksExpertsAndWaitsForItsDisk() {
     AuditHardware.Machine machine =
-        hardware.fromDisk(LargeModel.parse("120:12:46:2:0.3:4096"), 8).orElseThrow();
-
-    // 63.535 GB stay free, which hold 242,368 tokens in both precisions.
+        hardware.fromDisk(LargeModel.parse("120:12:46:2:0.3:4096"), CHAT, 8).orElseThrow();
+    // 6.826 GB are left for texts, which hold 18 chats in both precisions.
+    double computeS = (24e9 + 2.0 * 46 * 4_096 * 2_000) / 40e12;
     assertThat(1 / machine.tokensPerS())
-        .isCloseTo(2 * 1.25 * 24e9 / 60e12 + 240.0 / 7 / 242_368, within(1e-9));
-    assertThat(machine.cost()).isCloseTo(40 + 0.24 * 3.3, within(1e-9));
+        .isCloseTo(2 * (computeS + 108.0 * 13 / 900 / 4_096) + 240.0 / 7 / 36_000, within(1e-9));
+    assertThat(machine.cost()).isCloseTo(8 + 0.24 * 3.3, within(1e-9));
   }
 
   @Test
-  void aReferenceServerNeedsTenBytesForALayersParameterAndSixForTheEmbeddings() {
+  void packedExpertsLetTheLargestModelFitTheLargeGpu() {
     assertThat(ReferenceMemory.neededBytes(LARGE))
-        .isCloseTo(10 * 8.9507e9 + 6 * 1.8432e9, within(1e6));
-    assertThat(hardware.fromDisk(LARGE, 8)).isEmpty();
-    assertThat(hardware.inMemory(LARGE).gpus()).isEqualTo(10);
+        .isCloseTo(8.9507e9 * (40 * 6 + 660) / 700 + 6 * 1.8432e9, within(1e6));
+    assertThat(hardware.memory(LARGE, CHAT).orElseThrow().gpuGb()).isEqualTo(96);
+    assertThat(hardware.inMemory(LARGE, CHAT).gpus()).isEqualTo(10);
+  }
+
+  @Test
+  void attentionIsMostOfALongTextsWork() {
+    LargeModel model = LargeModel.parse("30:3:48:2:0.1:2048:4096");
+    assertThat(hardware.inMemory(model, new AuditedText(100_000, 1)).tokensPerS())
+        .isCloseTo(200e12 / 6e9 / 7.5536, within(1.0));
   }
 
   @Test
@@ -39,10 +47,11 @@ class ModelCoverageTest {
         .isCloseTo(80 * (2 + 3 * 143.2), within(1e-6));
     assertThat(coverage(288).breakEven()).isEmpty();
     assertThat(coverage(288).priceMin()).isCloseTo(2, within(1e-9));
+    assertThat(coverage(288).feeMin()).isCloseTo(0.1, within(1e-9));
   }
 
   private static ModelCoverage coverage(double machineCost) {
-    return new ModelCoverage(LARGE, new AuditHardware.Machine(1, machineCost, 1_000), 4, 2);
+    return new ModelCoverage(CHAT, new AuditHardware.Machine(1, machineCost, 1_000), 4, 2);
   }
 
   @ParameterizedTest

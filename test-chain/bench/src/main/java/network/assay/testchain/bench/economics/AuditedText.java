@@ -1,0 +1,25 @@
+package network.assay.testchain.bench.economics;
+
+/**
+ * What one audit evaluates.
+ *
+ * @param price the dollars of sales that a million such tokens stand for
+ */
+record AuditedText(double tokens, double price) {
+  /**
+   * With 98,000 cached tokens, 2,000 new ones and an answer of 500, at $0.30 and $1.20 a million.
+   */
+  private static final double TURN_DOLLARS = 0.0041;
+
+  private static final int TURN_TOKENS = 2_500;
+  private static final int PROMPT_TOKENS = 100_000;
+
+  /**
+   * A run of a coding agent's turns is audited as its last text. Its middle turn has the usual
+   * prompt.
+   */
+  static AuditedText ofCodingAgent(int turns) {
+    double tokens = PROMPT_TOKENS + TURN_TOKENS * turns / 2.0;
+    return new AuditedText(tokens, 1e6 * turns * TURN_DOLLARS / tokens);
+  }
+}
