@@ -28,6 +28,7 @@ import network.assay.contracts.protocol.inference.InferenceReceiptCheck;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.support.PrintableText;
+import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -38,11 +39,12 @@ import network.assay.oracle.verify.receipt.ReceiptVerdict.Check;
 
 /** What {@code assay verify} finds in an inference receipt, and how it says so. */
 final class InferenceVerdict {
-  private static final Pattern PLAIN_TEXT = Pattern.compile("[\\w ,-]{1,200}");
+  private static final Pattern PLAIN_TEXT = Pattern.compile("(?!.*\\. )[\\w ,./@-]{1,600}");
 
   private final InferenceReceipt receipt;
   private Optional<String> rulesOut = Optional.empty();
   private Optional<RatioLimits> limits = Optional.empty();
+  private boolean checksPrecision = true;
   private ReducedSetups reduced = ReducedSetups.NONE;
   private final List<Check> checks = new ArrayList<>();
   private Optional<String> doubt = Optional.empty();
@@ -201,6 +203,8 @@ final class InferenceVerdict {
     rulesOut = facts.rulesOut().filter(_ -> receipt.audit().ratios().isEmpty());
     limits = facts.model().flatMap(RatioLimits::of);
     reduced = facts.model().map(ReducedSetups::of).orElse(ReducedSetups.NONE);
+    checksPrecision =
+        facts.model().map(AuditMethod::of).orElse(AuditMethod.RELEASED).checksPrecision();
     refunded = facts.failed();
     if (refunded) {
       audit = Optional.of(AuditState.FAILED);
@@ -341,7 +345,7 @@ final class InferenceVerdict {
 
   /** The consumer wrote the name, so only one that a manifest could have is shown. */
   private Optional<String> modelName() {
-    return receipt.modelName().filter(name -> name.matches("[\\w./-]{1,200}"));
+    return receipt.modelName().filter(name -> name.matches("[\\w./-]{1,600}"));
   }
 
   private Instant requestedAt() {
@@ -366,6 +370,9 @@ final class InferenceVerdict {
     out.put("audit", auditSentence());
     audit.ifPresent(state -> out.put("auditResult", state.jsonName()));
     rulesOut.ifPresent(text -> out.put("rulesOut", text));
+    if (!checksPrecision) {
+      out.put("precisionChecked", false);
+    }
     ratio().ifPresent(reading -> out.put("ratio", ratioJson(reading)));
     out.put("textChecked", checkedText());
     out.put("trust", trust());
@@ -400,6 +407,9 @@ final class InferenceVerdict {
     out.println(trust());
     out.println(auditSentence());
     ratio().ifPresent(reading -> out.println(reading.describe()));
+    if (!checksPrecision && ratio().isEmpty()) {
+      out.println(AuditMethod.UNCHECKED);
+    }
     rulesOut.ifPresent(text ->
         out.println("By its lister's calibration, an audit of this model rules out " + text + "."));
     out.println(

@@ -6,11 +6,15 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.models.hub.Hub;
+import network.assay.oracle.models.listing.CheckpointListing;
 import network.assay.oracle.models.listing.EngineSetup;
 import network.assay.oracle.models.listing.ListingOptions;
 import network.assay.oracle.models.listing.PublishedFiles;
+import network.assay.oracle.models.store.ModelStore;
 import network.assay.oracle.models.vllm.VllmProcess;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -25,6 +29,28 @@ public record DevnetCheckpoint(Manifest manifest, VllmProcess engine) implements
   public static ListingOptions options() {
     ListingOptions usual = ListingOptions.defaults();
     return usual.program().isPresent() ? usual : usual.running(cpuProgram());
+  }
+
+  /** Calibrates a model as a checkpoint for text, which a reference server can audit. */
+  public static Manifest withRatios(String source, Progress progress) {
+    CheckpointListing listing = ModelStore.standard().checkpoints();
+    try {
+      boolean readsImages =
+          PublishedFiles.of(listing.hub(), source, progress::say)
+              .config()
+              .json()
+              .has("vision_config");
+      Manifest manifest =
+          listing
+              .calibrate(source, readsImages ? options().forTextOnly() : options(), progress::say)
+              .manifest();
+      if (RatioLimits.of(manifest).isEmpty()) {
+        throw new DevnetException("The calibration of " + source + " has no ratio limits.");
+      }
+      return manifest;
+    } catch (ModelException e) {
+      throw new DevnetException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /** A CPU without BF16 instructions is eight times as fast in 32 bits. */
@@ -58,7 +84,11 @@ public record DevnetCheckpoint(Manifest manifest, VllmProcess engine) implements
     progress.say("Starting vLLM for %s with %s.".formatted(manifest.name(), setup.name()));
     return new DevnetCheckpoint(
         manifest,
-        setup.start(options(), files, folder, Math.min(CONTEXT_TOKENS, manifest.contextTokens())));
+        setup.start(
+            manifest.modelKind().readsImages() ? options() : options().forTextOnly(),
+            files,
+            folder,
+            Math.min(CONTEXT_TOKENS, manifest.contextTokens())));
   }
 
   public ChatServing.Vllm server() {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.agent.runtime.container.Sandboxes;
 import network.assay.contracts.client.assay.MarketParams;
@@ -115,6 +116,11 @@ final class DevnetCommands implements Runnable {
               description =
                   "Also sell this hub model. One that needs vLLM is served on the CPU unless vllm is on the PATH; the first run then installs 12 GB and calibrates it.")
           Optional<String> model,
+      @Option(
+              names = "--ratios",
+              description =
+                  "Sell --model as a checkpoint for text, and audit it by the ratio. The oracles share one reference server.")
+          boolean ratios,
       @Option(names = "--json", description = "Print the result as JSON.") boolean json)
       throws IOException, InterruptedException {
     Path folder = where.path();
@@ -173,8 +179,10 @@ final class DevnetCommands implements Runnable {
     }
     if (model.isPresent()) {
       // A model that cannot be listed then leaves no network behind.
-      var _ = HubModels.manifest(model.get(), progress);
-      more.addAll(List.of("--model", model.get()));
+      var _ = manifestOf(model.get(), ratios, progress);
+      more.addAll(List.of("--model", model.get(), "--ratios=" + ratios));
+    } else if (ratios) {
+      throw new DevnetException("--ratios needs --model.");
     }
     Process process = spawn(folder, more);
     ServeProcess.write(folder, process.toHandle());
@@ -252,7 +260,8 @@ final class DevnetCommands implements Runnable {
       @Option(names = "--clusters") boolean clusters,
       @Option(names = "--simulated-tee") boolean simulatedTee,
       @Option(names = "--program") @Nullable List<Path> programs,
-      @Option(names = "--model") Optional<String> model)
+      @Option(names = "--model") Optional<String> model,
+      @Option(names = "--ratios") boolean ratios)
       throws Exception {
     Path folder = where.path();
     DevnetLogging.to(new DevnetLayout(folder).log());
@@ -276,7 +285,7 @@ final class DevnetCommands implements Runnable {
             .map(name -> HubModels.ifAvailable(name, progress))
             .toList();
     TestChain.Kind kind = TestChain.Kind.parse(chain);
-    Optional<Manifest> chosen = model.map(name -> HubModels.manifest(name, progress));
+    Optional<Manifest> chosen = model.map(name -> manifestOf(name, ratios, progress));
     try (DevnetCheckpoint checkpoint =
             chosen
                 .filter(each -> each.modelKind().needsOwnEngine())
@@ -300,7 +309,12 @@ final class DevnetCommands implements Runnable {
         var _ = programs == null ? null : DevnetPrograms.start(devnet, programs)) {
       if (checkpoint != null) {
         devnet.shareAuditors();
-        checkpoint.attachToOracles(devnet);
+        if (ratios) {
+          IntStream.range(0, devnet.oracleCount())
+              .forEach(index -> checkpoint.nameToOracle(devnet, index));
+        } else {
+          checkpoint.attachToOracles(devnet);
+        }
         checkpoint.attachToProvider(devnet, "one");
       }
       if (services) {
@@ -470,5 +484,17 @@ final class DevnetCommands implements Runnable {
       throw new DevnetException(
           "A process still writes to " + e.getFile() + ". Stop it, and delete " + folder + ".", e);
     }
+  }
+
+  private static Manifest manifestOf(String model, boolean ratios, Progress progress) {
+    if (ratios && model.equals(HubModels.CHAT)) {
+      throw new DevnetException(
+          "Every development network sells "
+              + model
+              + " on llama.cpp. Choose another model for --ratios.");
+    }
+    return ratios
+        ? DevnetCheckpoint.withRatios(model, progress)
+        : HubModels.manifest(model, progress);
   }
 }

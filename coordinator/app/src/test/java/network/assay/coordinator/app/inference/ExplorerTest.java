@@ -16,10 +16,12 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.wire.AuditedModels;
+import network.assay.coordinator.app.explorer.MeanRatio;
 import network.assay.coordinator.app.figures.History;
 import network.assay.coordinator.app.flow.FakeChain;
 import network.assay.coordinator.app.inference.InferenceRig.Reply;
 import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelKind;
 import network.assay.oracle.inference.manifest.RatioLimits;
@@ -119,7 +121,7 @@ class ExplorerTest extends RigTest {
   @ParameterizedTest
   @CsvSource({"2, false", "3, true"})
   void offersAndPagesSayWhetherPrecisionIsEnforced(int drawingOracles, boolean enforced) {
-    Bytes32 model = offerCheckpointAtFull();
+    Bytes32 model = offerCheckpointAtFull("acme/full", Map.of());
     var draws = AuditedModels.newBuilder().addDrawsPenalties(ByteString.copyFrom(model.toArray()));
     rig.oracles.subList(0, drawingOracles).forEach(oracle -> oracle.questions = draws.build());
     rig.module.refreshOffers();
@@ -132,11 +134,21 @@ class ExplorerTest extends RigTest {
         .allMatch(caveat -> pages.contains(caveat) != enforced);
   }
 
-  private Bytes32 offerCheckpointAtFull() {
+  @Test
+  void offersAndPagesSayThatOneAuditDoesNotCheckPrecision() {
+    Bytes32 model =
+        offerCheckpointAtFull("acme/near", Map.of(AuditMethod.CHECKS_PRECISION, "false"));
+    assertThat(rig.get("/v1/inference/offers").json().at("/offers/0/precisionChecked"))
+        .hasToString("false");
+    assertThat(open("/market").raw().body()).contains("not checked by one audit");
+    assertThat(open("/explorer/models/" + model).raw().body()).contains(AuditMethod.UNCHECKED);
+  }
+
+  private Bytes32 offerCheckpointAtFull(String name, Map<String, String> calibration) {
     Manifest.Source source = EchoWorkload.MODEL.manifest().source();
     var manifest =
         new Manifest(
-            "acme/full", "checkpoint", "fp8", 128, source, Map.of(), Map.of(), Map.of(), Map.of());
+            name, "checkpoint", "fp8", 128, source, Map.of(), Map.of(), Map.of(), calibration);
     Bytes32 id = Keccak.hashUtf8(manifest.name());
     rig.market.listed = List.of(new ListedModel(id, Address.ZERO, manifest));
     var _ = rig.module.models().reread();
@@ -184,6 +196,19 @@ class ExplorerTest extends RigTest {
       assertThat(open("/explorer/accounts/" + provider).raw().body())
           .containsSubsequence(
               "Precision", EchoWorkload.NAME, ">full<", ">1.60<", "tag bad", ">3.00<", ">1.04<");
+      // The coordinator keeps its figures for five seconds.
+      Awaitility.await()
+          .atMost(InferenceRig.TIMEOUT)
+          .untilAsserted(() ->
+              assertThat(open("/explorer/models/" + EchoWorkload.MODEL.id()).raw().body())
+                  .containsSubsequence(
+                      "across answers",
+                      ">0.98<",
+                      ">8.50<",
+                      provider.hex(),
+                      ">2.02<",
+                      "needs 10 answers"));
+      assertThat(new MeanRatio(provider, "full", 100, 1, 0.5).interval()).isEqualTo("0.89 to 1.11");
       assertThat(open("/verify").raw().body())
           .containsSubsequence(
               EchoWorkload.MODEL.id().hex(),
@@ -214,7 +239,13 @@ class ExplorerTest extends RigTest {
             old.files(),
             old.settings(),
             new RatioLimits(0.1, 1.6, 5.5, true).toBands(),
-            Map.of(ReducedSetups.ENTRY, "FP8 weights")),
+            Map.of(
+                ReducedSetups.ENTRY,
+                "FP8 weights",
+                AuditMethod.HONEST_RATIO,
+                "0.98",
+                AuditMethod.CHEAPER_RATIO,
+                "8.50")),
         true);
   }
 

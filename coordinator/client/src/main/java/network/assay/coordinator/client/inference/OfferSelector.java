@@ -359,7 +359,9 @@ final class OfferSelector {
   private Listed withLoad(ModelOffer offer, JsonNode entry) {
     long freeSlots = entry.path("freeSlots").asInt(Integer.MAX_VALUE);
     long taken = offer.slots() - freeSlots - router.figures(offer.target()).running();
-    boolean isUnenforced = !entry.path("precisionEnforced").asBoolean(true);
+    boolean isUnenforced =
+        !entry.path("precisionEnforced").asBoolean(true)
+            || !entry.path("precisionChecked").asBoolean(true);
     return new Listed(offer, Math.clamp(taken, 0, offer.slots()), false, isUnenforced);
   }
 

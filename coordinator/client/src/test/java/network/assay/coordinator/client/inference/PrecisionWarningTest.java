@@ -13,18 +13,20 @@ import tools.jackson.databind.node.ObjectNode;
 
 class PrecisionWarningTest {
   @ParameterizedTest
-  @CsvSource({"false, 1", "true, 0"})
-  void unenforcedPrecisionIsReportedOnce(boolean enforced, int count, @TempDir Path folder)
-      throws IOException {
+  @CsvSource({
+    "precisionEnforced, false, 1",
+    "precisionEnforced, true, 0",
+    "precisionChecked, false, 1"
+  })
+  void unenforcedPrecisionIsReportedOnce(
+      String field, boolean enforced, int count, @TempDir Path folder) throws IOException {
     List<String> warnings = new CopyOnWriteArrayList<>();
     ApiRequest request = ApiRequest.of(EchoWorkload.ROUTE, "{\"model\":\"acme/echo\"}");
     try (var market = new FakeCoordinator();
         InferenceClient client = market.client(folder).warnings(warnings::add).open()) {
       market.listingEdit =
           listing ->
-              listing
-                  .path("offers")
-                  .forEach(offer -> ((ObjectNode) offer).put("precisionEnforced", enforced));
+              listing.path("offers").forEach(offer -> ((ObjectNode) offer).put(field, enforced));
       client.complete(request);
       client.complete(request);
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.models.checkpoint.ServeCommand;
 import network.assay.oracle.models.vllm.VllmProcess;
@@ -24,6 +25,7 @@ public final class ModelServer {
   private final ServerSettings settings;
   private final String url;
   private final Path log;
+  private volatile Map<String, String> variables = Map.of();
   private final Predicate<String> answers;
   private @Nullable VllmProcess child;
 
@@ -42,10 +44,17 @@ public final class ModelServer {
     this.answers = answers;
   }
 
+  /** Gives a child process the variables that this model needs. */
+  public ModelServer serving(Manifest model) {
+    variables = ServeCommand.exactVariables(model);
+    return this;
+  }
+
   /** Returns once the server answers. Call {@link #stop} afterwards, also if this throws. */
   public void start(List<String> cards) throws InterruptedException {
     if (settings.isChild()) {
       Map<String, String> environment = new HashMap<>(ServeCommand.LOOPBACK);
+      environment.putAll(variables);
       environment.put("CUDA_VISIBLE_DEVICES", String.join(",", cards));
       child = VllmProcess.start(settings.command(), URI.create(url).getPort(), environment, log);
       return;

@@ -71,7 +71,7 @@ public record EngineChecks(
     progress.accept("Starting the server of " + manifest.name() + ".");
     try {
       try {
-        server.start(cards);
+        server.serving(manifest).start(cards);
         return test(manifest, chat);
       } finally {
         server.stop();

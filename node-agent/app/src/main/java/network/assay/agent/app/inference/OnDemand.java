@@ -54,7 +54,8 @@ final class OnDemand implements AutoCloseable {
     Optional<ModelServer> server =
         placement
             .server()
-            .map(each -> all.gpus().server(each, options.chat().vllm().orElseThrow().url()));
+            .map(each -> all.gpus().server(each, options.chat().vllm().orElseThrow().url()))
+            .map(each -> each.serving(model.listing().manifest()));
     SwappedEngine engine = new SwappedEngine(options, opener, server);
     Runnable loaded =
         () -> {

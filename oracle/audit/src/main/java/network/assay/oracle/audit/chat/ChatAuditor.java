@@ -60,6 +60,11 @@ public final class ChatAuditor implements Auditor, NextTokens.Source {
   }
 
   @Override
+  public Device device() {
+    return new Device("llama.cpp", "");
+  }
+
+  @Override
   public RequestCodec codec() {
     return codec;
   }

@@ -23,6 +23,7 @@ import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.chat.Transcript;
 import network.assay.oracle.inference.chat.request.CheckpointRequest;
+import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -42,9 +43,11 @@ import network.assay.oracle.models.llama.LogitDistance;
 import network.assay.oracle.models.llama.Prediction;
 import network.assay.oracle.models.reference.ReferenceServer;
 import network.assay.oracle.models.vllm.EnginePrompt;
+import network.assay.oracle.models.vllm.PassPrecision;
 import network.assay.oracle.models.vllm.Renderer;
 import network.assay.oracle.models.vllm.TokenEngine;
 import network.assay.oracle.verify.Finding;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
@@ -73,6 +76,7 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
   private final Optional<RatioJudge> ratios;
   private final Optional<ReferenceServer> ownServer;
   private long testedAtNs;
+  private volatile Device device = new Device("vLLM", "");
 
   /** Returns only if the renderer is the manifest's, and the engine gives its reference logits. */
   public CheckpointAuditor(LocalModel model, ChatServing.Vllm server, Consumer<String> progress) {
@@ -136,7 +140,16 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
     if (found.rows().stream().allMatch(row -> areProbabilities(row.top()))) {
       throw new ModelException("vLLM reports log probabilities, but audits need logits.");
     }
+    if (isReference()) {
+      JsonNode state = engine.referenceState();
+      device = new Device(state.path("device").asString(""), state.path("unused_gpu").asString(""));
+    }
     testedAtNs = System.nanoTime();
+  }
+
+  @Override
+  public Device device() {
+    return device;
   }
 
   private static boolean areProbabilities(TopLogits top) {
@@ -278,7 +291,11 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
    */
   private Judge.Result byRatio(RatioJudge judge, Call call, Transcript transcript) {
     TokenEngine.Passes passes =
-        engine.bothPasses(codec.enginePrompt(call), transcript.answer(), Prediction.TOKENS);
+        engine.bothPasses(
+            codec.enginePrompt(call),
+            transcript.answer(),
+            Prediction.TOKENS,
+            PassPrecision.yardstickOf(AuditMethod.of(manifest)));
     Deviations deviations = deviations(call, transcript, passes.exact());
     RatioJudge.Shares shares = judge.measure(deviations, passes.noise());
     return new Judge.Result(

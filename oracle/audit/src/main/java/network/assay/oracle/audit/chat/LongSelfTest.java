@@ -9,6 +9,7 @@ import network.assay.oracle.models.checkpoint.LongSample;
 import network.assay.oracle.models.checkpoint.RenderingCodec;
 import network.assay.oracle.models.llama.LogitDistance;
 import network.assay.oracle.models.llama.Prediction;
+import network.assay.oracle.models.vllm.PassPrecision;
 import network.assay.oracle.models.vllm.TokenEngine;
 
 /**
@@ -29,7 +30,10 @@ final class LongSelfTest {
     LongSample sample = LongSample.of(manifest);
     TokenEngine.Passes passes =
         server.bothPasses(
-            codec.enginePrompt(sample.call()), sample.sample().answer(), Prediction.TOKENS);
+            codec.enginePrompt(sample.call()),
+            sample.sample().answer(),
+            Prediction.TOKENS,
+            PassPrecision.yardstickOf(limits.method()));
     require(sample, limits, passes);
   }
 
@@ -49,7 +53,7 @@ final class LongSelfTest {
       throw new ModelException(
           String.format(
               Locale.ROOT,
-              "The reference server's BF16 pass has a noise of %.3f, but the calibration's had %.3f. They may differ by a factor of %.1f.",
+              "The reference server's rounded pass has a noise of %.3f, but the calibration's had %.3f. They may differ by a factor of %.1f.",
               noise,
               sample.noise(),
               NOISE_FACTOR_MAX));

@@ -1,5 +1,6 @@
 package network.assay.oracle.audit.chat;
 
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import network.assay.contracts.protocol.inference.InferenceTier;
@@ -34,13 +35,15 @@ public final class RatioJudge {
    * @param second of the limit beyond which an answer is wrong
    * @param sampling of the sampling limit for an engine of this ratio
    * @param samplingAtFull of the sampling limit for an engine of the tier {@code full}
+   * @param meanMargin in logits, with at most 1 for a token; only benchmarks read it
    */
   public record Shares(
       Optional<Assessment.Ratio> ratio,
       double first,
       double second,
       double sampling,
-      double samplingAtFull) {
+      double samplingAtFull,
+      double meanMargin) {
     String text() {
       return String.format(
           Locale.ROOT,
@@ -62,7 +65,7 @@ public final class RatioJudge {
         Math.max(1, manifest.band(RatioLimits.EXCESS)));
   }
 
-  RatioJudge(RatioLimits limits, Bands bands, double excessMax) {
+  public RatioJudge(RatioLimits limits, Bands bands, double excessMax) {
     this.limits = limits;
     this.bands = bands;
     this.excessMax = excessMax;
@@ -88,7 +91,11 @@ public final class RatioJudge {
         yardstick.largestExcess(distances, limits.full()) / excessMax / lengthFactor,
         bands.scoreDistances(forSecond).ratio() / lengthFactor,
         samplingShare(deviations, yardstick, engineFactor(ratio)),
-        samplingShare(deviations, yardstick, 1));
+        samplingShare(deviations, yardstick, 1),
+        Arrays.stream(deviations.margins())
+            .map(margin -> Math.clamp(margin, 0, 1))
+            .average()
+            .orElse(0));
   }
 
   /** An honest answer's largest running sum grows with the logarithm of its length. */
@@ -118,7 +125,7 @@ public final class RatioJudge {
    * @param isSteered whether the consumer could choose the answer's tokens. With the provider's own
    *     engine, it could pick the unluckiest at each position, so the first limit does not apply.
    */
-  Finding decide(Shares shares, InferenceTier tier, boolean isSteered) {
+  public Finding decide(Shares shares, InferenceTier tier, boolean isSteered) {
     if (shares.second() > 1 || shares.sampling() > 1) {
       String reason = shares.second() > 1 ? Judge.WRONG_LOGITS : Judge.WRONG_SAMPLING;
       return Finding.rejected(reason, shares.text(), "at most 100 %");

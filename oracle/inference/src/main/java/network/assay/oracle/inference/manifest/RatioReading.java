@@ -53,19 +53,27 @@ public record RatioReading(
       return Optional.empty();
     }
     RatioLimits known = limits.get();
+    String controls = known.method().ruledOut().text();
+    if (controls.isEmpty() && !known.method().checksPrecision()) {
+      return Optional.empty();
+    }
+    String wrong = controls.isEmpty() ? FOUR_BITS : "the measured controls (" + controls + ")";
     boolean isMeasured = known.hasReducedTier() && !reduced.names().isEmpty();
     if (isMeasured && value() <= known.full() && ratio.tokens() >= TOKENS_FOR_8_BITS) {
-      return Optional.of(FOUR_BITS + ", and the measured set-ups (" + reduced.text() + ")");
+      return Optional.of(wrong + ", and the measured set-ups (" + reduced.text() + ")");
     }
-    return Optional.of(FOUR_BITS)
-        .filter(_ -> value() <= known.reduced() && ratio.tokens() >= TOKENS_FOR_4_BITS);
+    // Named controls may lie near, and calibration compares them only over this many tokens.
+    int tokensMin = controls.isEmpty() ? TOKENS_FOR_4_BITS : TOKENS_FOR_8_BITS;
+    return Optional.of(wrong)
+        .filter(_ -> value() <= known.reduced() && ratio.tokens() >= tokensMin);
   }
 
   /** The measurement, and what follows from it. */
   public String describe() {
+    boolean isFp8 = limits.filter(known -> known.method().hasFp8Yardstick()).isPresent();
     String measured =
-        "Over %d tokens, the answer's rounding error was %s times that of an oracle's own 16-bit run."
-            .formatted(ratio.tokens(), format(value()));
+        "Over %d tokens, the answer's rounding error was %s times that of an oracle's own %s run."
+            .formatted(ratio.tokens(), format(value()), isFp8 ? "FP8" : "16-bit");
     return measured
         + " "
         + limits
@@ -74,7 +82,11 @@ public record RatioReading(
   }
 
   private String conclusion(RatioLimits known) {
-    String limit = "The limit of its tier is " + format(known.of(tier)) + ".";
+    String limit =
+        "The limit of its tier is "
+            + format(known.of(tier))
+            + "."
+            + (known.method().checksPrecision() ? "" : " " + AuditMethod.UNCHECKED);
     if (passed) {
       return limit
           + " "

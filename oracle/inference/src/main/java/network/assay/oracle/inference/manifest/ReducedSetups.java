@@ -12,7 +12,7 @@ public record ReducedSetups(List<String> names) {
   public static final String ENTRY = "reducedSetups";
 
   private static final String SEPARATOR = "; ";
-  private static final Pattern PLAIN_NAME = Pattern.compile("\\w[\\w .,+=-]{0,99}");
+  private static final Pattern PLAIN_NAME = Pattern.compile("\\w[\\w .,+=/@-]{0,99}");
   private static final int NAMES_MAX = 6;
 
   public static final ReducedSetups NONE = new ReducedSetups(List.of());
@@ -23,8 +23,11 @@ public record ReducedSetups(List<String> names) {
   }
 
   public static ReducedSetups of(Manifest manifest) {
-    return new ReducedSetups(
-        List.of(manifest.calibration().getOrDefault(ENTRY, "").split(SEPARATOR, -1)));
+    return parse(manifest.calibration().getOrDefault(ENTRY, ""));
+  }
+
+  static ReducedSetups parse(String text) {
+    return new ReducedSetups(List.of(text.split(SEPARATOR, -1)));
   }
 
   /** The entry's value. Empty if there are no names. */

@@ -6,6 +6,18 @@ import network.assay.oracle.verify.Finding;
 
 /** Re-runs responses for an oracle. Thread-safe. */
 public interface Auditor extends AutoCloseable {
+  /**
+   * What a model is re-run on.
+   *
+   * @param problem why a GPU of this machine is not used; usually empty
+   */
+  record Device(String name, String problem) {}
+
+  /** As of the engine's last test. It does not block. */
+  default Device device() {
+    return new Device("cpu", "");
+  }
+
   /** The codec of the same model; it is closed with the auditor. */
   RequestCodec codec();
 

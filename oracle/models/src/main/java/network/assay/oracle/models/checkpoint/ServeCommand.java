@@ -54,6 +54,8 @@ public final class ServeCommand {
    */
   private static final Pattern DEEPSEEK_V41 = Pattern.compile("(?i)deepseek[_-]?v4\\.?1(?!\\d)");
 
+  private static final Pattern DEEPSEEK_V4 = Pattern.compile("(?i)deepseek[_-]?v4");
+
   private ServeCommand() {}
 
   /** The flags that switch off vLLM's approximations for an architecture. */
@@ -61,6 +63,26 @@ public final class ServeCommand {
     return DEEPSEEK_V41.matcher(architecture).find()
         ? List.of("--no-swa-bounded-replay")
         : List.of();
+  }
+
+  /**
+   * DeepGEMM rounds FP8 weights again, to scales that are powers of two, and on Blackwell it has no
+   * other format. DeepSeek V4 is published with such scales.
+   */
+  public static Map<String, String> exactVariables(String architecture, String precision) {
+    boolean mayBeFp8 = precision.matches("fp8|compressed_tensors");
+    return mayBeFp8 && !DEEPSEEK_V4.matcher(architecture).find()
+        ? Map.of("VLLM_USE_DEEP_GEMM", "0")
+        : Map.of();
+  }
+
+  public static Map<String, String> exactVariables(Manifest manifest) {
+    return exactVariables(architectureOf(manifest), manifest.precision());
+  }
+
+  /** A listing of release 0.4.0 does not state its architecture. */
+  private static String architectureOf(Manifest manifest) {
+    return manifest.calibration().getOrDefault(ARCHITECTURE, manifest.source().repository());
   }
 
   public static String forProvider(Manifest manifest) {
@@ -86,11 +108,9 @@ public final class ServeCommand {
   }
 
   private static String command(Manifest manifest, String model, List<String> roleFlags) {
-    // A listing of release 0.4.0 does not state its architecture.
-    String architecture =
-        manifest.calibration().getOrDefault(ARCHITECTURE, manifest.source().repository());
     List<String> variables =
-        LOOPBACK.entrySet().stream()
+        Stream.of(LOOPBACK, exactVariables(manifest))
+            .flatMap(each -> each.entrySet().stream())
             .map(each -> each.getKey() + "=" + each.getValue())
             .sorted()
             .toList();
@@ -99,7 +119,7 @@ public final class ServeCommand {
             List.of("vllm", "serve", model),
             COMMON_FLAGS,
             roleFlags,
-            exactFlags(architecture))
+            exactFlags(architectureOf(manifest)))
         .flatMap(List::stream)
         .collect(Collectors.joining(" "));
   }

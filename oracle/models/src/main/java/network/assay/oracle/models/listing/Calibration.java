@@ -1,5 +1,6 @@
 package network.assay.oracle.models.listing;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.TopLogits;
+import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.manifest.ReducedSetups;
@@ -64,7 +66,11 @@ public record Calibration(
 
   /** Runs each engine in turn, so the machine needs memory for only one. */
   static Calibration measure(
-      CalibrationRuns runs, PublishedFiles files, ListingOptions options, ContextChoice longest) {
+      CalibrationRuns runs,
+      PublishedFiles files,
+      ListingOptions options,
+      ContextChoice longest,
+      Controls more) {
     ModelConfig config = files.config();
     if (!runs.manifest().modelKind().readsImages()) {
       options.contextTokens().ifPresent(ReferenceCalibration::requireContext);
@@ -78,7 +84,7 @@ public record Calibration(
     if (check.obstacle().isEmpty()) {
       Function<ContextChoice, Calibration> calibration =
           context ->
-              new ReferenceCalibration(runs, config, context, check)
+              new ReferenceCalibration(runs, config, context, check, more)
                   .measure(honest, isSmall ? List.of() : lessPrecise);
       Optional<Integer> given = options.contextTokens();
       ContextChoice chosen =
@@ -93,9 +99,10 @@ public record Calibration(
             + check.obstacle().get()
             + " The listing gets only a band, and its oracles need vLLM.");
     if (isSmall && runsInFloat32(runs, honest)) {
-      return onVllm(runs, config, honest, EngineSetup.FLOAT32);
+      return onVllm(runs, config, honest, EngineSetup.FLOAT32, more);
     }
-    return onVllm(runs, config, joined(honest, lessPrecise), EngineSetup.honest("--enforce-eager"));
+    return onVllm(
+        runs, config, joined(honest, lessPrecise), EngineSetup.honest("--enforce-eager"), more);
   }
 
   private static List<EngineSetup> honestSetups(ListingOptions options) {
@@ -131,16 +138,23 @@ public record Calibration(
   }
 
   private static Calibration onVllm(
-      CalibrationRuns runs, ModelConfig config, List<EngineSetup> setups, EngineSetup exactly) {
+      CalibrationRuns runs,
+      ModelConfig config,
+      List<EngineSetup> setups,
+      EngineSetup exactly,
+      Controls more) {
     List<CalibrationRuns.Run> honest = setups.stream().map(runs::generate).toList();
     List<CalibrationRuns.Trace> answers = honest.getFirst().traces();
+    List<EngineSetup> cheaper = new ArrayList<>(List.of(EngineSetup.fewerBits(config)));
+    if (config.experts() > 1) {
+      cheaper.add(EngineSetup.FEWER_EXPERTS);
+    }
+    cheaper.addAll(more.edited(runs));
     // With the reference's arithmetic, a control lies as near as a cheat can get.
     List<CalibrationRuns.Run> controls =
-        (config.experts() > 1
-                ? Stream.of(EngineSetup.fewerBits(config), EngineSetup.FEWER_EXPERTS)
-                : Stream.of(EngineSetup.fewerBits(config)))
-            .map(setup -> runs.evaluate(setup.like(exactly), answers))
-            .toList();
+        joined(
+            cheaper.stream().map(setup -> runs.evaluate(setup.like(exactly), answers)).toList(),
+            more.evaluateCopies(runs, answers));
     CalibrationRuns.Run reference = runs.evaluate(exactly, tracesOf(honest));
     List<CalibrationRuns.Trace> exact = reference.traces();
     return new Calibration(
@@ -214,7 +228,22 @@ public record Calibration(
   }
 
   public double nearestControl() {
-    return controls.stream().mapToDouble(Distances::least).min().orElseThrow();
+    return separation().nearest();
+  }
+
+  Separation separation() {
+    return new Separation(
+        worstHonest(),
+        controls.stream()
+            .map(each -> new Separation.Control(each.engine(), each.least()))
+            .toList());
+  }
+
+  /** Whether one audit tells the model from every cheaper copy that was measured. */
+  public boolean checksPrecision() {
+    return ratios
+        .map(measured -> measured.limits().method().checksPrecision())
+        .orElseGet(() -> separation().isComplete());
   }
 
   /** The geometric mean of the worst honest answer's distance and the nearest control's. */
@@ -223,7 +252,7 @@ public record Calibration(
       throw new ModelException(
           "The honest engines give the reference's own logits, so they do not show how much other hardware differs. Add a set-up with --also, such as --also=\"--dtype float16\".");
     }
-    if (nearestControl() < SEPARATION_MIN * worstHonest()) {
+    if (!separation().allowsListing()) {
       throw new ModelException(
           String.format(
               Locale.ROOT,
@@ -244,7 +273,7 @@ public record Calibration(
     method.putAll(description());
     ratios.ifPresent(measured -> {
       bands.putAll(measured.bands());
-      method.putAll(measured.sample());
+      method.putAll(measured.entries());
       List<String> names =
           measured.reduced().stream().map(RatioCalibration.Ratios::engine).toList();
       method.put(ReducedSetups.ENTRY, new ReducedSetups(names).text());
@@ -260,18 +289,22 @@ public record Calibration(
         summary(honest, Distances::most),
         "controls",
         summary(controls, Distances::least),
+        AuditMethod.CHECKS_PRECISION,
+        Boolean.toString(checksPrecision()),
         Manifest.RULES_OUT,
-        controls.stream().map(this::ruledOut).distinct().collect(Collectors.joining(", and ")),
+        separation().toldApart().stream()
+            .map(this::ruledOut)
+            .distinct()
+            .collect(Collectors.joining(", and ")),
         ReferenceLogits.KEY,
         referenceLogits);
   }
 
   /** Derived from the nearest answer's mean distance, and the limit of the distance check. */
-  private String ruledOut(Distances control) {
+  private String ruledOut(Separation.Control control) {
     double step = Math.min(1, control.least() / band() - 1);
     long tokens = Math.round(Math.ceil(Math.min(6 / step, Math.pow(1.5 / step, 2))));
-    return "%s within about %d tokens"
-        .formatted(control.engine().replaceFirst(".*? with ", ""), tokens);
+    return "%s within about %d tokens".formatted(control.name(), tokens);
   }
 
   private static String summary(List<Distances> engines, ToDoubleFunction<Distances> value) {

@@ -38,6 +38,7 @@ import network.assay.oracle.models.reference.ReferenceServer;
 import network.assay.oracle.models.vllm.EngineCapacity;
 import network.assay.oracle.models.vllm.EnginePrompt;
 import network.assay.oracle.models.vllm.Generation;
+import network.assay.oracle.models.vllm.PassPrecision;
 import network.assay.oracle.models.vllm.Sizing;
 import network.assay.oracle.models.vllm.TokenEngine;
 import network.assay.oracle.models.vllm.VllmProcess;
@@ -97,7 +98,12 @@ final class CalibrationRuns {
   }
 
   /** What the reference server says about this checkpoint on this machine. */
-  record ReferenceCheck(Optional<String> obstacle, boolean hasGpu, int contextTokens) {}
+  record ReferenceCheck(
+      Optional<String> obstacle, boolean hasGpu, int contextTokens, boolean hasFp8Activations) {
+    static ReferenceCheck failed(String obstacle) {
+      return new ReferenceCheck(Optional.of(obstacle), false, 0, false);
+    }
+  }
 
   CalibrationRuns(
       LocalModel model,
@@ -169,6 +175,10 @@ final class CalibrationRuns {
     control.requireEffect(files.get());
   }
 
+  boolean isChangedBy(EngineSetup control) {
+    return control.changes(files.get());
+  }
+
   Run generate(EngineSetup setup) {
     return onVllm(setup, "", contextTokens(), this::generateAll);
   }
@@ -215,13 +225,14 @@ final class CalibrationRuns {
             answers.stream()
                 .gather(
                     Gatherers.mapConcurrent(
-                        PROMPTS_AT_ONCE, trace -> evaluate(engine, trace, false)))
+                        PROMPTS_AT_ONCE, trace -> evaluate(engine, trace, PassPrecision.FLOAT32)))
                 .toList());
   }
 
-  /** The traces of a reference server: first those in 32 bits, then those in BF16. */
-  Run evaluateOnReference(EngineSetup setup, List<Trace> exactly, List<Trace> inBfloat16) {
-    List<Trace> all = Stream.concat(exactly.stream(), inBfloat16.stream()).toList();
+  /** The traces of a reference server: first those in 32 bits, then the rounded ones. */
+  Run evaluateOnReference(
+      EngineSetup setup, List<Trace> exactly, List<Trace> rounded, PassPrecision precision) {
+    List<Trace> all = Stream.concat(exactly.stream(), rounded.stream()).toList();
     Function<TokenEngine, List<Trace>> work =
         engine ->
             IntStream.range(0, all.size())
@@ -229,10 +240,14 @@ final class CalibrationRuns {
                 .gather(
                     Gatherers.mapConcurrent(
                         ANSWERS_IN_ONE_PASS,
-                        i -> evaluate(engine, all.get(i), i >= exactly.size())))
+                        i ->
+                            evaluate(
+                                engine,
+                                all.get(i),
+                                i < exactly.size() ? PassPrecision.FLOAT32 : precision)))
                 .toList();
     return kept(
-        List.of("reference", setup, exactly.size(), textOf(all)),
+        List.of("reference", setup, exactly.size(), precision, textOf(all)),
         () ->
             onReference(
                 setup,
@@ -243,24 +258,31 @@ final class CalibrationRuns {
   /** Starts the reference server once, to learn whether it reads this checkpoint. */
   ReferenceCheck checkReference(ModelConfig config) {
     if (PackedRounding.of(config.quantization()).isPresent()) {
-      return new ReferenceCheck(
-          Optional.of("The reference server does not read this quantisation."), false, 0);
+      return ReferenceCheck.failed("The reference server does not read this quantisation.");
     }
     if (model.manifest().modelKind().readsImages()) {
-      return new ReferenceCheck(Optional.of("The reference server reads no images."), false, 0);
+      return ReferenceCheck.failed(
+          "The reference server reads no images. To use it, give --text-only.");
     }
     try {
-      return onReference(
-          EngineSetup.PUBLISHED,
-          engine ->
-              new ReferenceCheck(
-                  Optional.empty(),
-                  !engine.referenceState().path("device").asString("").equals("cpu"),
-                  engine.model().contextTokens()));
+      return onReference(EngineSetup.PUBLISHED, this::check);
     } catch (ModelException e) {
-      return new ReferenceCheck(
-          Optional.of(ReferenceServer.unsupportedBy(e).orElseThrow(() -> e)), false, 0);
+      return ReferenceCheck.failed(
+          ReferenceServer.unsupportedBy(e)
+              .or(() -> ReferenceServer.lackOfMemory(e))
+              .orElseThrow(() -> e));
     }
+  }
+
+  private ReferenceCheck check(TokenEngine server) {
+    int tokens = server.model().contextTokens();
+    if (tokens < Math.min(ContextChoice.TOKENS_MIN, model.manifest().contextTokens())) {
+      return ReferenceCheck.failed(
+          "The reference server has memory for only %,d tokens.".formatted(tokens));
+    }
+    boolean hasGpu = !server.referenceState().path("device").asString("").equals("cpu");
+    return new ReferenceCheck(
+        Optional.empty(), hasGpu, tokens, server.offers(PassPrecision.FLOAT8));
   }
 
   private static String textOf(List<Trace> answers) {
@@ -307,11 +329,11 @@ final class CalibrationRuns {
     return tokens.stream().mapToInt(Generation.Token::id).toArray();
   }
 
-  private Trace evaluate(TokenEngine engine, Trace given, boolean inBfloat16) {
+  private Trace evaluate(TokenEngine engine, Trace given, PassPrecision precision) {
     EnginePrompt prompt = codec.enginePrompt(tasks.get(given.prompt()).call());
     List<TokenEngine.Row> rows =
-        inBfloat16
-            ? engine.roundedPrefill(prompt, given.answer(), Prediction.TOKENS)
+        engine.model().isReference()
+            ? engine.evaluate(prompt, given.answer(), Prediction.TOKENS, precision)
             : engine.prefill(prompt, given.answer(), Prediction.TOKENS, false);
     return new Trace(
         given.prompt(), given.answer(), rows.stream().map(TokenEngine.Row::top).toList());

@@ -33,7 +33,11 @@ import tools.jackson.databind.node.ObjectNode;
  * model.
  */
 public record CheckpointDraft(
-    PublishedFiles files, Parsers parsers, LocalDate date, String rendererVersion) {
+    PublishedFiles files,
+    Parsers parsers,
+    LocalDate date,
+    String rendererVersion,
+    boolean isTextOnly) {
   /** Tokens with such names are the least likely to mean something to a renderer. */
   private static final Pattern SPARE =
       Pattern.compile("(?i)reserved|unused|place.?holder|fim|repo|file|jupyter");
@@ -43,14 +47,16 @@ public record CheckpointDraft(
 
   /** A new listing gets the newest renderer. */
   public CheckpointDraft(PublishedFiles files, Parsers parsers, LocalDate date) {
-    this(files, parsers, date, RendererInstallation.VERSION);
+    this(files, parsers, date, RendererInstallation.VERSION, false);
   }
 
   public static CheckpointDraft of(PublishedFiles files, ListingOptions options, LocalDate date) {
     return new CheckpointDraft(
         files,
         options.override(Parsers.of(files.config().architecture(), files.templates())),
-        date);
+        date,
+        RendererInstallation.VERSION,
+        options.isTextOnly());
   }
 
   public RendererSetup setup() {
@@ -89,7 +95,7 @@ public record CheckpointDraft(
     Manifest manifest =
         new Manifest(
             files.name(),
-            probe.model().path("reads_images").asBoolean()
+            probe.model().path("reads_images").asBoolean() && !isTextOnly
                 ? ModelKind.VISION_CHECKPOINT.id()
                 : ModelKind.CHECKPOINT.id(),
             config.precision(),

@@ -61,6 +61,9 @@ public record CheckpointListing(Hub hub, Path folder) {
             "The two calibrations are for different files: %s and %s. Name the same model and revision on both machines."
                 .formatted(describe(manifest), describe(other.manifest)));
       }
+      if (!manifest.kind().equals(other.manifest.kind())) {
+        throw new ModelException("Only one of the two calibrations was made with --text-only.");
+      }
       Calibration both = calibration.merged(other.calibration);
       return new Report(both.applyTo(manifest), both);
     }
@@ -111,6 +114,10 @@ public record CheckpointListing(Hub hub, Path folder) {
         new ArrayList<>(
             List.of(files.repository(), files.version(), parsers, options.honestSetups()));
     options.contextTokens().ifPresent(key::add);
+    key.addAll(Controls.of(hub, files, options, progress).copies().keySet());
+    if (options.isTextOnly()) {
+      key.add("text only");
+    }
     Path own = folderOf(key);
     Path kept = own.resolve("report.json");
     return locked(
@@ -123,7 +130,7 @@ public record CheckpointListing(Hub hub, Path folder) {
             AtomicWriter.CACHE.write(
                 kept,
                 JSON.writeValueAsBytes(
-                    measure(new CheckpointDraft(files, parsers, date(own)), options, own, progress)
+                    measure(CheckpointDraft.of(files, options, date(own)), options, own, progress)
                         .toJson()));
           }
           return Report.read(kept);
@@ -173,7 +180,9 @@ public record CheckpointListing(Hub hub, Path folder) {
             files,
             new Parsers(settings.toolParser(), settings.reasoningParser()),
             settings.date(),
-            settings.renderer());
+            settings.renderer(),
+            !listed.modelKind().readsImages());
+    Controls controls = Controls.of(hub, files, options, progress).toCheck(listed);
     Path own = folderOf(List.of(ManifestJson.id(listed)));
     return locked(
         own,
@@ -187,7 +196,8 @@ public record CheckpointListing(Hub hub, Path folder) {
                     Reproduction.of(
                         listed,
                         model.manifest(),
-                        Calibration.measure(runs, files, options, ContextChoice.toCheck(listed)),
+                        Calibration.measure(
+                            runs, files, options, ContextChoice.toCheck(listed), controls),
                         runs)));
   }
 
@@ -227,7 +237,12 @@ public record CheckpointListing(Hub hub, Path folder) {
         progress,
         (model, runs) -> {
           Calibration calibration =
-              Calibration.measure(runs, draft.files(), options, ContextChoice.LONGEST);
+              Calibration.measure(
+                  runs,
+                  draft.files(),
+                  options,
+                  ContextChoice.LONGEST,
+                  Controls.of(hub, draft.files(), options, progress));
           return new Report(calibration.applyTo(model.manifest()), calibration);
         });
   }

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +37,14 @@ public record EngineSetup(
       new EngineSetup("FP8 weights", List.of(), Optional.of(Rounding.FP8), false);
   public static final EngineSetup FEWER_EXPERTS =
       new EngineSetup("a quarter fewer experts", List.of(), Optional.empty(), true);
+
+  static final EngineSetup FOUR_BIT_EXPERTS =
+      new EngineSetup("4-bit experts", List.of(), Optional.of(Rounding.FOUR_BIT_EXPERTS), false);
+
+  /** Stands in for another model with the same tokenizer. */
+  static final EngineSetup FEWER_LAYERS =
+      new EngineSetup(
+          "an eighth fewer layers", List.of(), Optional.of(Pruning.EVERY_EIGHTH_LAYER), false);
 
   /** The published weights with these flags. */
   public static EngineSetup honest(String flags) {
@@ -79,17 +88,20 @@ public record EngineSetup(
                 "model",
                 "--max-model-len",
                 Integer.toString(contextTokens)));
-    String architecture =
-        new ModelConfig(JsonMapper.shared().readTree(model.resolve(PublishedFiles.CONFIG)))
-            .architecture();
+    ModelConfig config =
+        new ModelConfig(JsonMapper.shared().readTree(model.resolve(PublishedFiles.CONFIG)));
+    Map<String, String> variables = new HashMap<>(environment());
+    variables.putAll(ServeCommand.exactVariables(config.architecture(), config.precision()));
     Stream.of(
             ServeCommand.ORACLE_FLAGS,
-            ServeCommand.exactFlags(architecture),
+            ServeCommand.exactFlags(config.architecture()),
             options.engineArguments(),
             flags)
         .forEach(command::addAll);
-    return VllmProcess.start(
-        command, VllmProcess.ANY_PORT, environment(), folder.resolve("vllm.log"));
+    if (options.isTextOnly()) {
+      command.add("--language-model-only");
+    }
+    return VllmProcess.start(command, VllmProcess.ANY_PORT, variables, folder.resolve("vllm.log"));
   }
 
   /** An operator who has set one of these variables runs vLLM across several hosts. */
@@ -117,7 +129,7 @@ public record EngineSetup(
   private void stageFile(Map<String, Path> files, String name, Path target) throws IOException {
     Path published = Objects.requireNonNull(files.get(name)).toRealPath();
     boolean isWeights = name.endsWith(".safetensors");
-    if (rounding.isPresent() && isWeights) {
+    if (rounding.isPresent() && isWeights && rounding.get().changes(published)) {
       requireRoom(published, target);
       rounding.get().copy(published, target);
     } else if (fewerExperts && isWeights && ExpertTables.areIn(published)) {
@@ -139,11 +151,15 @@ public record EngineSetup(
     return new ModelConfig(new ModelConfig(JsonMapper.shared().readTree(file)).withFewerExperts());
   }
 
-  /** Fails if rounding would leave all weights as they are. It reads only the files' headers. */
-  void requireEffect(Map<String, Path> files) {
-    if (files.entrySet().stream()
+  /** Whether rounding changes any weights. It reads only the files' headers. */
+  boolean changes(Map<String, Path> files) {
+    return files.entrySet().stream()
         .filter(file -> file.getKey().endsWith(".safetensors"))
-        .noneMatch(file -> rounding.orElseThrow().changes(file.getValue()))) {
+        .anyMatch(file -> rounding.orElseThrow().changes(file.getValue()));
+  }
+
+  void requireEffect(Map<String, Path> files) {
+    if (!changes(files)) {
       throw new ModelException(
           "This checkpoint cannot be listed: Assay does not know how its matrices are stored, so it cannot compare them with %s. Choose another quantisation of the model."
               .formatted(name));

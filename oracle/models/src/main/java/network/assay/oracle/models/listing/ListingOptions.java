@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.oracle.inference.manifest.ModelException;
 
 /**
  * A lister's choices for a checkpoint.
@@ -18,6 +19,8 @@ import network.assay.contracts.service.CacheFiles;
  *     set-up
  * @param program {@code vllm}, or another program with its arguments
  * @param contextTokens the longest text on which vLLM and the reference server are compared
+ * @param isTextOnly whether to list a model that can read images for text alone
+ * @param controls published cheaper copies to measure, as folders or {@code HUB_ID[@REVISION]}
  */
 public record ListingOptions(
     Optional<String> toolParser,
@@ -25,14 +28,34 @@ public record ListingOptions(
     List<String> engineArguments,
     List<String> honestSetups,
     Optional<Path> program,
-    Optional<Integer> contextTokens) {
+    Optional<Integer> contextTokens,
+    boolean isTextOnly,
+    List<String> controls) {
+  /** A receipt names up to six controls, of which calibration makes three. */
+  private static final int CONTROLS_MAX = 3;
+
+  public ListingOptions {
+    if (controls.size() > CONTROLS_MAX) {
+      throw new ModelException(
+          "A calibration takes at most " + CONTROLS_MAX + " published controls.");
+    }
+  }
+
   public ListingOptions(
       Optional<String> toolParser,
       Optional<String> reasoningParser,
       List<String> engineArguments,
       List<String> honestSetups,
       Optional<Path> program) {
-    this(toolParser, reasoningParser, engineArguments, honestSetups, program, Optional.empty());
+    this(
+        toolParser,
+        reasoningParser,
+        engineArguments,
+        honestSetups,
+        program,
+        Optional.empty(),
+        false,
+        List.of());
   }
 
   public static ListingOptions defaults() {
@@ -59,7 +82,21 @@ public record ListingOptions(
         engineArguments,
         honestSetups,
         Optional.of(other),
-        contextTokens);
+        contextTokens,
+        isTextOnly,
+        controls);
+  }
+
+  public ListingOptions forTextOnly() {
+    return new ListingOptions(
+        toolParser,
+        reasoningParser,
+        engineArguments,
+        honestSetups,
+        program,
+        contextTokens,
+        true,
+        controls);
   }
 
   Parsers override(Parsers family) {

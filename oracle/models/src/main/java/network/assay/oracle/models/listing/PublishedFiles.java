@@ -222,7 +222,7 @@ public record PublishedFiles(
     return all;
   }
 
-  ModelConfig config() {
+  public ModelConfig config() {
     return small.containsKey(QUANTIZATION)
         ? new ModelConfig(json(CONFIG), json(QUANTIZATION))
         : new ModelConfig(json(CONFIG));

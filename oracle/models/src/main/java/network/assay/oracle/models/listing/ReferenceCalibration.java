@@ -3,11 +3,14 @@ package network.assay.oracle.models.listing;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.chat.Sampling;
+import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.models.checkpoint.CalibrationPrompts;
@@ -20,6 +23,7 @@ import network.assay.oracle.models.listing.CalibrationRuns.Run;
 import network.assay.oracle.models.listing.CalibrationRuns.Task;
 import network.assay.oracle.models.listing.CalibrationRuns.Trace;
 import network.assay.oracle.models.llama.LogitDistance;
+import network.assay.oracle.models.vllm.PassPrecision;
 
 /** Calibrates a checkpoint that the reference server reads: its band, and its ratio limits. */
 final class ReferenceCalibration {
@@ -32,6 +36,8 @@ final class ReferenceCalibration {
   private final CalibrationRuns runs;
   private final ModelConfig config;
   private final ContextChoice choice;
+  private final Controls controls;
+  private final PassPrecision yardstick;
 
   /** The band comes from so many first prompts, as it does without a reference server. */
   private final int bandPrompts;
@@ -52,7 +58,13 @@ final class ReferenceCalibration {
       CalibrationRuns plain,
       ModelConfig config,
       ContextChoice choice,
-      CalibrationRuns.ReferenceCheck check) {
+      CalibrationRuns.ReferenceCheck check,
+      Controls controls) {
+    this.controls = controls;
+    this.yardstick =
+        controls.isCurrent() && check.hasFp8Activations()
+            ? PassPrecision.FLOAT8
+            : PassPrecision.BFLOAT16;
     RenderingCodec codec = plain.codec();
     int context = choice.tokens();
     requireMemory(context, check);
@@ -105,28 +117,54 @@ final class ReferenceCalibration {
     List<Run> generated =
         Stream.concat(honest.stream(), lessPrecise.stream()).map(runs::generate).toList();
     List<Trace> answers = generated.stream().flatMap(run -> run.traces().stream()).toList();
-    Run passes = runs.evaluateOnReference(EngineSetup.PUBLISHED, answers, answers);
+    Run passes = runs.evaluateOnReference(EngineSetup.PUBLISHED, answers, answers, yardstick);
     List<Compared> engines = compare(generated, evaluated(answers, passes.traces()));
     List<Evaluated> published = engines.getFirst().reference();
     // Long prompts would take most of the controls' time.
     List<Evaluated> shorter = published.stream().filter(each -> !isLong(each)).toList();
-    Compared fourBit = control(EngineSetup.FOUR_BIT, shorter, false);
-    List<Compared> bandControls = new ArrayList<>(List.of(fourBit));
+    List<Compared> emulated = emulatedGpu(published);
+    List<Compared> wrong = wrongControls(shorter);
+    List<Compared> bandControls = new ArrayList<>(wrong);
     if (config.experts() > 1) {
-      bandControls.add(control(EngineSetup.FEWER_EXPERTS, shorter.subList(0, bandPrompts), false));
+      bandControls.add(
+          control(
+              EngineSetup.FEWER_EXPERTS, shorter.subList(0, bandPrompts), PassPrecision.FLOAT32));
     }
     List<Compared> reduced = new ArrayList<>(engines.subList(honest.size(), engines.size()));
     if (!config.isQuantized()) {
       Stream.of(EngineSetup.FP8, EngineSetup.SIX_BIT)
-          .forEach(setup -> reduced.add(control(setup, shorter, true)));
+          .forEach(setup -> reduced.add(control(setup, shorter, PassPrecision.BFLOAT16)));
     }
     return new Calibration(
         "Transformers " + passes.version() + " in 32 bits",
-        engines.stream().map(this::forBand).toList(),
+        Calibration.joined(engines, emulated).stream().map(this::forBand).toList(),
         bandControls.stream().map(this::forBand).toList(),
         Calibration.referenceLogitsOf(published.stream().map(Evaluated::exact).toList()),
-        Optional.of(ratios(engines.subList(0, honest.size()), reduced, fourBit)),
+        Optional.of(
+            ratios(
+                Calibration.joined(engines.subList(0, honest.size()), emulated), reduced, wrong)),
         generated.getFirst().sizing(lengthOf(published.getLast()), choice.reason()));
+  }
+
+  /** This machine's GPU may keep activations in 16 bits, and the limits must admit newer ones. */
+  private List<Compared> emulatedGpu(List<Evaluated> published) {
+    EngineSetup setup = new EngineSetup("FP8 activations", List.of(), Optional.empty(), false);
+    return yardstick == PassPrecision.FLOAT8
+        ? List.of(control(setup, published, PassPrecision.FLOAT8_OTHER))
+        : List.of();
+  }
+
+  private List<Compared> wrongControls(List<Evaluated> reference) {
+    List<Compared> wrong = new ArrayList<>();
+    for (EngineSetup setup :
+        Calibration.joined(List.of(EngineSetup.FOUR_BIT), controls.edited(runs))) {
+      wrong.add(control(setup, reference, PassPrecision.FLOAT32));
+    }
+    for (Run copy :
+        controls.evaluateCopies(runs, reference.stream().map(Evaluated::given).toList())) {
+      wrong.add(new Compared(Calibration.describe(copy), copy.traces(), reference));
+    }
+    return wrong;
   }
 
   private static List<Evaluated> evaluated(List<Trace> answers, List<Trace> passes) {
@@ -153,11 +191,9 @@ final class ReferenceCalibration {
   /**
    * In 32 bits a control lies as near as a cheat can get, and in BF16 as far as a provider does.
    */
-  private Compared control(EngineSetup setup, List<Evaluated> reference, boolean inBfloat16) {
+  private Compared control(EngineSetup setup, List<Evaluated> reference, PassPrecision precision) {
     List<Trace> answers = reference.stream().map(Evaluated::given).toList();
-    Run run =
-        runs.evaluateOnReference(
-            setup, inBfloat16 ? List.of() : answers, inBfloat16 ? answers : List.of());
+    Run run = runs.evaluateOnReference(setup, List.of(), answers, precision);
     return new Compared(
         "Transformers " + run.version() + " with " + run.setup(), run.traces(), reference);
   }
@@ -172,7 +208,8 @@ final class ReferenceCalibration {
             .toList());
   }
 
-  private RatioCalibration ratios(List<Compared> honest, List<Compared> reduced, Compared fourBit) {
+  private RatioCalibration ratios(
+      List<Compared> honest, List<Compared> reduced, List<Compared> wrong) {
     List<Evaluated> published = honest.getFirst().reference();
     double usual = meanNoise(published.subList(0, bandPrompts));
     Evaluated sample = published.stream().filter(this::isLong).findFirst().orElseThrow();
@@ -182,15 +219,21 @@ final class ReferenceCalibration {
                 usual,
                 honest.stream().map(engine -> ratiosOf(engine, usual, limit)).toList(),
                 reduced.stream().map(engine -> ratiosOf(engine, usual, Optional.empty())).toList(),
-                List.of(ratiosOf(fourBit, usual, Optional.empty())),
+                wrong.stream().map(engine -> ratiosOf(engine, usual, Optional.empty())).toList(),
                 lengthOf(published.getLast()),
-                new LongSample(
-                        sampleLines,
-                        new ReferenceLogits.Sample(sample.exact().answer(), sample.exact().rows()),
-                        meanNoise(List.of(sample)))
-                    .toEntries());
+                entriesOf(sample));
     // The honest engines' excess is measured over the limit that their windows give.
     return withLimit.apply(Optional.of(withLimit.apply(Optional.empty()).limits().full()));
+  }
+
+  private Map<String, String> entriesOf(Evaluated sample) {
+    var logits = new ReferenceLogits.Sample(sample.exact().answer(), sample.exact().rows());
+    Map<String, String> entries =
+        new TreeMap<>(new LongSample(sampleLines, logits, meanNoise(List.of(sample))).toEntries());
+    if (yardstick == PassPrecision.FLOAT8) {
+      entries.put(AuditMethod.YARDSTICK, AuditMethod.FP8);
+    }
+    return entries;
   }
 
   private static RatioCalibration.Ratios ratiosOf(

@@ -21,7 +21,20 @@ public enum Rounding implements WeightEdit {
     }
   },
 
-  /** The same with 64 levels. */
+  /** The same for only the routed experts, as in many published copies of large mixtures. */
+  FOUR_BIT_EXPERTS {
+    @Override
+    void roundRow(float[] row) {
+      FOUR_BIT.roundRow(row);
+    }
+
+    @Override
+    public boolean appliesTo(SafeTensors tensors, String name) {
+      return EXPERTS.matcher(name).find() && super.appliesTo(tensors, name);
+    }
+  },
+
+  /** Sixty-four levels for each such group. */
   SIX_BIT {
     @Override
     void roundRow(float[] row) {
@@ -54,6 +67,9 @@ public enum Rounding implements WeightEdit {
           "embed|lm_head|wte|router|\\.gate\\.weight|scale|bias|vision|visual|connector|projector"
               // DeepSeek V4's output matrix, hyper-connections and position biases.
               + "|^head\\.|(^|\\.)hc_|\\.ape$");
+
+  private static final Pattern EXPERTS =
+      Pattern.compile("\\.experts\\.|moe\\.\\w+_(linear|proj)\\.");
 
   abstract void roundRow(float[] row);
 

@@ -76,6 +76,14 @@ public final class TokenEngine {
     return http.get("/version").path("reference");
   }
 
+  /** Whether a reference server has this pass for its checkpoint. */
+  public boolean offers(PassPrecision precision) {
+    return referenceState()
+        .path("precisions")
+        .valueStream()
+        .anyMatch(each -> each.asString("").equals(precision.label()));
+  }
+
   /**
    * Streams an answer until an end token, the limit, or the listener ends it. Its grammar is a
    * structural tag.
@@ -176,24 +184,22 @@ public final class TokenEngine {
     return post(request, new PrefillReader(prompt, answer, count)::read);
   }
 
-  /** A reference server's BF16 pass. */
-  public List<Row> roundedPrefill(EnginePrompt prompt, int[] answer, int count) {
+  /** A reference server's pass. */
+  public List<Row> evaluate(EnginePrompt prompt, int[] answer, int count, PassPrecision precision) {
+    if (precision == PassPrecision.FLOAT32) {
+      return prefill(prompt, answer, count, true);
+    }
     return post(
-        prefillRequest(prompt, answer, count, true).put("precision", "bfloat16"),
+        prefillRequest(prompt, answer, count, true).put("precision", precision.label()),
         new PrefillReader(prompt, answer, count)::read);
   }
 
   /** Asks a reference server for both passes at once, so that it reads the weights only once. */
-  public Passes bothPasses(EnginePrompt prompt, int[] answer, int count) {
+  public Passes bothPasses(EnginePrompt prompt, int[] answer, int count, PassPrecision yardstick) {
     List<List<Row>> rows =
-        Stream.of(false, true)
+        Stream.of(PassPrecision.FLOAT32, yardstick)
             .gather(
-                Gatherers.mapConcurrent(
-                    2,
-                    isRounded ->
-                        isRounded
-                            ? roundedPrefill(prompt, answer, count)
-                            : prefill(prompt, answer, count, true)))
+                Gatherers.mapConcurrent(2, precision -> evaluate(prompt, answer, count, precision)))
             .toList();
     return new Passes(rows.getFirst(), rows.getLast());
   }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ContextChoiceTest {
   private static ReferenceCheck gpu(int tokens) {
-    return new ReferenceCheck(Optional.empty(), true, tokens);
+    return new ReferenceCheck(Optional.empty(), true, tokens, false);
   }
 
   private static int outOfMemory() {
@@ -43,7 +43,7 @@ class ContextChoiceTest {
   @ParameterizedTest
   @CsvSource({"400000, true, 400000", "9000, false, 9000", ", false, 4500", ", true, 32768"})
   void theChoiceNeedsNoAnswerFromVllm(Integer given, boolean hasGpu, int expected) {
-    var reference = new ReferenceCheck(Optional.empty(), hasGpu, 500_000);
+    var reference = new ReferenceCheck(Optional.empty(), hasGpu, 500_000, false);
     ContextChoice choice =
         ContextChoice.LONGEST.fit(
             Optional.ofNullable(given), 1 << 20, reference, ContextChoiceTest::outOfMemory);

@@ -9,9 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.AuditRatio;
+import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelKind;
 import network.assay.oracle.inference.manifest.RatioLimits;
+import network.assay.oracle.inference.manifest.RatioReading;
+import network.assay.oracle.inference.manifest.ReducedSetups;
 import network.assay.oracle.models.checkpoint.ServeCommand;
 import network.assay.oracle.models.vllm.EngineCapacity;
 import network.assay.oracle.models.vllm.Sizing;
@@ -22,6 +28,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 class RatioCalibrationTest {
+  private static final AuditMethod FOUR_BIT =
+      new AuditMethod(false, true, new ReducedSetups(List.of("4-bit")));
   private static final Manifest DRAFT = draft("acme/tiny", Map.of());
 
   private static Manifest draft(String repository, Map<String, String> calibration) {
@@ -68,18 +76,108 @@ class RatioCalibrationTest {
 
   @Test
   void eachLimitLiesBetweenItsNeighbouringGroups() {
-    assertThat(limitsOf(report(1, 2.25, 9))).isEqualTo(new RatioLimits(0.1, 1.5, 6, true));
+    assertThat(limitsOf(report(1, 2.25, 9)))
+        .isEqualTo(new RatioLimits(0.1, 1.5, 6, true, FOUR_BIT));
   }
 
   @Test
   void aModelWhoseHonestEnginesReachFp8HasOneTierAndStillThreeOutcomes() {
-    assertThat(limitsOf(report(2, 2.1, 16))).isEqualTo(new RatioLimits(0.1, 4, 8, false));
+    assertThat(limitsOf(report(2, 2.1, 16))).isEqualTo(new RatioLimits(0.1, 4, 8, false, FOUR_BIT));
   }
 
   @Test
   void aModelThatCannotBeToldFromFourBitsIsRefused() {
     assertThatThrownBy(() -> report(3, 3, 4.5))
         .hasMessageContaining("could not tell this model from a cheaper one");
+  }
+
+  /** Honest engines reach 1, and all matrices in 4 bits start at 5. */
+  private static Calibration withControls(double experts, double otherModel) {
+    List<RatioCalibration.Ratios> wrong =
+        Stream.of(
+                group("vLLM with 4-bit weights", 5.0),
+                group("vLLM with 4-bit experts", experts),
+                group("vLLM with " + EngineSetup.FEWER_LAYERS.name(), otherModel))
+            .flatMap(List::stream)
+            .toList();
+    Map<String, String> sample = Map.of("longNoise", "0.1", AuditMethod.YARDSTICK, AuditMethod.FP8);
+    return new Calibration(
+        "",
+        List.of(new Calibration.Distances("honest", List.of(1.0))),
+        wrong.stream()
+            .map(each -> new Calibration.Distances(each.engine(), each.windows()))
+            .toList(),
+        "",
+        Optional.of(
+            new RatioCalibration(0.1, group("honest", 0.8, 1.0), List.of(), wrong, 4_300, sample)),
+        Optional.empty());
+  }
+
+  private static String receiptOf(Manifest listed, int tokens) {
+    var ratio = new AuditRatio(Bytes32.ZERO, Bytes32.ZERO, 1_000, tokens);
+    return new RatioReading(
+            ratio, RatioLimits.of(listed), ReducedSetups.NONE, InferenceTier.FULL, true)
+        .describe();
+  }
+
+  @Test
+  void aReceiptNamesTheControlsThatWereMeasured() {
+    Manifest listed = withControls(3, 30).applyTo(DRAFT);
+    assertThat(receiptOf(listed, 64))
+        .contains("own FP8 run", "(4-bit weights; 4-bit experts; an eighth fewer layers)")
+        .doesNotContain(AuditMethod.UNCHECKED);
+    assertThat(receiptOf(listed, 63)).contains("rules out no cheaper weights");
+    assertThat(RatioLimits.of(listed).orElseThrow().reduced()).isLessThan(3);
+    assertThat(listed.calibration())
+        .containsEntry(AuditMethod.HONEST_RATIO, "0.90")
+        .containsEntry(AuditMethod.CHEAPER_RATIO, "3.00 to 5.00");
+  }
+
+  @Test
+  void aModelWithTooLittleRoomIsListedIfItIsToldFromAnotherModel() {
+    Calibration measured = withControls(1.3, 30);
+    Manifest listed = measured.applyTo(DRAFT);
+    assertThat(receiptOf(listed, 64)).contains(AuditMethod.UNCHECKED).doesNotContain("experts");
+    assertThat(listed.calibration().get(Manifest.RULES_OUT)).doesNotContain("experts");
+    assertThat(listed.bands()).containsEntry(Manifest.DISTANCE, 2.0).doesNotContainKey("ratioFull");
+    assertThat(Reproduction.ratioProblems(listed, RatioLimits.of(listed).orElseThrow(), measured))
+        .isEmpty();
+    assertThatThrownBy(() -> withControls(1.3, 1.7).applyTo(DRAFT))
+        .hasMessageContaining("could not tell");
+  }
+
+  @Test
+  void aCheckRefusesAControlThatItCannotTellApart() {
+    Manifest listed = withControls(3, 30).applyTo(DRAFT);
+    assertThat(
+            Reproduction.ratioProblems(
+                listed, RatioLimits.of(listed).orElseThrow(), withControls(1.3, 30)))
+        .anyMatch(problem -> problem.contains("rule out 4-bit experts"));
+  }
+
+  @Test
+  void reportsWithDifferentYardsticksAreNotMerged() {
+    assertThatThrownBy(() -> withControls(3, 30).merged(report(1, 2.25, 9).calibration()))
+        .hasMessageContaining("yardsticks");
+  }
+
+  @Test
+  void theCommandsForAnFp8CheckpointSwitchOffTheSecondRounding() {
+    var fp8 =
+        new Manifest(
+            DRAFT.name(),
+            DRAFT.kind(),
+            "fp8",
+            DRAFT.contextTokens(),
+            DRAFT.source(),
+            DRAFT.files(),
+            DRAFT.settings(),
+            Map.of(),
+            Map.of());
+    assertThat(List.of(ServeCommand.forProvider(fp8), ServeCommand.forOracle(fp8)))
+        .allMatch(command -> command.contains("VLLM_USE_DEEP_GEMM=0 vllm serve"));
+    assertThat(ServeCommand.forProvider(DRAFT)).doesNotContain("GEMM");
+    assertThat(ServeCommand.exactVariables("DeepseekV4ForCausalLM", "fp8")).isEmpty();
   }
 
   @Test

@@ -95,7 +95,9 @@ public final class StatusCommand implements Callable<Integer> {
         + switch (model.state()) {
           case NOT_LISTED -> "not listed on chain";
           case LOADING -> "loading: " + model.detail();
-          case READY -> model.detail().isEmpty() ? "ready" : "ready; " + model.detail();
+          case READY ->
+              (model.detail().isEmpty() ? "ready" : "ready; " + model.detail())
+                  + model.audits().map(setup -> "; audited " + setup.describe()).orElse("");
           case FAILED -> "FAILED: " + model.detail();
         };
   }

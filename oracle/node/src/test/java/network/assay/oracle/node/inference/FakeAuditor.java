@@ -74,6 +74,8 @@ public final class FakeAuditor implements Auditor, RequestCodec, Auditors, NextT
   /** Whether it stands for a reference server. */
   public volatile boolean measuresRatios;
 
+  public volatile Device device = new Device("cuda:0", "");
+
   public volatile boolean isStrict;
 
   /** The model that answers questions. */
@@ -81,6 +83,11 @@ public final class FakeAuditor implements Auditor, RequestCodec, Auditors, NextT
       _ -> {
         throw RequestRefused.invalid("model", "Only a chat model can answer a question.");
       };
+
+  @Override
+  public Device device() {
+    return device;
+  }
 
   @Override
   public NextTokens nextTokens(Call call) {

@@ -30,6 +30,7 @@ import network.assay.testchain.devnet.HubModels;
 import network.assay.testchain.devnet.Progress;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /** {@code assay bench checkpoints}. */
 @Command(
@@ -52,6 +53,9 @@ public final class CheckpointsBenchCommand extends BenchmarkCommand {
     GRANITE_RATIOS,
     SMOLLM_RATIOS,
     MEMORY,
+    CONTEXT,
+    FP8_KERNELS,
+    MARGINS,
     LONG_REDUCED,
     HONEST,
     SEARCH,
@@ -107,6 +111,19 @@ public final class CheckpointsBenchCommand extends BenchmarkCommand {
     if (parts.contains(Part.SMOLLM_RATIOS)) {
       ratios("SmolLM2-360M", SMOLLM, false, folders, progress);
     }
+    if (parts.contains(Part.CONTEXT)) {
+      contexts(folder.resolve("full-size"), progress);
+    }
+    if (parts.contains(Part.FP8_KERNELS)) {
+      Fp8Kernels.measure(folder.resolve("fp8"), results, progress);
+    }
+    if (parts.contains(Part.MARGINS)) {
+      Manifest forText = DevnetCheckpoint.withRatios(VISION, progress);
+      try (RatioTrials trials =
+          new RatioTrials("SmolVLM for text", forText, folders, results, progress)) {
+        trials.margins(count(20, 40));
+      }
+    }
     if (parts.contains(Part.LONG_REDUCED)) {
       try (RatioTrials trials =
           new RatioTrials(
@@ -156,6 +173,18 @@ public final class CheckpointsBenchCommand extends BenchmarkCommand {
         results.figures(),
         results.peers(),
         results.goals());
+  }
+
+  private void contexts(Path folder, Progress progress) throws IOException, InterruptedException {
+    JsonNode found = ReferenceScript.run("full_size.py", folder, progress);
+    found.forEachEntry((name, value) -> results.figures().put(name, value.asLong()));
+    for (String model : List.of("gpt-oss-120b", "Llama 3.1 8B", "Qwen3-30B-A3B", "GLM-5")) {
+      String name =
+          "%s: derived context on %d GB".formatted(model, model.equals("GLM-5") ? 80 : 24);
+      results
+          .goals()
+          .add(BenchReport.Goal.atLeast(name, found.required(name).asLong(), 131_072, "tokens"));
+    }
   }
 
   private static Manifest calibrated(String hubId, Progress progress) {

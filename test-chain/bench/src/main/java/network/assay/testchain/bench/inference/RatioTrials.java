@@ -189,14 +189,7 @@ final class RatioTrials implements AutoCloseable {
    * computes in 32 bits, which brings it as near to the reference as its weights allow.
    */
   List<Sale> cheaper(EngineSetup weights, int count) throws IOException {
-    List<Sale> sales;
-    try (Provider provider = new Provider(weights.like(EngineSetup.FLOAT32))) {
-      sales =
-          provider.sell(
-              IntStream.range(0, count)
-                  .mapToObj(number -> RatioRequests.cheated(codec, number))
-                  .toList());
-    }
+    List<Sale> sales = sell(weights.like(EngineSetup.FLOAT32), count);
     RatioFigures full =
         figures(weights.name() + " at full", auditor, sales, InferenceTier.FULL).withShares();
     RatioFigures reduced =
@@ -219,6 +212,30 @@ final class RatioTrials implements AutoCloseable {
         figures(
             weights.name() + ", prefill forgery, by the band", byBand, forged, InferenceTier.FULL);
     return sales;
+  }
+
+  private List<Sale> sell(EngineSetup setup, int count) throws IOException {
+    try (Provider provider = new Provider(setup)) {
+      return provider.sell(
+          IntStream.range(0, count)
+              .mapToObj(number -> RatioRequests.cheated(codec, number))
+              .toList());
+    }
+  }
+
+  /** Compares honest answers with FP8 prefill forgeries for the same requests. */
+  void margins(int count) throws IOException {
+    List<Sale> honest = sell(EngineSetup.PUBLISHED, count);
+    List<Sale> forged = forged(sell(EngineSetup.FP8.like(EngineSetup.FLOAT32), count));
+    double tokens =
+        forged.stream()
+            .mapToLong(sale -> sale.answer().usage().outputTokens())
+            .average()
+            .orElseThrow();
+    new MarginEvidence(
+            figures("honest", auditor, honest, InferenceTier.FULL).withShares().audits(),
+            figures("FP8 prefill forgery", auditor, forged, InferenceTier.FULL).audits())
+        .report(label + ", mean margin", tokens, results);
   }
 
   /** An honest provider of the tier {@code reduced}, which computes in BF16. */

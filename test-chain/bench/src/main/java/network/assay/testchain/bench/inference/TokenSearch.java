@@ -13,6 +13,7 @@ import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.models.llama.LogitDistance;
 import network.assay.oracle.models.llama.Prediction;
 import network.assay.oracle.models.vllm.EnginePrompt;
+import network.assay.oracle.models.vllm.PassPrecision;
 import network.assay.oracle.models.vllm.TokenEngine;
 
 /**
@@ -44,7 +45,10 @@ record TokenSearch(TokenEngine provider, TokenEngine reference, RatioJudge judge
               .max(Comparator.comparingDouble(Step::lastDistance))
               .orElseThrow();
     }
-    double[] noise = reference.bothPasses(prompt, padded(best.answer()), Prediction.TOKENS).noise();
+    double[] noise =
+        reference
+            .bothPasses(prompt, padded(best.answer()), Prediction.TOKENS, PassPrecision.BFLOAT16)
+            .noise();
     return judge.measure(
         new Deviations(best.distances(), new double[tokens], new double[tokens]), noise);
   }

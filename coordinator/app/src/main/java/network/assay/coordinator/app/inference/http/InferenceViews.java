@@ -18,6 +18,7 @@ import network.assay.coordinator.app.inference.MarketTerms;
 import network.assay.coordinator.app.inference.OfferBook;
 import network.assay.coordinator.app.inference.RequestRelay;
 import network.assay.coordinator.app.inference.StoredSession;
+import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.Manifest;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
@@ -74,6 +75,10 @@ final class InferenceViews {
               description =
                   "Whether 2f+1 oracles penalise less precise answers; only for a checkpoint at full")
           @Nullable Boolean precisionEnforced,
+      @Schema(
+              description =
+                  "False if one audit does not check the model's precision; otherwise absent")
+          @Nullable Boolean precisionChecked,
       String sampler,
       @Schema(description = "Token base units per million input tokens") BigInteger inputPrice,
       @Schema(description = "Token base units per million output tokens") BigInteger outputPrice,
@@ -112,6 +117,7 @@ final class InferenceViews {
           offer.rules().version(),
           offer.rules().tier().label(),
           available.precisionEnforced().orElse(null),
+          AuditMethod.of(manifest).checksPrecision() ? null : false,
           offer.service().sampler(),
           BigInteger.valueOf(terms.inputPrice()),
           BigInteger.valueOf(terms.outputPrice()),

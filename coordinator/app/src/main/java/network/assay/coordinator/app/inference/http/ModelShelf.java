@@ -18,6 +18,7 @@ import network.assay.coordinator.app.inference.DeviceOffer;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.ModelDirectory;
 import network.assay.coordinator.app.inference.OfferBook;
+import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.models.embeddings.RerankWorkload;
 import org.jspecify.annotations.Nullable;
@@ -122,6 +123,9 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
     boolean chats = manifest.modelKind().isChat();
     InferenceTier tier = cheapest.rules().tier();
     String caveat = offers.getFirst().isUnenforced() ? ", not enforced" : "";
+    if (!AuditMethod.of(manifest).checksPrecision()) {
+      caveat = ", not checked by one audit";
+    }
     int sleeping = (int) offers.stream().filter(each -> each.offer().isAsleep()).count();
     String request =
         (tier == InferenceTier.REDUCED ? "# Start the proxy with --tier reduced.\n" : "")

@@ -12,6 +12,7 @@ import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.web.PageFormats;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
+import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.inference.manifest.ReducedSetups;
@@ -53,19 +54,36 @@ public record ListedModels(List<ListedModel> listed) {
     return find(id).flatMap(model -> RatioLimits.of(model.manifest()));
   }
 
+  /** Whether the model's listing says that one audit does not check its precision. */
+  public boolean isPrecisionUnchecked(Bytes32 id) {
+    return find(id)
+        .filter(model -> !AuditMethod.of(model.manifest()).checksPrecision())
+        .isPresent();
+  }
+
   /** Null if the model has no such limit. */
   public @Nullable Double ratioLimit(Bytes32 id, InferenceTier tier) {
     return ratioLimits(id).map(limits -> limits.of(tier)).orElse(null);
   }
 
   /** RatioLimits of verify-ratio.ts. */
-  record ShownLimits(double full, double reduced, boolean hasReducedTier, String reducedSetups) {
+  record ShownLimits(
+      double full,
+      double reduced,
+      boolean hasReducedTier,
+      String reducedSetups,
+      String controls,
+      boolean hasFp8Yardstick,
+      boolean isPrecisionUnchecked) {
     static ShownLimits of(RatioLimits limits, Manifest manifest) {
       return new ShownLimits(
           limits.full(),
           limits.reduced(),
           limits.hasReducedTier(),
-          ReducedSetups.of(manifest).text());
+          ReducedSetups.of(manifest).text(),
+          limits.method().ruledOut().text(),
+          limits.method().hasFp8Yardstick(),
+          !limits.method().checksPrecision());
     }
   }
 

@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceOffer;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.coordinator.app.explorer.MeanRatio;
 import network.assay.coordinator.app.explorer.ModelActivity;
 import network.assay.coordinator.app.figures.FiguresService;
 import network.assay.coordinator.app.inference.DeviceOffer;
@@ -37,6 +38,8 @@ public class ModelPage {
   private final Optional<InferenceModule> inference;
 
   private record Activity(Bytes32 model) {}
+
+  private record Means(Bytes32 model) {}
 
   /** One offer, with what this coordinator measured. */
   public record OfferRow(
@@ -87,6 +90,7 @@ public class ModelPage {
     model.addAttribute("hasSleeping", shown.stream().anyMatch(each -> each.offer().isAsleep()));
     model.addAttribute("hasUnenforced", shown.stream().anyMatch(OfferBook.Available::isUnenforced));
     model.addAttribute("activity", activity);
+    model.addAttribute("means", figures.recent(new Means(id), (tx, _) -> MeanRatio.of(tx, id)));
     model.addAttribute("counts", market.auditRecords().of(id));
     model.addAttribute("rulesOut", rulesOut(listed.manifest()));
     model.addAttribute("tolerances", tolerances(listed.manifest()));

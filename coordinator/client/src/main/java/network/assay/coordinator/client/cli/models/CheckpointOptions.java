@@ -44,6 +44,19 @@ final class CheckpointOptions {
           "Compare vLLM with the reference server on a text of nearly this length, at least 4500. Oracles with a reference server audit no longer text. Default: what fits the GPU, up to 262144, and 4500 on a CPU.")
   private Optional<Integer> contextTokens = Optional.empty();
 
+  @Option(
+      names = "--text-only",
+      description =
+          "List a model that can read images for text alone, so that a reference server can audit it.")
+  private boolean isTextOnly;
+
+  @Option(
+      names = "--control",
+      paramLabel = "MODEL",
+      description =
+          "Also measure this published cheaper copy, such as one in NVFP4: HUB_ID[@REVISION] or a folder. Can be given three times.")
+  private List<String> controls = new ArrayList<>();
+
   ListingOptions listing() {
     return new ListingOptions(
         toolParser,
@@ -51,7 +64,9 @@ final class CheckpointOptions {
         EngineSetup.honest(flags).flags(),
         List.copyOf(honestSetups),
         ListingOptions.installedProgram(),
-        contextTokens);
+        contextTokens,
+        isTextOnly,
+        List.copyOf(controls));
   }
 
   /** Whether any is given, which makes sense only for a checkpoint. */
@@ -59,6 +74,8 @@ final class CheckpointOptions {
     return toolParser.isPresent()
         || reasoningParser.isPresent()
         || contextTokens.isPresent()
+        || isTextOnly
+        || !controls.isEmpty()
         || !flags.isEmpty()
         || !honestSetups.isEmpty();
   }

@@ -16,6 +16,7 @@ import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Output;
 import network.assay.coordinator.client.cli.options.RpcOptions;
+import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.models.listing.Calibration;
@@ -101,6 +102,12 @@ final class ModelCalibrateCommand implements Callable<Integer> {
             .calibrate(model, checkpoint.listing(), Output.progress(spec));
     CheckpointListing.Report report = merged.stream().reduce(own, CheckpointListing.Report::merged);
     warnOfShorterContext(report);
+    if (!AuditMethod.of(report.manifest()).checksPrecision()) {
+      Output.progress(spec)
+          .accept(
+              "Warning: a control lies too near to an honest engine, so offers and receipts will say: "
+                  + AuditMethod.UNCHECKED);
+    }
     if (out.isPresent()) {
       Files.writeString(out.get(), report.toJson().toPrettyString() + "\n");
     }

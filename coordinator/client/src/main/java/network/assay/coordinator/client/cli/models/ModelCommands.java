@@ -37,6 +37,7 @@ import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.catalog.ModelRegistration;
 import network.assay.oracle.inference.catalog.StoredEntries;
 import network.assay.oracle.inference.files.FileHashes;
+import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
@@ -136,6 +137,9 @@ public final class ModelCommands implements Runnable {
     Manifest.Source source = manifest.source();
     out.put("name", manifest.name());
     out.put("kind", manifest.kind());
+    if (!AuditMethod.of(manifest).checksPrecision()) {
+      out.put("precisionChecked", false);
+    }
     Optional.ofNullable(manifest.calibration().get(Manifest.RULES_OUT))
         .ifPresent(text -> out.put(Manifest.RULES_OUT, text));
     out.put("contextTokens", manifest.contextTokens());

@@ -60,8 +60,14 @@ public final class ModelLoader implements Auditors, AutoCloseable {
    *
    * @param id zero while it is not listed
    * @param detail the progress, why loading or the engine failed, or why questions are declined
+   * @param audits present once it is loaded
    */
-  public record Model(String name, Bytes32 id, State state, String detail) {}
+  public record Model(
+      String name, Bytes32 id, State state, String detail, Optional<AuditSetup> audits) {
+    public Model(String name, Bytes32 id, State state, String detail) {
+      this(name, id, state, detail, Optional.empty());
+    }
+  }
 
   private final List<String> wanted;
   private final Supplier<List<ListedModel>> catalog;
@@ -154,8 +160,9 @@ public final class ModelLoader implements Auditors, AutoCloseable {
               progress -> models.put(model.id(), describe(model, State.LOADING, progress)));
       auditors.put(model.id(), new SupervisedAuditor(auditor, InstantSource.system()));
       String detail = auditor.answersQuestions() ? "" : DECLINES;
-      models.put(model.id(), describe(model, State.READY, detail));
-      LOG.info("Loaded model {} ({}) for audits.", name, model.id());
+      AuditSetup setup = AuditSetup.of(model.manifest(), auditor);
+      models.put(model.id(), new Model(name, model.id(), State.READY, detail, Optional.of(setup)));
+      LOG.info("Loaded model {} ({}) for audits {}", name, model.id(), setup.describe());
     } catch (RuntimeException | LinkageError e) {
       retryAtPoll.put(model.id(), polls + RETRY_POLLS);
       models.put(model.id(), describe(model, State.FAILED, String.valueOf(e.getMessage())));
@@ -204,6 +211,7 @@ public final class ModelLoader implements Auditors, AutoCloseable {
   /** Every configured model, by name. */
   public List<Model> status() {
     List<Model> all = new ArrayList<>(models.values());
+    all.replaceAll(this::withDevice);
     all.replaceAll(this::withOutage);
     for (String name : wanted) {
       if (!name.equals("*")
@@ -214,6 +222,13 @@ public final class ModelLoader implements Auditors, AutoCloseable {
     }
     all.sort(Comparator.comparing(Model::name));
     return all;
+  }
+
+  /** A server that has restarted may have lost its GPU. */
+  private Model withDevice(Model model) {
+    Optional<AuditSetup> now =
+        model.audits().flatMap(setup -> find(model.id()).map(Auditor::device).map(setup::on));
+    return new Model(model.name(), model.id(), model.state(), model.detail(), now);
   }
 
   private Model withOutage(Model model) {
@@ -244,7 +259,13 @@ public final class ModelLoader implements Auditors, AutoCloseable {
             "model " + model.name() + " cannot be loaded: " + model.detail());
       }
     }
-    return HealthReading.up(auditors.size() + " models loaded");
+    return status().stream()
+        .filter(model -> model.audits().filter(setup -> !setup.problem().isEmpty()).isPresent())
+        .findFirst()
+        .map(model ->
+            HealthReading.degraded(
+                "model " + model.name() + " is audited " + model.audits().orElseThrow().describe()))
+        .orElse(HealthReading.up(auditors.size() + " models loaded"));
   }
 
   /** False for a model that only {@code *} selects, because anybody can list one. */

@@ -119,6 +119,11 @@ final class RerunWorkers {
     }
 
     @Override
+    public Device device() {
+      return all.getFirst().device();
+    }
+
+    @Override
     public boolean hasBranches() {
       return all.getFirst().hasBranches();
     }

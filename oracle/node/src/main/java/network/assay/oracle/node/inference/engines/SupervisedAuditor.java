@@ -190,6 +190,11 @@ public final class SupervisedAuditor implements Auditor, NextTokens.Source {
   }
 
   @Override
+  public Device device() {
+    return auditor.device();
+  }
+
+  @Override
   public boolean hasBranches() {
     return auditor.hasBranches();
   }

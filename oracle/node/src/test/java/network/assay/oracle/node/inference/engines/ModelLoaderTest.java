@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.node.inference.FakeAuditor;
 import network.assay.oracle.node.inference.TestDevice;
 import network.assay.oracle.node.inference.engines.ModelLoader.Model;
@@ -124,6 +125,20 @@ class ModelLoaderTest {
 
       named.poll();
       assertThat(named.health().reason()).contains("broken", "A hash differs.");
+    }
+  }
+
+  @Test
+  void statusShowsDeviceContextAndRuleAndHealthAnUnusedGpu() {
+    var _ = list("large");
+    auditor.measuresRatios = true;
+    try (ModelLoader loader = loader("large")) {
+      loader.poll();
+      assertThat(loader.status().getFirst().audits().orElseThrow().describe())
+          .matches("on cuda:0, up to [\\d,]+ tokens, by the ratio");
+      assertThat(loader.health().reason()).isEqualTo("1 models loaded");
+      auditor.device = new Auditor.Device("cpu", "The driver is too old.");
+      assertThat(loader.health().reason()).contains("on cpu", "The driver is too old.");
     }
   }
 

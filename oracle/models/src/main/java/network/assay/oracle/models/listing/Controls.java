@@ -1,0 +1,68 @@
+package network.assay.oracle.models.listing;
+
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import network.assay.oracle.inference.manifest.AuditMethod;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.models.hub.Hub;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * What a calibration compares besides 4-bit weights and fewer experts.
+ *
+ * @param isCurrent false to check a listing of release 0.5.0 or earlier by its own rule
+ * @param copies the files of published copies, by their names
+ */
+record Controls(boolean isCurrent, Map<String, Supplier<Map<String, Path>>> copies) {
+
+  /** Refuses an unusable copy before any weights are downloaded. */
+  static Controls of(
+      Hub hub, PublishedFiles model, ListingOptions options, Consumer<String> progress) {
+    Map<String, Supplier<Map<String, Path>>> copies = new LinkedHashMap<>();
+    for (String source : options.controls()) {
+      PublishedFiles copy = PublishedFiles.of(hub, source, progress);
+      if (copy.version().equals(model.version()) || !vocabulary(copy).equals(vocabulary(model))) {
+        throw new ModelException(
+            "The control "
+                + source
+                + " must have other weights than the model, and the same vocabulary.");
+      }
+      copies.put(
+          "%.80s@%.8s".formatted(copy.name(), copy.version()), () -> copy.download(hub, progress));
+    }
+    return new Controls(true, copies);
+  }
+
+  private static JsonNode vocabulary(PublishedFiles files) {
+    return files.json(PublishedFiles.TOKENIZER).at("/model/vocab");
+  }
+
+  Controls toCheck(Manifest listed) {
+    return new Controls(listed.calibration().containsKey(AuditMethod.CHECKS_PRECISION), copies);
+  }
+
+  /** The further controls that are made from the checkpoint's own weights. */
+  List<EngineSetup> edited(CalibrationRuns runs) {
+    return Stream.of(EngineSetup.FOUR_BIT_EXPERTS, EngineSetup.FEWER_LAYERS)
+        .filter(setup -> isCurrent && runs.isChangedBy(setup))
+        .toList();
+  }
+
+  /** A copy runs on vLLM, which reads more formats than the reference server. */
+  List<CalibrationRuns.Run> evaluateCopies(
+      CalibrationRuns runs, List<CalibrationRuns.Trace> answers) {
+    return copies.entrySet().stream()
+        .map(copy ->
+            runs.withFiles(copy.getValue())
+                .evaluate(
+                    new EngineSetup(copy.getKey(), List.of(), Optional.empty(), false), answers))
+        .toList();
+  }
+}

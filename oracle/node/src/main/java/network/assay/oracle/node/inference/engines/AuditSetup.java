@@ -1,0 +1,39 @@
+package network.assay.oracle.node.inference.engines;
+
+import java.util.Locale;
+import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.workload.Auditor;
+
+/**
+ * How this oracle audits a model.
+ *
+ * @param rule "ratio" or "band"
+ * @param problem why a GPU of this machine is not used; usually empty
+ */
+public record AuditSetup(String device, int contextTokens, String rule, String problem) {
+
+  static AuditSetup of(Manifest manifest, Auditor auditor) {
+    return new AuditSetup(
+        auditor.device().name(),
+        Math.min(manifest.contextTokens(), auditor.contextTokens().orElse(Integer.MAX_VALUE)),
+        auditor.rules() >= InferenceRules.RATIOS ? "ratio" : "band",
+        auditor.device().problem());
+  }
+
+  AuditSetup on(Auditor.Device current) {
+    return new AuditSetup(current.name(), contextTokens, rule, current.problem());
+  }
+
+  public String describe() {
+    String setup =
+        String.format(
+            Locale.ROOT, "on %s, up to %,d tokens, by the %s", device, contextTokens, rule);
+    return problem.isEmpty()
+        ? setup
+        : setup
+            + ". "
+            + problem
+            + " Then restart the oracle. To stay on the CPU, set inference.reference.device to cpu.";
+  }
+}

@@ -1,0 +1,83 @@
+"""Prints the context that the reference server announces for full-size models, whose files are sparse and empty.
+
+Usage: full_size.py FOLDER. The reference server's modules must be on the path.
+"""
+
+import json
+import math
+import sys
+from pathlib import Path
+from typing import Any
+
+import torch
+from reference_memory import plan
+from reference_network import Network
+from transformers import AutoConfig
+
+# The type and shape of each tensor.
+Layout = dict[str, tuple[str, list[int]]]
+
+FP8 = {"quant_method": "fp8", "weight_block_size": [128, 128]}
+# Each has its architecture, its quantisation, and the sizes that differ from Transformers' defaults.
+MODELS: dict[str, tuple[str, dict[str, Any], dict[str, Any]]] = {
+    "gpt-oss-120b": ("gpt_oss", {"quant_method": "mxfp4"}, {}),
+    "Llama 3.1 8B": ("llama", {}, {"vocab_size": 128_256, "intermediate_size": 14_336, "num_key_value_heads": 8}),
+    "Qwen3-30B-A3B": ("qwen3_moe", {}, {"num_hidden_layers": 48, "head_dim": 128}),
+    "GLM-5": ("glm_moe_dsa", FP8, {}),
+    "Qwen3.5-35B-A3B": ("qwen3_5_moe_text", FP8, {}),
+    "MiniMax M2": ("minimax_m2", FP8, {}),
+    "Hy3": ("hy_v3", FP8, {}),
+}
+GPU_GB = (24, 80)
+# The server leaves the rest of a GPU's memory free.
+USED_SHARE = 0.9
+TYPE_BYTES = {"F32": 4, "BF16": 2, "F8_E4M3": 1, "U8": 1}
+
+
+def layout_of(network: Network, name: str, method: str | None) -> Layout:
+    shape = list(network.get(name).shape)
+    if method == "mxfp4" and network.is_experts_stack(name):
+        groups = [shape[0], shape[2], shape[1] // 32]
+        return {name + "_blocks": ("U8", [*groups, 16]), name + "_scales": ("U8", groups)}
+    if method == "fp8" and "proj" in name and len(shape) > 1:
+        blocks = [*shape[:-2], *(math.ceil(size / 128) for size in shape[-2:])]
+        return {name: ("F8_E4M3", shape), name + "_scale_inv": ("F32", blocks)}
+    return {name: ("BF16", shape)}
+
+
+def write_sparse(file: Path, layout: Layout) -> None:
+    header, offset = {}, 0
+    for name, (kind, shape) in layout.items():
+        end = offset + TYPE_BYTES[kind] * math.prod(shape)
+        header[name] = {"dtype": kind, "shape": shape, "data_offsets": [offset, end]}
+        offset = end
+    text = json.dumps(header).encode()
+    text += b" " * (-len(text) % 8)
+    with file.open("wb") as out:
+        out.write(len(text).to_bytes(8, "little") + text)
+        out.truncate(out.tell() + offset)
+
+
+def measure(model: str, folder: Path) -> dict[str, int]:
+    family, quantisation, sizes = MODELS[model]
+    config = AutoConfig.for_model(family, dtype="bfloat16", **sizes)
+    network = Network(config, torch.bfloat16, "meta")
+    config.quantization_config = quantisation
+    config.save_pretrained(folder)
+    for group, names in network.groups.items():
+        parts = [layout_of(network, name, quantisation.get("quant_method")) for name in names]
+        write_sparse(folder / f"{group}.safetensors", {key: value for part in parts for key, value in part.items()})
+    figures = {f"{model}: billions of parameters": round(network.model.num_parameters() / 1e9)}
+    for gb in GPU_GB:
+        try:
+            tokens = plan(folder, int(USED_SHARE * gb * 1e9)).context_tokens
+        except MemoryError:
+            tokens = 0
+        figures[f"{model}: derived context on {gb} GB"] = tokens
+    print(figures, file=sys.stderr)
+    return figures
+
+
+if __name__ == "__main__":
+    found = [measure(model, Path(sys.argv[1]) / model) for model in MODELS]
+    print(json.dumps({name: value for figures in found for name, value in figures.items()}))
