@@ -151,6 +151,14 @@ class CheckServer(unittest.TestCase):
 
         self.check_format("llama", {"quant_method": "compressed-tensors", "format": "float-quantized"}, pack)
 
+    def test_stacked_fp8_experts_each_use_their_own_scale(self):
+        for shape in [(3,), (3, 1), (3, 1, 1)]:
+            stack = Stored(torch.ones(3, 3, 3).to(torch.float8_e4m3fn), torch.tensor([1.0, 2.0, 3.0]).reshape(shape))
+            self.assertEqual(stack.expert(1).unpacked().unique().tolist(), [2.0])
+
+    def test_an_architecture_whose_dry_run_fails_gets_an_estimate(self):
+        self.assertGreater(plan(self.publish("jetmoe"), 1 << 30).context_tokens, 4_096)
+
     def test_mxfp4(self):
         def pack(name, matrix):
             if "experts" not in name or not name.endswith("proj"):

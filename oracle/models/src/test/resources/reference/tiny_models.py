@@ -33,6 +33,8 @@ FAMILIES = {
     "glm4_moe": ROUTED,
     "glm_moe_dsa": {**SPARSE, "v_head_dim": 24, "indexer_types": ["full", "shared"] * 2},
     "gpt_oss": {**LOCAL_EXPERTS, **SLIDING},
+    # It ignores this window.
+    "granite": {"sliding_window": 8},
     "granitemoe": {**LOCAL_EXPERTS, "logits_scaling": 6.0},
     "hy_v3": EXPERTS,
     "laguna": {**EXPERTS, **SLIDING},
@@ -48,11 +50,13 @@ FAMILIES = {
         "ssm_state_size": 8,
         "chunk_size": 16,
     },
+    "qwen2": {**SLIDING, "use_sliding_window": True},
     "qwen3_5_moe_text": {**EXPERTS, **LINEAR},
     "qwen3_5_text": LINEAR,
     "qwen3_moe": EXPERTS,
     "qwen3_next": {**EXPERTS, **LINEAR},
     # These are evaluated whole.
+    "llama4_text": {**LOCAL_EXPERTS, "intermediate_size_mlp": 96},
     "olmoe": EXPERTS,
     "phi3": {},
 }

@@ -85,7 +85,7 @@ public final class TrialCommand implements Callable<Integer> {
       names = "--canary",
       paramLabel = "FILE",
       description =
-          "Alter one answer's logits, to expose an oracle that passes audits without a re-run. Write the report with the signed results here.")
+          "Alter one answer's logits, to expose an oracle that passes requested audits without a re-run. Write the report with the signed results here.")
   private Optional<Path> canaryFile = Optional.empty();
 
   @Option(names = "--dry-run", description = "Only state the most that the trial would cost.")

@@ -345,7 +345,7 @@ final class InferenceVerdict {
 
   /** The consumer wrote the name, so only one that a manifest could have is shown. */
   private Optional<String> modelName() {
-    return receipt.modelName().filter(name -> name.matches("[\\w./-]{1,600}"));
+    return receipt.modelName().filter(name -> name.matches("[\\w./-]{1,200}"));
   }
 
   private Instant requestedAt() {

@@ -24,8 +24,8 @@ public record MeanRatio(
       SELECT d.provider, r.tier, count(*) AS answers, avg(r.thousandths) / 1000 AS mean,
              coalesce(stddev_samp(r.thousandths), 0) / 1000 AS deviation
       FROM network_devices d,
-        LATERAL (SELECT * FROM inference_ratios WHERE device=d.device AND model=? ORDER BY seen_ms DESC LIMIT 1000) r
-      WHERE NOT r.requested AND r.tokens>=16
+        LATERAL (SELECT * FROM inference_ratios WHERE device=d.device AND model=? AND NOT requested AND tokens>=16
+                 ORDER BY seen_ms DESC LIMIT 1000) r
       GROUP BY d.provider, r.tier ORDER BY answers DESC, d.provider, r.tier LIMIT 50
       """;
 

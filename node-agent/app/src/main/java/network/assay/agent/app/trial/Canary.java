@@ -49,7 +49,7 @@ record Canary(TrialAnswer answer, List<RequestedAudit> audits) {
   String describe() {
     List<Address> exposed = signers(AuditResult.PASSED);
     String rejected =
-        "%d of %d oracles rejected the altered answer."
+        "%d of %d oracles rejected the altered answer, in a requested audit."
             .formatted(signers(AuditResult.FAILED).size(), audits.size());
     return exposed.isEmpty()
         ? "CANARY: " + rejected + (isRejectedByAll() ? "" : " The others gave no clear result.")

@@ -295,9 +295,14 @@ public record Calibration(
         separation().toldApart().stream()
             .map(this::ruledOut)
             .distinct()
-            .collect(Collectors.joining(", and ")),
+            .collect(Collectors.joining(", and ", "", notRuledOut())),
         ReferenceLogits.KEY,
         referenceLogits);
+  }
+
+  private String notRuledOut() {
+    List<String> near = separation().tooNear();
+    return near.isEmpty() ? "" : ", but not " + String.join(" or ", near);
   }
 
   /** Derived from the nearest answer's mean distance, and the limit of the distance check. */

@@ -267,19 +267,16 @@ final class CalibrationRuns {
     try {
       return onReference(EngineSetup.PUBLISHED, this::check);
     } catch (ModelException e) {
-      return ReferenceCheck.failed(
-          ReferenceServer.unsupportedBy(e)
-              .or(() -> ReferenceServer.lackOfMemory(e))
-              .orElseThrow(() -> e));
+      Optional<String> shortage = ReferenceServer.lackOfMemory(e);
+      if (shortage.isPresent()) {
+        throw new ModelException(shortage.get() + " Free memory, or use a larger GPU.", e);
+      }
+      return ReferenceCheck.failed(ReferenceServer.unsupportedBy(e).orElseThrow(() -> e));
     }
   }
 
   private ReferenceCheck check(TokenEngine server) {
     int tokens = server.model().contextTokens();
-    if (tokens < Math.min(ContextChoice.TOKENS_MIN, model.manifest().contextTokens())) {
-      return ReferenceCheck.failed(
-          "The reference server has memory for only %,d tokens.".formatted(tokens));
-    }
     boolean hasGpu = !server.referenceState().path("device").asString("").equals("cpu");
     return new ReferenceCheck(
         Optional.empty(), hasGpu, tokens, server.offers(PassPrecision.FLOAT8));

@@ -31,8 +31,8 @@ public record ListingOptions(
     Optional<Integer> contextTokens,
     boolean isTextOnly,
     List<String> controls) {
-  /** A receipt names up to six controls, of which calibration makes three. */
-  private static final int CONTROLS_MAX = 3;
+  /** A receipt names up to six controls, of which calibration makes four. */
+  private static final int CONTROLS_MAX = 2;
 
   public ListingOptions {
     if (controls.size() > CONTROLS_MAX) {

@@ -118,7 +118,7 @@ public record RatioCalibration(
     entries.put(AuditMethod.HONEST_RATIO, rangeOfMeans(honest.stream()));
     entries.put(
         AuditMethod.CHEAPER_RATIO,
-        rangeOfMeans(wrong.stream().filter(each -> !each.asControl().isOtherModel())));
+        rangeOfMeans(wrong.stream().filter(each -> each.asControl().isLessPrecise())));
     return entries;
   }
 

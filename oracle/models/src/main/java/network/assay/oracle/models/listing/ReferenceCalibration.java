@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.manifest.RatioReading;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.models.checkpoint.CalibrationPrompts;
 import network.assay.oracle.models.checkpoint.LongPrompt;
@@ -142,7 +143,7 @@ final class ReferenceCalibration {
         Calibration.referenceLogitsOf(published.stream().map(Evaluated::exact).toList()),
         Optional.of(
             ratios(
-                Calibration.joined(engines.subList(0, honest.size()), emulated), reduced, wrong)),
+                Calibration.joined(engines.subList(0, honest.size()), emulated), reduced, controls.isCurrent() ? bandControls : wrong)),
         generated.getFirst().sizing(lengthOf(published.getLast()), choice.reason()));
   }
 
@@ -164,7 +165,19 @@ final class ReferenceCalibration {
         controls.evaluateCopies(runs, reference.stream().map(Evaluated::given).toList())) {
       wrong.add(new Compared(Calibration.describe(copy), copy.traces(), reference));
     }
+    if (!controls.isCurrent() && runs.isChangedBy(EngineSetup.FOUR_BIT_EXPERTS)) {
+      warnOfUnlistedControl(reference);
+    }
     return wrong;
+  }
+
+  /** A new listing could pose as an older one, to avoid this control. */
+  private void warnOfUnlistedControl(List<Evaluated> reference) {
+    Compared experts = control(EngineSetup.FOUR_BIT_EXPERTS, reference, PassPrecision.FLOAT32);
+    double least = ratiosOf(experts, meanNoise(reference), Optional.empty()).least();
+    runs.say(
+        "Warning: this listing has the format of release 0.5.0, which ignores 4-bit experts. Their ratios start at %s, so higher limits admit them. Refuse a new listing in this format."
+            .formatted(RatioReading.format(least)));
   }
 
   private static List<Evaluated> evaluated(List<Trace> answers, List<Trace> passes) {

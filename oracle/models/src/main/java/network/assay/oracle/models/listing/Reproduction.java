@@ -3,7 +3,6 @@ package network.assay.oracle.models.listing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.models.checkpoint.LongSample;
@@ -43,10 +42,7 @@ public record Reproduction(
     if (distance * ROOM_MIN > band) {
       problems.add("Its reference logits are not those of the published weights.");
     }
-    if (AuditMethod.of(listed).checksPrecision() != measured.checksPrecision()) {
-      problems.add(
-          "It misstates whether one audit checks its precision. Give the same --control as its lister.");
-    }
+    problems.addAll(ListedClaims.problems(listed, measured));
     RatioLimits.of(listed)
         .ifPresent(limits -> problems.addAll(ratioProblems(listed, limits, measured)));
     if (RatioLimits.of(listed).isEmpty() && listed.bands().size() > 1) {
@@ -68,7 +64,6 @@ public record Reproduction(
             LongSample.noiseOf(listed.calibration()), LongSample.noiseOf(measured.sample()))) {
       problems.add("Its usual noise is not that of the published weights.");
     }
-    problems.addAll(methodProblems(limits.method(), own.method()));
     if (limits.hasReducedTier() != own.hasReducedTier()) {
       problems.add("Its tiers are not those that the model has room for.");
     }
@@ -90,21 +85,6 @@ public record Reproduction(
           "It allows audits of %,.0f tokens, but only %,d were compared. Check it with a larger --context, which may need a GPU with more memory."
               .formatted(listed.band(RatioLimits.CONTEXT), measured.contextTokens()));
     }
-    return problems;
-  }
-
-  private static List<String> methodProblems(AuditMethod listed, AuditMethod measured) {
-    List<String> problems = new ArrayList<>();
-    if (listed.hasFp8Yardstick() != measured.hasFp8Yardstick()) {
-      problems.add("Its yardstick is not the one that its files declare.");
-    }
-    listed.ruledOut().names().stream()
-        .filter(name -> !measured.ruledOut().names().contains(name))
-        .forEach(name ->
-            problems.add(
-                "It claims to rule out "
-                    + name
-                    + ", which this check did not show. Give a published copy as --control."));
     return problems;
   }
 

@@ -18,6 +18,10 @@ record Separation(double worstHonest, List<Control> controls) {
       return engine.replaceFirst(".*? with ", "");
     }
 
+    boolean isLessPrecise() {
+      return !isOtherModel() && !name().equals(EngineSetup.FEWER_EXPERTS.name());
+    }
+
     boolean isOtherModel() {
       return name().equals(EngineSetup.FEWER_LAYERS.name());
     }
@@ -25,12 +29,15 @@ record Separation(double worstHonest, List<Control> controls) {
 
   /** A control of several machines counts only if each of them tells it apart. */
   List<Control> toldApart() {
-    List<String> near =
-        controls.stream()
+    List<String> near = tooNear();
+    return controls.stream().filter(control -> !near.contains(control.name())).toList();
+  }
+
+  List<String> tooNear() {
+    return controls.stream()
             .filter(control -> control.least < Calibration.SEPARATION_MIN * worstHonest)
             .map(Control::name)
-            .toList();
-    return controls.stream().filter(control -> !near.contains(control.name())).toList();
+            .distinct().toList();
   }
 
   boolean isComplete() {

@@ -10,6 +10,9 @@ from torch.overrides import TorchFunctionMode
 from torch.utils._python_dispatch import TorchDispatchMode
 from torch.utils._pytree import tree_leaves
 
+# A layer that loops over its tokens would delay each start by many minutes.
+OPERATIONS_MAX = 100_000
+
 
 class Allocations(TorchDispatchMode):  # type: ignore[misc]
     """Raises MemoryError once the tensors that were made under it exceed a limit."""
@@ -19,10 +22,14 @@ class Allocations(TorchDispatchMode):  # type: ignore[misc]
         self.live_bytes = 0
         self.peak_bytes = 0
         self._limit_bytes = limit_bytes
+        self._operations = 0
 
     def __torch_dispatch__(
         self, function: Any, types: Any, args: tuple[Any, ...] = (), kwargs: dict[str, Any] | None = None
     ) -> Any:
+        self._operations += 1
+        if self._operations > OPERATIONS_MAX:
+            raise RuntimeError("The dry run takes too many steps.")
         if function is torch.ops.aten._local_scalar_dense.default and args[0].is_meta:
             return False if args[0].dtype == torch.bool else 0
         # Models ask whether all tokens belong to one text without padding.

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import Any
 
-from transformers.cache_utils import Cache, DynamicCache
+from transformers.cache_utils import Cache, DynamicCache, DynamicLayer, DynamicSlidingWindowLayer
 
 Tokens = tuple[int, ...]
 
@@ -42,6 +42,8 @@ MODEL_TYPES = (
     "qwen3_next",
     "smollm3",
 )
+# These choose each layer's mask as the cache does. Others may ignore a window in their configuration.
+WINDOWED_TYPES = ("gemma2", "gemma3_text", "gemma4_text", "gpt_oss", "laguna")
 # The oracle's SharedPrefixes applies the same limits.
 TAIL_TOKENS_MAX = 8_192
 TAIL_SHARE_MAX = 0.25
@@ -97,6 +99,8 @@ def divide(config: Any, tokens: range, forks: list[int]) -> list[Block]:
     if not has_blocks(config):
         return [Block(tokens.start, tokens.stop)]
     layers = DynamicCache(config=config).layers
+    if config.model_type not in WINDOWED_TYPES:
+        layers = [DynamicLayer() if isinstance(layer, DynamicSlidingWindowLayer) else layer for layer in layers]
     edges = sorted({*tokens, *forks, tokens.stop})
     return [Block(start, end, layers, is_last=end == tokens.stop) for start, end in pairwise(edges)]
 

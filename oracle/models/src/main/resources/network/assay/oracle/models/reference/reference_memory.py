@@ -2,6 +2,7 @@
 
 import bisect
 import math
+import sys
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
@@ -143,16 +144,43 @@ def one_of_each_kind(model: Model) -> set[int]:
     return set(first.values())
 
 
-def plan(folder: Path, memory_bytes: int) -> Plan:
-    """Raises MemoryError if not even a short text fits."""
-    run = DryRun(folder, memory_bytes)
-    try:
-        missing = run.needed_bytes(CONTEXT_TOKENS[0], BLOCK_TOKENS[-1]) - memory_bytes
-    except RuntimeError as error:
-        raise Unsupported(f"The reference server cannot measure this architecture's memory: {error}") from error
+def estimate(run: DryRun) -> int:
+    """The context of an architecture that is evaluated whole, and whose code needs values."""
+    config = run.model.config
+    floats = max(0, run.model.memory_bytes - run.weight_bytes) * 2 // 3 // 4
+    width = getattr(config, "intermediate_size", None) or 4 * config.hidden_size
+    limits = [floats // (8 * config.hidden_size + 4 * width)]
+    if config._attn_implementation == "eager":
+        limits.append(math.isqrt(floats // (3 * getattr(config, "num_attention_heads", 1))))
+    elif getattr(config, "sliding_window", None):
+        limits.append(math.isqrt(floats // 2))
+    return int(min(limits))
+
+
+def measure(run: DryRun) -> dict[int, int]:
+    missing = run.needed_bytes(CONTEXT_TOKENS[0], BLOCK_TOKENS[-1]) - run.model.memory_bytes
     if missing > 0:
         raise MemoryError(f"It needs {math.ceil(missing / 1e6):,} MB more, to hold one layer and the embeddings.")
     tokens_by_block: dict[int, int] = {}
     for block_tokens in BLOCK_TOKENS if has_blocks(run.model.config) else BLOCK_TOKENS[-1:]:
         tokens_by_block[block_tokens] = run.longest(block_tokens, max(tokens_by_block.values(), default=0))
-    return Plan(tokens_by_block, int((1 - USABLE_SHARE) * (memory_bytes - run.weight_bytes)))
+    return tokens_by_block
+
+
+def measure_or_estimate(run: DryRun) -> dict[int, int]:
+    try:
+        return measure(run)
+    except RuntimeError as error:
+        if has_blocks(run.model.config):
+            raise
+        print(f"Warning: the context is only estimated. {error}", file=sys.stderr)
+        return {BLOCK_TOKENS[-1]: estimate(run)}
+
+
+def plan(folder: Path, memory_bytes: int) -> Plan:
+    """Raises MemoryError if not even a short text fits."""
+    try:
+        run = DryRun(folder, memory_bytes)
+        return Plan(measure_or_estimate(run), int((1 - USABLE_SHARE) * (memory_bytes - run.weight_bytes)))
+    except (RuntimeError, TypeError, AttributeError, LookupError) as error:
+        raise Unsupported(f"The reference server cannot run this architecture: {error}") from error

@@ -64,7 +64,9 @@ class Network:
     def __init__(self, config: Any, dtype: torch.dtype, device: str) -> None:
         self.model = model = create(config, dtype, device)
         self.config = model.config.get_text_config()
-        decoder = model.base_model if self.config is model.config else model.get_decoder()
+        # Llama 4 does not name its backbone.
+        base = model.model if model.base_model is model else model.base_model
+        decoder = base if self.config is model.config else model.get_decoder()
         self.layers = find_layers(decoder, self.config.num_hidden_layers)
         self._empty: Tensors = model.state_dict(keep_vars=True)
         self.groups = self._group_names(decoder)
@@ -77,7 +79,7 @@ class Network:
         self._wrap_modules()
         # Logits are computed later and in pieces, so the whole model is made to start from the last hidden states.
         self._backbone = decoder.forward
-        model.base_model.forward = LastStates
+        base.forward = LastStates
 
     def _group_names(self, decoder: Any) -> dict[int, list[str]]:
         """The names of the tensors that a text needs, by layer."""
@@ -87,7 +89,7 @@ class Network:
         for name in self._empty:
             if name.startswith(prefixes[self.layers]):
                 groups[int(name.removeprefix(prefixes[self.layers]).split(".")[0])].append(name)
-            elif decoder is self.model.base_model or name.startswith(needed):
+            elif self.config is self.model.config or name.startswith(needed):
                 groups[OUTER].append(name)
         return groups
 

@@ -39,7 +39,7 @@ class Stored:
     def expert(self, index: int) -> "Stored":
         """One matrix of a stack, as a stack of one."""
         scale = self.scale
-        if scale is not None and scale.dim() > 2:
+        if scale is not None and scale.numel() > 1:
             scale = scale[index : index + 1]
         return replace(self, values=self.values[index : index + 1], scale=scale)
 
@@ -51,10 +51,10 @@ class Stored:
         return convert_moe_packed_tensors(self.values, self.scale)
 
     def _from_fp8(self, scale: torch.Tensor) -> torch.Tensor:
-        """A scale covers the whole matrix, a row or a block."""
+        """A scale covers the whole matrix, a row or a block. In a stack, its first axis is the expert."""
         matrix = self.values.float()
-        if scale.dim() < 2:
-            return matrix.mul_(scale.reshape(-1, 1))
+        while scale.dim() < matrix.dim():
+            scale = scale[..., None]
         for axis in (-1, -2):
             if scale.shape[axis] not in (1, matrix.shape[axis]):
                 block = self.block[axis] if self.block else matrix.shape[axis] // scale.shape[axis]

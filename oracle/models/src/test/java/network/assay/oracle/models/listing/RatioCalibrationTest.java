@@ -138,7 +138,7 @@ class RatioCalibrationTest {
     Calibration measured = withControls(1.3, 30);
     Manifest listed = measured.applyTo(DRAFT);
     assertThat(receiptOf(listed, 64)).contains(AuditMethod.UNCHECKED).doesNotContain("experts");
-    assertThat(listed.calibration().get(Manifest.RULES_OUT)).doesNotContain("experts");
+    assertThat(listed.calibration().get(Manifest.RULES_OUT)).endsWith("but not 4-bit experts");
     assertThat(listed.bands()).containsEntry(Manifest.DISTANCE, 2.0).doesNotContainKey("ratioFull");
     assertThat(Reproduction.ratioProblems(listed, RatioLimits.of(listed).orElseThrow(), measured))
         .isEmpty();
@@ -149,9 +149,11 @@ class RatioCalibrationTest {
   @Test
   void aCheckRefusesAControlThatItCannotTellApart() {
     Manifest listed = withControls(3, 30).applyTo(DRAFT);
-    assertThat(
-            Reproduction.ratioProblems(
-                listed, RatioLimits.of(listed).orElseThrow(), withControls(1.3, 30)))
+    assertThat(ListedClaims.problems(listed, withControls(3, 30))).isEmpty();
+    Map<String, String> raised = new HashMap<>(listed.calibration());
+    raised.put(AuditMethod.HONEST_RATIO, "0.90 to 1.30");
+    assertThat(ListedClaims.problems(listed.calibrated(listed.bands(), raised), withControls(3, 30))).singleElement().asString().contains(AuditMethod.HONEST_RATIO);
+    assertThat(ListedClaims.problems(listed, withControls(1.3, 30)))
         .anyMatch(problem -> problem.contains("rule out 4-bit experts"));
   }
 

@@ -79,7 +79,7 @@ class LostLaptopTest {
         Terminal fresh = laptop("new")) {
       long answers = buyAnswers(lost);
       rentMachines(lost);
-      String metered = startJob(lost, "--payment usage --time 30m -- sleep 1700");
+      String metered = startJob(lost, "--payment usage --per-second 0.0002 --time 30m -- sleep 1700");
       String fixed =
           startJob(lost, "--output word -- sh -c 'sleep 10; echo kept >/assay/out/word'");
       lost.kill();

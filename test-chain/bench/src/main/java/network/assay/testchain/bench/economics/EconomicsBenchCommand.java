@@ -161,7 +161,7 @@ public final class EconomicsBenchCommand extends BenchmarkCommand {
             prefix + "break_even",
             dollars,
             GOAL_DOLLARS,
-            "dollars a day",
+            "dollars a day, or 0 for never",
             dollars > 0 && dollars <= GOAL_DOLLARS));
   }
 

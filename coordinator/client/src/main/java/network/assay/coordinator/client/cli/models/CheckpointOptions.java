@@ -54,7 +54,7 @@ final class CheckpointOptions {
       names = "--control",
       paramLabel = "MODEL",
       description =
-          "Also measure this published cheaper copy, such as one in NVFP4: HUB_ID[@REVISION] or a folder. Can be given three times.")
+          "Also measure this published cheaper copy, such as one in NVFP4: HUB_ID[@REVISION] or a folder. Can be given twice.")
   private List<String> controls = new ArrayList<>();
 
   ListingOptions listing() {
