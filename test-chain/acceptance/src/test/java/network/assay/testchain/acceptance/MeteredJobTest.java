@@ -152,16 +152,15 @@ class MeteredJobTest {
     isTakenOut(devnet);
   }
 
-  /** One container still runs, and one has delivered. Both are funded for five minutes. */
+  /** The second container usually delivers after the stop, but before its device hears of it. */
   private static void isStoppedWithoutGas(Devnet devnet, ConsumerClient consumer, String image)
       throws Exception {
-    for (int sleepS : List.of(600, 0)) {
+    for (int sleepS : List.of(600, 4)) {
       String script = "echo half >/assay/out/result; echo begun; sleep " + sleepS;
       ConsumerClient.Submitted order = consumer.submit(consumer.quote(request(image, script, 300)));
       String hash = order.orderHash().hex();
       long jobId = Long.parseUnsignedLong(order.jobId());
       until("its first word", 90, () -> lines(consumer, order).contains("begun"));
-      until("its result", 90, () -> sleepS > 0 || consumer.status(hash).newest().hasResult());
       assertThat(assay(devnet, "stop", hash)).contains("billing has ended");
       until("the provider's stop", 60, () -> job(devnet, jobId).stopping());
       until("the refund", 180, () -> consumer.status(hash).newest().refunded().equals("300000"));

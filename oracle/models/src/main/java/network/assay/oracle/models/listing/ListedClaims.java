@@ -12,8 +12,10 @@ import network.assay.oracle.inference.manifest.RatioLimits;
 
 /** Compares what a listing tells consumers with a new measurement. */
 final class ListedClaims {
-  private static final Pattern BY_BAND = Pattern.compile("(?:^|, and )(.+?) within about \\d+ tokens");
-  private static final Pattern MEANS = Pattern.compile("(\\d{1,6}\\.\\d\\d)(?: to (\\d{1,6}\\.\\d\\d))?");
+  private static final Pattern BY_BAND =
+      Pattern.compile("(?:^|, and )(.+?) within about \\d+ tokens");
+  private static final Pattern MEANS =
+      Pattern.compile("(\\d{1,6}\\.\\d\\d)(?: to (\\d{1,6}\\.\\d\\d))?");
 
   /** The lister's GPU may have had a little more noise than this one. */
   private static final double MEAN_FACTOR_MAX = 1.1;
@@ -23,9 +25,15 @@ final class ListedClaims {
   static List<String> problems(Manifest listed, Calibration measured) {
     List<String> problems = new ArrayList<>();
     if (AuditMethod.of(listed).checksPrecision() != measured.checksPrecision()) {
-      problems.add("It misstates whether one audit checks its precision. Give the same --control as its lister.");
+      problems.add(
+          "It misstates whether one audit checks its precision. Give the same --control as its lister.");
     }
-    List<String> claimed = BY_BAND.matcher(listed.calibration().getOrDefault(Manifest.RULES_OUT, "")).results().map(found -> found.group(1)).toList();
+    List<String> claimed =
+        BY_BAND
+            .matcher(listed.calibration().getOrDefault(Manifest.RULES_OUT, ""))
+            .results()
+            .map(found -> found.group(1))
+            .toList();
     // Reproduction tests the band against every control unless some lie too near.
     Separation band = measured.separation();
     List<Separation.Control> beyond = band.allowsListing() ? band.toldApart() : band.controls();
@@ -39,15 +47,20 @@ final class ListedClaims {
   private static List<String> ratioProblems(Manifest listed, RatioCalibration measured) {
     AuditMethod stated = AuditMethod.of(listed);
     AuditMethod own = measured.limits().method();
-    List<String> problems = new ArrayList<>(unproven(stated.ruledOut().names(), own.ruledOut().names()));
+    List<String> problems =
+        new ArrayList<>(unproven(stated.ruledOut().names(), own.ruledOut().names()));
     if (stated.hasFp8Yardstick() != own.hasFp8Yardstick()) {
       problems.add("Its yardstick is not the one that its files declare.");
     }
     for (String entry : List.of(AuditMethod.HONEST_RATIO, AuditMethod.CHEAPER_RATIO)) {
       // Either figure, if raised, would make a cheaper provider's mean look honest.
       if (listed.calibration().containsKey(entry)
-          && !(nearestMean(listed.calibration(), entry) <= MEAN_FACTOR_MAX * nearestMean(measured.entries(), entry))) {
-        problems.add("Its " + entry + " is higher than this check measured. Give the same --also as its lister.");
+          && !(nearestMean(listed.calibration(), entry)
+              <= MEAN_FACTOR_MAX * nearestMean(measured.entries(), entry))) {
+        problems.add(
+            "Its "
+                + entry
+                + " is higher than this check measured. Give the same --also as its lister.");
       }
     }
     return problems;
@@ -67,7 +80,9 @@ final class ListedClaims {
   private static List<String> unproven(List<String> claimed, List<String> shown) {
     return claimed.stream()
         .filter(name -> !shown.contains(name))
-        .map(name -> "It claims to rule out %.100s, which this check did not show. Give a published copy as --control.".formatted(PrintableText.of(name, " ")))
+        .map(name ->
+            "It claims to rule out %.100s, which this check did not show. Give a published copy as --control."
+                .formatted(PrintableText.of(name, " ")))
         .toList();
   }
 }

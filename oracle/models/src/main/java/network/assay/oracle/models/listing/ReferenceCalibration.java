@@ -143,7 +143,9 @@ final class ReferenceCalibration {
         Calibration.referenceLogitsOf(published.stream().map(Evaluated::exact).toList()),
         Optional.of(
             ratios(
-                Calibration.joined(engines.subList(0, honest.size()), emulated), reduced, controls.isCurrent() ? bandControls : wrong)),
+                Calibration.joined(engines.subList(0, honest.size()), emulated),
+                reduced,
+                controls.isCurrent() ? bandControls : wrong)),
         generated.getFirst().sizing(lengthOf(published.getLast()), choice.reason()));
   }
 

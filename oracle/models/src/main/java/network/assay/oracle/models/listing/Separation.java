@@ -35,9 +35,10 @@ record Separation(double worstHonest, List<Control> controls) {
 
   List<String> tooNear() {
     return controls.stream()
-            .filter(control -> control.least < Calibration.SEPARATION_MIN * worstHonest)
-            .map(Control::name)
-            .distinct().toList();
+        .filter(control -> control.least < Calibration.SEPARATION_MIN * worstHonest)
+        .map(Control::name)
+        .distinct()
+        .toList();
   }
 
   boolean isComplete() {

@@ -152,7 +152,11 @@ class RatioCalibrationTest {
     assertThat(ListedClaims.problems(listed, withControls(3, 30))).isEmpty();
     Map<String, String> raised = new HashMap<>(listed.calibration());
     raised.put(AuditMethod.HONEST_RATIO, "0.90 to 1.30");
-    assertThat(ListedClaims.problems(listed.calibrated(listed.bands(), raised), withControls(3, 30))).singleElement().asString().contains(AuditMethod.HONEST_RATIO);
+    assertThat(
+            ListedClaims.problems(listed.calibrated(listed.bands(), raised), withControls(3, 30)))
+        .singleElement()
+        .asString()
+        .contains(AuditMethod.HONEST_RATIO);
     assertThat(ListedClaims.problems(listed, withControls(1.3, 30)))
         .anyMatch(problem -> problem.contains("rule out 4-bit experts"));
   }

@@ -34,7 +34,6 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(2_400)
 class LostLaptopTest {
   private static final long FUNDS = 20_000_000;
-  private static final long VOUCHER_PRICE = 50;
   private static final String CHAT =
       """
       {"model": "%s", "max_tokens": 4, "messages": [{"role": "user", "content": "Hello!"}]}\
@@ -79,9 +78,13 @@ class LostLaptopTest {
         Terminal fresh = laptop("new")) {
       long answers = buyAnswers(lost);
       rentMachines(lost);
-      String metered = startJob(lost, "--payment usage --per-second 0.0002 --time 30m -- sleep 1700");
+      String metered =
+          startJob(
+              lost,
+              "--max-price 0.30 --payment usage --per-second 0.0002 --time 30m -- sleep 1700");
       String fixed =
-          startJob(lost, "--output word -- sh -c 'sleep 10; echo kept >/assay/out/word'");
+          startJob(
+              lost, "--max-price 1 --output word -- sh -c 'sleep 10; echo kept >/assay/out/word'");
       lost.kill();
       FileSystemUtils.deleteRecursively(lost.file(""));
 
@@ -128,7 +131,6 @@ class LostLaptopTest {
     String answer =
         laptop.run("curl -sSf --noproxy '*' --json \"$CHAT\" " + proxy + "/chat/completions");
     return Long.parseLong(x402)
-        + VOUCHER_PRICE
         + units(JsonMapper.shared().readTree(answer).requiredAt("/usage/cost").asString());
   }
 
@@ -144,8 +146,7 @@ class LostLaptopTest {
   }
 
   private static String startJob(Terminal laptop, String words) throws IOException {
-    return first(
-        "order (0x[0-9a-f]{64})", laptop.start("./assay run --max-price 1 " + words, ": running"));
+    return first("order (0x[0-9a-f]{64})", laptop.start("./assay run " + words, ": running"));
   }
 
   private static void stopMachines(Terminal laptop) throws Exception {
@@ -169,7 +170,8 @@ class LostLaptopTest {
     // The description, which comes earlier, may contain commas.
     int fromEnd = rows.getFirst().reversed().indexOf("paid");
     List<Long> paid = rows.stream().skip(1).map(row -> units(row.reversed().get(fromEnd))).toList();
-    assertThat(paid).hasSize(6).allMatch(amount -> amount > 0);
+    // Four machines, two jobs and the voucher session.
+    assertThat(paid).hasSize(7).allMatch(amount -> amount > 0);
     return paid.stream().mapToLong(Long::longValue).sum();
   }
 

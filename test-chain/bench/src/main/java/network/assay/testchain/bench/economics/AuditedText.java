@@ -7,7 +7,8 @@ package network.assay.testchain.bench.economics;
  */
 record AuditedText(double tokens, double price) {
   /**
-   * With 98,000 cached tokens at a tenth of the price, 2,000 new ones and an answer of 500, at $0.30 and $1.20 a million.
+   * With 98,000 cached tokens at a tenth of the price, 2,000 new ones and an answer of 500, at
+   * $0.30 and $1.20 a million.
    */
   private static final double TURN_DOLLARS = 0.0041;
 

@@ -106,7 +106,8 @@ final class ModelCalibrateCommand implements Callable<Integer> {
       Output.progress(spec)
           .accept(
               "Warning: a control lies too near to an honest engine, so offers and receipts will say: "
-                  + AuditMethod.UNCHECKED + " A shorter --context, such as 32768, or fewer --also may leave more room.");
+                  + AuditMethod.UNCHECKED
+                  + " A shorter --context, such as 32768, or fewer --also may leave more room.");
     }
     if (out.isPresent()) {
       Files.writeString(out.get(), report.toJson().toPrettyString() + "\n");
