@@ -17,6 +17,8 @@ from reference_passes import Passes
 from tiny_models import FAMILIES, publish
 
 LIMIT_BYTES = 30_000_000
+# With this limit, an indexer takes one query at a time, which is slow. GLM-5 has the same one at its full width.
+SMALLER = {"deepseek_v32": {"index_n_heads": 4, "num_hidden_layers": 1}}
 CHOSEN = sys.argv[1:] or sorted({*FAMILIES, *MODEL_TYPES})
 
 
@@ -34,7 +36,7 @@ class CheckMemory(unittest.TestCase):
     def test_each_family_stays_within_its_limit(self):
         for family in CHOSEN:
             with self.subTest(family), tempfile.TemporaryDirectory() as name:
-                publish(family, name)
+                publish(family, name, **SMALLER.get(family, {}))
                 memory = plan(Path(name), LIMIT_BYTES)
                 passes = Passes(Model(Path(name), "cpu", LIMIT_BYTES), memory)
                 # Loads the libraries' code, for which the server sets other memory aside.

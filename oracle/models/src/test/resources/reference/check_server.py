@@ -17,7 +17,7 @@ from reference_rounding import BFLOAT16, FLOAT8, FLOAT32
 from reference_server import describe_unused_gpu, exit_if_fatal
 from reference_weights import Stored, Unsupported
 from safetensors.torch import load_file, save_file
-from tiny_models import FAMILIES, TINY, publish, settings_of
+from tiny_models import FAMILIES, TINY, TOWER, factory_of, publish, settings_of
 from transformers import AutoConfig, AutoModelForCausalLM, AutoModelForImageTextToText
 
 IN_BLOCKS = Plan({7: 1_000}, 1 << 20)
@@ -54,17 +54,16 @@ class CheckServer(unittest.TestCase):
                 folder = self.publish(family)
                 model = self.streamed(folder)
                 passes = Passes(model, IN_BLOCKS)
-                expected = self.expected(folder)
+                expected = self.expected(folder, factory_of(family))
                 torch.testing.assert_close(self.logits(model, passes), expected, atol=1e-4, rtol=1e-4)
                 noise = (self.logits(model, passes, BFLOAT16) - expected).abs().median() / expected.std()
                 self.assertTrue(1e-4 < noise < 0.2, noise)
 
     def test_a_multimodal_checkpoint_reads_text_without_its_encoder(self):
-        tower = {"hidden_size": 32, "intermediate_size": 32, "num_hidden_layers": 4, "num_attention_heads": 4}
         for family, text, vision in [
-            ("gemma3", "gemma3_text", tower),
-            ("gemma4", "gemma4_text", tower),
-            ("idefics3", "llama", tower),
+            ("gemma3", "gemma3_text", TOWER),
+            ("gemma4", "gemma4_text", TOWER),
+            ("idefics3", "llama", TOWER),
             ("qwen3_5_moe", "qwen3_5_moe_text", {"hidden_size": 32, "intermediate_size": 32, "depth": 4}),
         ]:
             with self.subTest(family):

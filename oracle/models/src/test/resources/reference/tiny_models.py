@@ -1,7 +1,7 @@
 """Tiny copies of the architectures, with random weights."""
 
 import torch
-from transformers import AutoConfig, AutoModelForCausalLM
+from transformers import AutoConfig, AutoModelForCausalLM, AutoModelForImageTextToText
 
 TINY = {
     "vocab_size": 200,
@@ -24,6 +24,7 @@ DEEPSEEK = {**LATENT, **ROUTED, "num_key_value_heads": 4}
 SPARSE = {**DEEPSEEK, "index_head_dim": 32, "index_n_heads": 32, "index_topk": 16}
 LINEAR = {"linear_key_head_dim": 8, "linear_value_head_dim": 8, "linear_num_key_heads": 2, "linear_num_value_heads": 4}
 SLIDING = {"sliding_window": 8, "layer_types": ["sliding_attention", "full_attention"] * 2}
+TOWER = {"hidden_size": 32, "intermediate_size": 32, "num_hidden_layers": 4, "num_attention_heads": 4}
 FAMILIES = {
     "deepseek_v3": DEEPSEEK,
     "deepseek_v32": SPARSE,
@@ -55,6 +56,7 @@ FAMILIES = {
     "qwen3_5_text": LINEAR,
     "qwen3_moe": EXPERTS,
     "qwen3_next": {**EXPERTS, **LINEAR},
+    "step3p5": {**ROUTED, **SLIDING, "share_expert_dim": 32, "mlp_layer_types": ["dense", "sparse"] * 2},
     # These are evaluated whole.
     "llama4_text": {**LOCAL_EXPERTS, "intermediate_size_mlp": 96},
     "olmoe": EXPERTS,
@@ -66,7 +68,15 @@ def settings_of(family):
     return {**TINY, **FAMILIES.get(family, {})}
 
 
-def publish(family, folder):
+def factory_of(family):
+    """Step exists only with its vision encoder."""
+    return AutoModelForImageTextToText if family == "step3p5" else AutoModelForCausalLM
+
+
+def publish(family, folder, **changes):
     torch.manual_seed(1)
-    config = AutoConfig.for_model(family, **settings_of(family))
-    AutoModelForCausalLM.from_config(config, dtype=torch.bfloat16).save_pretrained(folder)
+    if family == "step3p5":
+        config = AutoConfig.for_model("step3p7", text_config=settings_of(family), vision_config=TOWER)
+    else:
+        config = AutoConfig.for_model(family, **settings_of(family) | changes)
+    factory_of(family).from_config(config, dtype=torch.bfloat16).save_pretrained(folder)

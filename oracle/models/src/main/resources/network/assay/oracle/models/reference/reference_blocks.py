@@ -41,9 +41,10 @@ MODEL_TYPES = (
     "qwen3_moe",
     "qwen3_next",
     "smollm3",
+    "step3p5",
 )
 # These choose each layer's mask as the cache does. Others may ignore a window in their configuration.
-WINDOWED_TYPES = ("gemma2", "gemma3_text", "gemma4_text", "gpt_oss", "laguna")
+WINDOWED_TYPES = ("gemma2", "gemma3_text", "gemma4_text", "gpt_oss", "laguna", "step3p5")
 # The oracle's SharedPrefixes applies the same limits.
 TAIL_TOKENS_MAX = 8_192
 TAIL_SHARE_MAX = 0.25

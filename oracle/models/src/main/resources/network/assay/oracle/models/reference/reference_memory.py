@@ -110,8 +110,9 @@ class DryRun:
         self._held_bytes = 0
         self._run = partial(self._measure, last, seen)
         self._evaluate(precision, last, seen)
-        waiting_bytes = self._held_bytes * last.start // block_tokens
-        return waiting_bytes + max(seen.peak_bytes, self._held_bytes + self._loading_bytes) + self._logit_bytes
+        # This block counts too, because a later layer's input exists beside the embeddings.
+        waiting_bytes = self._held_bytes * tokens // (last.end - last.start)
+        return waiting_bytes + max(seen.peak_bytes, self._loading_bytes) + self._logit_bytes
 
     def needed_bytes(self, tokens: int, block_tokens: int, limit_bytes: float = math.inf) -> float:
         """The least memory limit for a text. Beyond `limit_bytes`, it may be infinite."""

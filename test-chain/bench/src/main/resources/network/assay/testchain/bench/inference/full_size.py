@@ -18,6 +18,17 @@ from transformers import AutoConfig
 Layout = dict[str, tuple[str, list[int]]]
 
 FP8 = {"quant_method": "fp8", "weight_block_size": [128, 128]}
+GEMMA_31B = {
+    "hidden_size": 5_376,
+    "intermediate_size": 21_504,
+    "num_hidden_layers": 60,
+    "num_attention_heads": 32,
+    "num_key_value_heads": 16,
+    "num_global_key_value_heads": 4,
+    "attention_k_eq_v": True,
+    "sliding_window": 1_024,
+    "hidden_size_per_layer_input": 0,
+}
 # Each has its architecture, its quantisation, and the sizes that differ from Transformers' defaults.
 MODELS: dict[str, tuple[str, dict[str, Any], dict[str, Any]]] = {
     "gpt-oss-120b": ("gpt_oss", {"quant_method": "mxfp4"}, {}),
@@ -26,6 +37,8 @@ MODELS: dict[str, tuple[str, dict[str, Any], dict[str, Any]]] = {
     "GLM-5": ("glm_moe_dsa", FP8, {}),
     "Qwen3.5-35B-A3B": ("qwen3_5_moe_text", FP8, {}),
     "MiniMax M2": ("minimax_m2", FP8, {}),
+    "Gemma 4 31B": ("gemma4_text", {}, GEMMA_31B),
+    "Step 3.7 Flash": ("step3p7", FP8, {}),
     "Hy3": ("hy_v3", FP8, {}),
 }
 GPU_GB = (24, 80)
