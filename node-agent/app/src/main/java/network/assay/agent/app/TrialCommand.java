@@ -125,7 +125,7 @@ public final class TrialCommand implements Callable<Integer> {
     if (canaryFile.filter(Files::exists).isPresent()
         || canaryFile
             .map(out -> out.toAbsolutePath().getParent())
-            .filter(folder -> !Files.isWritable(folder))
+            .filter(folder -> !Files.isDirectory(folder) || !Files.isWritable(folder))
             .isPresent()) {
       throw new ParameterException(
           spec.commandLine(), "--canary needs a new file in a writable folder.");

@@ -200,8 +200,10 @@ final class InferenceVerdict {
             "An audit result is signed by a key outside the session's committee.")) {
       return;
     }
-    rulesOut = facts.rulesOut().filter(_ -> receipt.audit().ratios().isEmpty());
     limits = facts.model().flatMap(RatioLimits::of);
+    String rule = limits.isPresent() ? " (by the band; an audit by the ratio needs 64 tokens)" : "";
+    rulesOut =
+        facts.rulesOut().filter(_ -> receipt.audit().ratios().isEmpty()).map(text -> text + rule);
     reduced = facts.model().map(ReducedSetups::of).orElse(ReducedSetups.NONE);
     checksPrecision =
         facts.model().map(AuditMethod::of).orElse(AuditMethod.RELEASED).checksPrecision();

@@ -61,7 +61,7 @@ public final class ChatAuditor implements Auditor, NextTokens.Source {
 
   @Override
   public Device device() {
-    return new Device("llama.cpp", "");
+    return new Device(options.gpu() ? "llama.cpp with any GPU that it finds" : "cpu", "");
   }
 
   @Override

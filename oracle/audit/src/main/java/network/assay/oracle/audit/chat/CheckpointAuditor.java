@@ -149,7 +149,14 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
 
   @Override
   public Device device() {
-    return device;
+    return hasExited()
+        ? new Device("a reference server that has exited and is restarting", "")
+        : device;
+  }
+
+  @Override
+  public boolean hasExited() {
+    return ownServer.filter(server -> !server.process().isAlive()).isPresent();
   }
 
   private static boolean areProbabilities(TopLogits top) {

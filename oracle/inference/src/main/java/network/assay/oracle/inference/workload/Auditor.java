@@ -76,6 +76,11 @@ public interface Auditor extends AutoCloseable {
   /** Runs a fixed input through every part that an audit needs. Throws if one of them fails. */
   void testEngine();
 
+  /** Whether the engine's process has exited. {@link #testEngine} starts it again. */
+  default boolean hasExited() {
+    return false;
+  }
+
   /** A non-zero 32-bit hash of what the model reads. Replays of one prompt have the same tag. */
   long promptTag(Call call);
 

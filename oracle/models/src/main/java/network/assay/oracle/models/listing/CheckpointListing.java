@@ -284,7 +284,7 @@ public record CheckpointListing(Hub hub, Path folder) {
       throw new ModelException(
           ("A checkpoint is calibrated with vLLM, which is not on the PATH or in ASSAY_VLLM. On a machine that can run the model, use"
                   + " \"./assay models calibrate %s --out report.json\". Then list it from anywhere with --calibration report.json.")
-              .formatted(source));
+              .formatted(source + options.flags()));
     }
   }
 

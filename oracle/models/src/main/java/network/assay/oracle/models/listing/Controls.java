@@ -28,11 +28,11 @@ record Controls(boolean isCurrent, Map<String, Supplier<Map<String, Path>>> copi
     Map<String, Supplier<Map<String, Path>>> copies = new LinkedHashMap<>();
     for (String source : options.controls()) {
       PublishedFiles copy = PublishedFiles.of(hub, source, progress);
-      if (copy.version().equals(model.version()) || !vocabulary(copy).equals(vocabulary(model))) {
+      if (copy.version().equals(model.version()) || !shape(copy).equals(shape(model))) {
         throw new ModelException(
             "The control "
                 + source
-                + " must have other weights than the model, and the same vocabulary.");
+                + " must have other weights than the model, and the same architecture, depth and vocabulary.");
       }
       copies.put(
           "%.80s@%.8s".formatted(copy.name(), copy.version()), () -> copy.download(hub, progress));
@@ -40,8 +40,13 @@ record Controls(boolean isCurrent, Map<String, Supplier<Map<String, Path>>> copi
     return new Controls(true, copies);
   }
 
-  private static JsonNode vocabulary(PublishedFiles files) {
-    return files.json(PublishedFiles.TOKENIZER).at("/model/vocab");
+  private static List<JsonNode> shape(PublishedFiles files) {
+    JsonNode config = files.json("config.json");
+    return List.of(
+        config.path("model_type"),
+        config.path("num_hidden_layers"),
+        config.at("/text_config/num_hidden_layers"),
+        files.json(PublishedFiles.TOKENIZER).at("/model/vocab"));
   }
 
   Controls toCheck(Manifest listed) {

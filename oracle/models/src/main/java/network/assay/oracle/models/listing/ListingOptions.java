@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.manifest.ModelException;
 
@@ -104,5 +105,11 @@ public record ListingOptions(
     return new Parsers(
         toolParser.map(name).orElse(family.tool()),
         reasoningParser.map(name).orElse(family.reasoning()));
+  }
+
+  /** The options that a suggested command must repeat, each after a space. */
+  public String flags() {
+    return (isTextOnly ? " --text-only" : "")
+        + controls.stream().map(copy -> " --control " + copy).collect(Collectors.joining());
   }
 }

@@ -81,7 +81,9 @@ public record PublishedFiles(
     String repository = parts[0];
     if (!ManifestRules.isHubId(repository) || new File(source).exists()) {
       throw new ModelException(
-          "A checkpoint is listed from a folder, or from the model hub as OWNER/NAME[@REVISION].");
+          "A checkpoint is listed from a folder, or from the model hub as OWNER/NAME[@REVISION]. "
+              + source
+              + " is neither.");
     }
     Hub.Snapshot snapshot =
         hub.resolve(repository, parts.length == 2 ? parts[1] : "main", progress);

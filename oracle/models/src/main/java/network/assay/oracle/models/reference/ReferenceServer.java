@@ -70,7 +70,7 @@ public final class ReferenceServer implements AutoCloseable {
 
   private final List<String> command;
   private final Path log;
-  private VllmProcess child;
+  private volatile VllmProcess child;
   private boolean closed;
 
   /**
@@ -128,7 +128,7 @@ public final class ReferenceServer implements AutoCloseable {
     return child.url();
   }
 
-  public synchronized Process process() {
+  public Process process() {
     return child.process();
   }
 

@@ -53,7 +53,8 @@ TAIL_SHARE_MAX = 0.25
 def has_blocks(config: Any) -> bool:
     # These rotary embeddings change with the length of the text.
     varies = any(kind in str(getattr(config, "rope_parameters", "")) for kind in ("dynamic", "longrope"))
-    return config.model_type in MODEL_TYPES and not varies and not getattr(config, "num_kv_shared_layers", 0)
+    shares = getattr(config, "num_kv_shared_layers", 0) or "reuse" in (getattr(config, "kv_sharing_modes", None) or ())
+    return config.model_type in MODEL_TYPES and not varies and not shares
 
 
 class BlockCache(Cache):  # type: ignore[misc]

@@ -103,6 +103,9 @@ class Network:
                 module.forward = partial(batched, module.forward)
             elif hasattr(module, "index_topk") and hasattr(module, "n_heads"):
                 module.forward = partial(sliced_indexer, module.forward, module.n_heads)
+            elif hasattr(module, "store_full_length_kv"):
+                # Gemma 4 would keep a copy of the cache for each block, although no later layer shares it.
+                module.store_full_length_kv = False
 
     def sources(self, names: list[str]) -> dict[str, Sources]:
         """Finds each parameter's tensors in a checkpoint, by the rules of from_pretrained."""

@@ -27,6 +27,7 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.service.JsonProblem;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.oracle.node.bond.Dollars;
 import network.assay.oracle.node.canary.Canary;
@@ -182,7 +183,7 @@ public final class CanaryCommand implements Runnable {
             + "from the chain. It trusts nothing else in the file."
       })
   int check(@Parameters(paramLabel = "FILE", description = "The JSON report.") Path file) {
-    Answer given = Json.read(read(file), Answer.class, file.toString());
+    Answer given = readReport(file);
     try (RpcEndpoints chain = open();
         OnnxModelRunner models = new OnnxModelRunner()) {
       CanaryJudge judge = new CanaryJudge(new AssayContracts(chain, addressBook()), models);
@@ -215,6 +216,15 @@ public final class CanaryCommand implements Runnable {
     } catch (ProtocolException e) {
       throw new ConfigProblem(
           "Cannot use the address book " + deployment + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static Answer readReport(Path file) {
+    try {
+      return Json.read(read(file), Answer.class, file.toString());
+    } catch (JsonProblem e) {
+      throw new ConfigProblem(
+          "This is not a report of \"canary send --json\": " + e.getMessage(), e);
     }
   }
 

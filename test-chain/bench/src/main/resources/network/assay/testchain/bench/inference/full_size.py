@@ -38,7 +38,6 @@ MODELS: dict[str, tuple[str, dict[str, Any], dict[str, Any]]] = {
     "Qwen3.5-35B-A3B": ("qwen3_5_moe_text", FP8, {}),
     "MiniMax M2": ("minimax_m2", FP8, {}),
     "Gemma 4 31B": ("gemma4_text", {}, GEMMA_31B),
-    "Step 3.7 Flash": ("step3p7", FP8, {}),
     "Hy3": ("hy_v3", FP8, {}),
 }
 GPU_GB = (24, 80)

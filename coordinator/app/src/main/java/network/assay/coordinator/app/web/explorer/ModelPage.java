@@ -23,6 +23,7 @@ import network.assay.coordinator.app.inference.OfferBook;
 import network.assay.coordinator.app.web.PageFormats;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.models.chat.BandUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
@@ -91,6 +92,7 @@ public class ModelPage {
     model.addAttribute("hasUnenforced", shown.stream().anyMatch(OfferBook.Available::isUnenforced));
     model.addAttribute("activity", activity);
     model.addAttribute("means", figures.recent(new Means(id), (tx, _) -> MeanRatio.of(tx, id)));
+    model.addAttribute("hasRatios", RatioLimits.of(listed.manifest()).isPresent());
     model.addAttribute("counts", market.auditRecords().of(id));
     model.addAttribute("rulesOut", rulesOut(listed.manifest()));
     model.addAttribute("tolerances", tolerances(listed.manifest()));

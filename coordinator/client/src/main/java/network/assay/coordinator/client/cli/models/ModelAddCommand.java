@@ -135,6 +135,11 @@ final class ModelAddCommand implements Callable<Integer> {
   private Manifest manifest(String chosen, Consumer<String> progress) {
     ModelStore store = ModelStore.standard();
     if (calibration.isPresent()) {
+      if (!checkpoint.listing().flags().isEmpty()) {
+        throw new ParameterException(
+            spec.commandLine(),
+            "With --calibration, the report decides what is listed. Give --text-only and --control to \"models calibrate\".");
+      }
       return store
           .checkpoints()
           .adopt(source, CheckpointListing.Report.read(calibration.get()), progress)

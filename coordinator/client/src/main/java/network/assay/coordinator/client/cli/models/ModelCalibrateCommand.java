@@ -129,7 +129,8 @@ final class ModelCalibrateCommand implements Callable<Integer> {
                     .map(size -> "sizing     " + size.summary() + "\n")
                     .orElse(""),
                 model,
-                out.map(file -> "--calibration " + file).orElse("--checkpoint")));
+                out.map(file -> "--calibration " + file)
+                    .orElse("--checkpoint" + checkpoint.listing().flags())));
     return 0;
   }
 

@@ -37,7 +37,7 @@ final class EngineTests {
   }
 
   void suspect(String cause) {
-    LOG.info("A run was inconclusive, so the engine will be tested: {}", cause);
+    LOG.info("The engine will be tested: {}", cause);
     suspected = true;
   }
 

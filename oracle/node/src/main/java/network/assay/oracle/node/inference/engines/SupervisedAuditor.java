@@ -54,6 +54,9 @@ public final class SupervisedAuditor implements Auditor, NextTokens.Source {
 
   /** Tests an engine that has failed, unless that was done a moment ago. Blocks. */
   public void testIfDue() {
+    if (auditor.hasExited()) {
+      tests.suspect("Its process has exited.");
+    }
     tests.runIfDue();
   }
 

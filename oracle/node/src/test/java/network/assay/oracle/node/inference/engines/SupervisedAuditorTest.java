@@ -36,6 +36,12 @@ class SupervisedAuditorTest {
     final FakeAuditor model = new FakeAuditor();
     volatile Runnable duringTest = () -> {};
     int crashes;
+    boolean hasExited;
+
+    @Override
+    public boolean hasExited() {
+      return hasExited;
+    }
 
     @Override
     public Finding audit(Call call, Answer answer) {
@@ -90,6 +96,17 @@ class SupervisedAuditorTest {
         .flatMap(Optional::stream)
         .findFirst()
         .orElseThrow();
+  }
+
+  @Test
+  void anEngineThatHasExitedRestartsWithoutAnAudit() {
+    engine.hasExited = true;
+    engine.duringTest = () -> engine.hasExited = false;
+
+    auditor.testIfDue();
+
+    assertThat(engine.hasExited).isFalse();
+    assertThat(auditor.outage()).isEmpty();
   }
 
   @Test
