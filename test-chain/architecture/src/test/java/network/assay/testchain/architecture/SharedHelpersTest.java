@@ -64,7 +64,10 @@ class SharedHelpersTest {
   @Test
   void durationsAreParsedByDurationText() {
     assertThat(filesWith("Duration.parse(", "\"h\"", "'h'", "[smh", "|h|", "|h)", ")h)"))
-        .containsExactly("DurationText");
+        .containsExactlyInAnyOrder(
+            "DurationText",
+            // Its "h" is GPT-2's name for the layers.
+            "Pruning");
   }
 
   @Test

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -85,7 +86,12 @@ class FairCallsTest {
     var address =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), servers.getFirst().getPort());
     channels.add(NettyChannelBuilder.forAddress(address).usePlaintext().build());
-    return channels.getLast();
+    ManagedChannel channel = channels.getLast();
+    // A later call could overtake those that wait for the connection.
+    await("the connection")
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> channel.getState(true) == ConnectivityState.READY);
+    return channel;
   }
 
   /** Sends a request. Unless it is {@code complete}, the server waits for its end. */

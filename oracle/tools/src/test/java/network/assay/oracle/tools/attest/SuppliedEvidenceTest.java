@@ -40,6 +40,8 @@ class SuppliedEvidenceTest {
   private static TestQuote quote() {
     TestQuote quote = TestQuote.tdx(PLATFORM, 4);
     quote.rtmrs[0] = Hashes.sha384(DerWriter.concat(new byte[48], Hashes.sha384(EVENT)));
+    // No application was measured. Otherwise a JSON log would have to prove it.
+    quote.rtmrs[3] = new byte[48];
     return quote;
   }
 

@@ -156,6 +156,11 @@ final class RerunWorkers {
       all.forEach(Auditor::testEngine);
     }
 
+    @Override
+    public boolean hasExited() {
+      return all.stream().anyMatch(Auditor::hasExited);
+    }
+
     /** Without a reservation, an audit between two tokens can evict the prompt from the cache. */
     @Override
     public NextTokens nextTokens(Call call) {

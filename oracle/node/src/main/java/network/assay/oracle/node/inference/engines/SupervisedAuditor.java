@@ -234,6 +234,11 @@ public final class SupervisedAuditor implements Auditor, NextTokens.Source {
   }
 
   @Override
+  public boolean hasExited() {
+    return auditor.hasExited();
+  }
+
+  @Override
   public OptionalInt contextTokens() {
     return auditor.contextTokens();
   }
