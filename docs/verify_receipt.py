@@ -2,7 +2,7 @@
 """Checks the receipts of Assay jobs: no network, no library, nothing of this project but two pages of docs.
     python3 docs/verify_receipt.py [--committee 0xDIGEST] RECEIPT.json ...
 
-Written from PROTOCOL.md and buy/receipts.md to show that they are enough. Each receipt gets one line. Exit code 0: all
+Written from PROTOCOL.md and reference/receipt-format.md alone. Each receipt gets one line. Exit code 0: all
 accepted; 1: one refused; 2: undecided, until you name the committee that you trust. Python 3.11 or newer.
 """
 import functools
@@ -122,7 +122,7 @@ def need(check, holds):
         raise ValueError(check)
 
 
-# --- RECEIPT.md: each line binds one member to the quorum's signatures ---
+# --- receipt-format.md: each line binds one member to the quorum's signatures ---
 
 CODES = ["?", "OK", "PARTIAL", "FAILED", "FRAUD", "NO_EVIDENCE", "CHECKPOINT", "INCONCLUSIVE"]
 once = lambda members: dict(members) if len(dict(members)) == len(members) else need("format", False)

@@ -1,8 +1,8 @@
-// Whether docs/trust/INVARIANTS.md and the tests say the same: `node script/invariants.mjs`. Fails when
+// Whether docs/design/evidence/INVARIANTS.md and the tests say the same: `node script/invariants.mjs`. Fails when
 //
 //   - the page names a test file or a test that does not exist;
 //   - an invariant is not on the page, or is a `holds_…` function that its file never checks;
-//   - a proof of concept (test/poc) is not in the table of docs/trust/CONTRACT-CHECKS.md, or that table names one that does not exist.
+//   - a proof of concept (test/poc) is not in the table of docs/design/evidence/CONTRACT-CHECKS.md, or that table names one that does not exist.
 //
 // A test is named as `file: name` or by its name alone; `…rest` means that a name ends so; `prefix_*` that it begins so.
 import { readFileSync, readdirSync } from "node:fs";
@@ -14,7 +14,7 @@ const source = (file) => readFileSync(join(root, "test", file), "utf8");
 const namesOf = (file) => [...source(file).matchAll(/function ((?:test|invariant_|holds_|afterInvariant)\w*)\(/g)].map(([, name]) => name);
 const tests = new Map(files.map((file) => [file, namesOf(file)]));
 const all = new Set([...tests.values()].flat());
-const page = (name) => readFileSync(join(root, "..", "docs", "trust", name), "utf8");
+const page = (name) => readFileSync(join(root, "..", "docs", "design", "evidence", name), "utf8");
 const red = [];
 
 function check(name, text) {

@@ -8,7 +8,7 @@
 // Mutants are made from the compiler's syntax tree and drawn with a seed that is printed. All that are drawn are compiled
 // at once, each behind a question for the block's coinbase, by which a test run says which of them it is about: so a
 // mutant costs a test run of seconds instead of a compilation of minutes. A survivor is either a missing test or an
-// equivalent program (docs/trust/CONTRACT-CHECKS.md). The checkout is never touched: everything happens in a copy under target/.
+// equivalent program (docs/design/evidence/CONTRACT-CHECKS.md). The checkout is never touched: everything happens in a copy under target/.
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { compileErrors, forge, importOf, isChosen, judged, lineAt, makeCopy, optionsOf, plantEdits, span, syntaxTrees, testResults } from "./instrument.mjs";
@@ -296,6 +296,6 @@ const tried = count("killed") + count("survived");
 const percent = tried === 0 ? 0 : (100 * count("killed")) / tried;
 process.stdout.write(`${percent.toFixed(1)} % of ${tried} were killed\n`);
 if (percent < options.least) {
-  process.stderr.write(`mutate.mjs: want at least ${options.least} %; explain survivors in docs/trust/CONTRACT-CHECKS.md, or test what they change\n`);
+  process.stderr.write(`mutate.mjs: want at least ${options.least} %; explain survivors in docs/design/evidence/CONTRACT-CHECKS.md, or test what they change\n`);
   process.exitCode = 1;
 }

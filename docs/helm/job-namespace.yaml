@@ -1,4 +1,4 @@
-# The namespace and permissions for agents that run jobs as pods. See ../PODS.md.
+# The namespace and permissions for agents that run jobs as pods. See ../provide/pods.md.
 apiVersion: v1
 kind: Namespace
 metadata:

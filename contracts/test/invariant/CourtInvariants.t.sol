@@ -4,7 +4,7 @@ pragma solidity 0.8.39;
 import {CourtHandler} from "./CourtHandler.sol";
 import {InvariantTest} from "./InvariantTest.sol";
 
-/// @title docs/trust/INVARIANTS.md, the court
+/// @title docs/design/evidence/INVARIANTS.md, the court
 contract CourtInvariantsTest is InvariantTest {
     CourtHandler private handler;
 

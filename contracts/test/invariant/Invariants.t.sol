@@ -14,7 +14,7 @@ import {
 import {Handler} from "./Handler.sol";
 import {InvariantTest} from "./InvariantTest.sol";
 
-/// @title docs/trust/INVARIANTS.md, one function each
+/// @title docs/design/evidence/INVARIANTS.md, one function each
 contract InvariantsTest is InvariantTest {
     Handler private _handler;
     ITestDollar private _dollar;

@@ -6,7 +6,7 @@ import {IOracleCommittee, ITestDollar, ITokenVault} from "../World.sol";
 import {InvariantTest} from "./InvariantTest.sol";
 import {OracleHandler} from "./OracleHandler.sol";
 
-/// @title What stays true of committees and their stake (docs/trust/INVARIANTS.md)
+/// @title What stays true of committees and their stake (docs/design/evidence/INVARIANTS.md)
 contract OracleInvariantsTest is InvariantTest {
     OracleHandler private handler;
     ITokenVault private vault;

@@ -6,7 +6,7 @@ import {IJobMarket, ISettlement, IStakeManager, ITestDollar, ITokenVault} from "
 import {InvariantTest} from "./InvariantTest.sol";
 import {RateHandler} from "./RateHandler.sol";
 
-/// @title The part of docs/trust/INVARIANTS.md on metered jobs
+/// @title The part of docs/design/evidence/INVARIANTS.md on metered jobs
 /// forge-config: deep.invariant.runs = 200
 contract RateInvariantsTest is InvariantTest {
     uint8 private constant FRAUD = 4;

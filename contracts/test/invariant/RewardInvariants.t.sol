@@ -88,7 +88,7 @@ contract SelfDealer is ReportWorld {
     }
 }
 
-/// @title What stays true of rewards (docs/trust/INVARIANTS.md)
+/// @title What stays true of rewards (docs/design/evidence/INVARIANTS.md)
 contract RewardInvariantsTest is Test {
     SelfDealer private dealer;
 

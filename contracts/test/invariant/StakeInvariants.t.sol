@@ -5,7 +5,7 @@ import {IStakeManager, ITestDollar, ITokenVault} from "../World.sol";
 import {InvariantTest} from "./InvariantTest.sol";
 import {StakeHandler} from "./StakeHandler.sol";
 
-/// @title What must stay true of stake; docs/trust/INVARIANTS.md lists these sentences
+/// @title What must stay true of stake; docs/design/evidence/INVARIANTS.md lists these sentences
 contract StakeInvariantsTest is InvariantTest {
     StakeHandler private _handler;
     ITestDollar private _dollar;

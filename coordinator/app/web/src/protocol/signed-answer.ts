@@ -1,4 +1,4 @@
-// The answer that follows from a chat's signed request and output; see docs/buy/receipts.md.
+// The answer that follows from a chat's signed request and output; see docs/reference/receipt-format.md.
 import type { Answer, Call } from "./paid-response";
 
 const TRACE_START = "<think>";

@@ -16,10 +16,10 @@ final class OutdatedNodes {
   private static final String UPDATE =
       " Update the oracles first, then coordinators, agents and proxies.";
   private static final String UP_TO_030 =
-      " release 0.3.0 or older, whose inference faults are in docs/operate/upgrade-contracts.md."
+      " release 0.3.0 or older, whose inference faults are in docs/reference/older-releases.md."
           + UPDATE;
   private static final String UP_TO_040 =
-      " release 0.4.0 or older. See \"Known faults of release 0.4.0\" in docs/operate/upgrade-contracts.md."
+      " release 0.4.0 or older. See \"Known faults of release 0.4.0\" in docs/reference/older-releases.md."
           + UPDATE;
 
   private OutdatedNodes() {}

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class OutdatedNodesTest {
   private static final String FAULTS =
-      "\"Known faults of release 0.4.0\" in docs/operate/upgrade-contracts.md";
+      "\"Known faults of release 0.4.0\" in docs/reference/older-releases.md";
   private static final Committee COMMITTEE =
       new Committee(
           1,

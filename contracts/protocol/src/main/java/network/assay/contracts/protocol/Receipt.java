@@ -30,9 +30,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
 /**
- * A job's receipt, format {@code assay-receipt/1}; see docs/buy/receipts.md. Everything in {@link
- * Authenticated} is bound by a hash or a signature; everything in {@code unauthenticated} is a
- * hint.
+ * A job's receipt, format {@code assay-receipt/1}; see docs/reference/receipt-format.md. Everything
+ * in {@link Authenticated} is bound by a hash or a signature; everything in {@code unauthenticated}
+ * is a hint.
  */
 public record Receipt(
     String format, Authenticated authenticated, Map<String, String> unauthenticated) {

@@ -122,6 +122,7 @@ class OperationsTest {
         metricNames(
             Files.readString(docs.resolve("monitoring/coordinator-alerts.yml"))
                 + Files.readString(docs.resolve("monitoring/coordinator-dashboard.json"))
+                + Files.readString(docs.resolve("reference/coordinator-api.md"))
                 + Files.readString(docs.resolve("operate/coordinator.md")));
     // This network lists no model. ModelSalesTest checks these names.
     names.removeIf(name -> name.startsWith("assay_coordinator_model_"));

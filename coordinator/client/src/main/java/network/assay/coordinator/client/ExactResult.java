@@ -51,7 +51,7 @@ public record ExactResult(Workload kind, byte[] input, byte[] plaintext) {
     };
   }
 
-  /** The weights by the names that docs/buy/job-spec.md gives them. */
+  /** The weights by the names that docs/reference/job-spec.md gives them. */
   private byte[] network() {
     TrainingInput.Plan plan = TrainingInput.parse(input).plan();
     double[] weights = Checkpoint.parse(plaintext, plan).weights();

@@ -32,7 +32,7 @@ public class MonitoringFilesTest {
     List<String> used = matches("(assay|jvm)_[a-z_]+", files);
     assertThat(matches("(?m)^[a-z_]+", scrape)).containsAll(used);
     assertThat(used).containsAll(matches("(?m)^assay_[a-z_]+", scrape));
-    assertThat(read("../provide/agent.md")).contains(matches("(?m)^assay_[a-z_]+", scrape));
+    assertThat(read("../reference/agent-api.md")).contains(matches("(?m)^assay_[a-z_]+", scrape));
   }
 
   @Test

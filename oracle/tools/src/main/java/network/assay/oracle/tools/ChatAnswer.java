@@ -12,7 +12,7 @@ import network.assay.oracle.inference.workload.Usage;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What a client shows of a chat completion; see docs/buy/receipts.md. */
+/** What a client shows of a chat completion; see docs/reference/receipt-format.md. */
 record ChatAnswer(String reasoning, String content, List<Call> calls, String finishReason) {
   /** The arguments of a custom tool are its input. */
   record Call(String type, String name, String arguments) {}

@@ -34,6 +34,7 @@ class DocumentationTest {
           "docs/operate/coordinator",
           "docs/operate/protocol-team",
           "docs/operate/upgrade-contracts",
+          "docs/reference/older-releases",
           "docs/reference/configuration");
   private static Commands commands;
 

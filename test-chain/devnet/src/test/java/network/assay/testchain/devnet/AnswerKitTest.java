@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the example of docs/buy/questions-testing.md in Hardhat, as a team installs it. */
+/** Runs the example of docs/buy/questions.md in Hardhat, as a team installs it. */
 @Tag("integration")
 @Tag("deep")
 class AnswerKitTest {

@@ -152,14 +152,14 @@ final class KnownFaults {
           "known fault (inference self-refund)",
           "On the inference market "
               + market
-              + ", a provider can refund itself from other consumers' held pay, or delay audits until it is paid; see docs/operate/upgrade-contracts.md."
+              + ", a provider can refund itself from other consumers' held pay, or delay audits until it is paid; see docs/reference/older-releases.md."
               + remedy);
     } else if (lacks(market, InferenceMarketAbi.bondOf(Address.ZERO))) {
       note(
           "known fault (inference debt)",
           "On the inference market "
               + market
-              + ", a provider can withdraw four fifths of its bond while it is in debt, and take the coordinator's fee after a sale; see docs/operate/upgrade-contracts.md."
+              + ", a provider can withdraw four fifths of its bond while it is in debt, and take the coordinator's fee after a sale; see docs/reference/older-releases.md."
               + remedy);
     }
   }

@@ -4,8 +4,8 @@ import java.math.BigDecimal;
 import java.util.List;
 
 /**
- * A plausibility rule of a class; see docs/devices/classes.md. Fields are positions in the class's
- * list, and limits are scaled like the field.
+ * A plausibility rule of a class; see docs/reference/device-formats.md. Fields are positions in the
+ * class's list, and limits are scaled like the field.
  *
  * @param fields the first is the one that deductions name
  */

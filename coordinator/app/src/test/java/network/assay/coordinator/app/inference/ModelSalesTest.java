@@ -86,6 +86,7 @@ class ModelSalesTest extends RigTest {
         List.of(
             "monitoring/coordinator-alerts.yml",
             "monitoring/coordinator-dashboard.json",
+            "reference/coordinator-api.md",
             "operate/coordinator.md")) {
       String text = Files.readString(Path.of("../../docs", file));
       assertThat(meters.scrape())

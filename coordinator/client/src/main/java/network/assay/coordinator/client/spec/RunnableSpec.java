@@ -24,8 +24,8 @@ import network.assay.coordinator.client.ReplicaWish;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What a checked specification of version 2 (docs/buy/job-spec.md) asks of the network. What the
- * network cannot keep is refused by its field, never left out.
+ * What a checked specification of version 2 (docs/reference/job-spec.md) asks of the network. What
+ * the network cannot keep is refused by its field, never left out.
  *
  * @param container empty for embeddings
  * @param model and precision of embeddings

@@ -5,8 +5,8 @@ import network.assay.contracts.client.governance.Units;
 import network.assay.oracle.inference.workload.RequestRefused;
 
 /**
- * The errors that tell a client what to do next; see "HTTP API" in
- * docs/design/protocol/inference.md.
+ * The errors that tell a client what to do next; see "Session routes" in
+ * docs/reference/inference-api.md.
  */
 final class Refusals {
   private Refusals() {}

@@ -131,12 +131,13 @@ class HandbookTest {
   @Test
   void everyPathAndEveryAlertIsExplained() throws Exception {
     String handbook = handbook();
+    String api = Files.readString(MonitoringFiles.root().resolve("docs/reference/oracle-api.md"));
     for (Class<?> controller : List.of(ReadController.class, StreamController.class)) {
       for (Method method : controller.getDeclaredMethods()) {
         GetMapping mapping = method.getAnnotation(GetMapping.class);
         if (mapping != null) {
           String path = mapping.path().length > 0 ? mapping.path()[0] : mapping.value()[0];
-          assertThat(handbook).contains("`GET " + path);
+          assertThat(api).contains("`GET " + path);
         }
       }
     }

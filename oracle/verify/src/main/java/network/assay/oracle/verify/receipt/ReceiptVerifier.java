@@ -39,7 +39,7 @@ import network.assay.contracts.protocol.payment.PaymentAuthorization;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import org.jspecify.annotations.Nullable;
 
-/** Checks a receipt offline; see docs/buy/receipts.md for what each check binds. */
+/** Checks a receipt offline; see docs/reference/receipt-format.md for what each check binds. */
 public final class ReceiptVerifier {
   private final Receipt whole;
   private final Receipt.Authenticated receipt;

@@ -26,7 +26,8 @@ class ThreatsPageTest {
 
   @Test
   void everyNamedTestExists() throws IOException {
-    List<MatchResult> named = TEST.matcher(page()).results().toList();
+    String defences = read(ROOT.resolve("docs/design/evidence/DEFENCES.md"));
+    List<MatchResult> named = TEST.matcher(page() + defences).results().toList();
     List<Path> files = sources();
 
     assertThat(named).hasSizeGreaterThan(50);

@@ -14,7 +14,7 @@ public final class ExternalFormats {
   private ExternalFormats() {}
 
   @Schema(
-      description = "See docs/buy/receipts.md",
+      description = "See docs/reference/receipt-format.md",
       additionalProperties = AdditionalPropertiesValue.TRUE)
   public record Receipt(@Schema(allowableValues = "assay-receipt/1") String format) {}
 

@@ -48,7 +48,7 @@ import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The routes under {@code /v1/inference}; see docs/design/protocol/inference.md. */
+/** The routes under {@code /v1/inference}; see docs/reference/inference-api.md. */
 @RestController
 public class InferenceController {
   private static final int MESSAGE_BYTES_MAX = 8 * 1024;

@@ -30,7 +30,7 @@ import tools.jackson.databind.JsonNode;
     name = "validate",
     mixinStandardHelpOptions = true,
     description =
-        "Check a job specification, Compose file or Akash SDL offline. See docs/buy/job-spec.md.")
+        "Check a job specification, Compose file or Akash SDL offline. See docs/reference/job-spec.md.")
 final class ValidateCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ComposeFlags compose = new ComposeFlags();

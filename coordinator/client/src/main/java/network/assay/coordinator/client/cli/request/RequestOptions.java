@@ -52,7 +52,7 @@ public final class RequestOptions {
       paramLabel = "SPEC or -- COMMAND",
       arity = "0..*",
       description =
-          "A job specification, Compose file or Akash SDL (docs/buy/job-spec.md) instead of --text or "
+          "A job specification, Compose file or Akash SDL (docs/reference/job-spec.md) instead of --text or "
               + "--image. After --, the container's command. Arguments that name local files are "
               + "uploaded as inputs, unless you add --no-upload.")
   private List<String> words = new ArrayList<>();
