@@ -33,7 +33,7 @@ Parts:
 ${linesOf(PARTS)}
 
 ASSAY_TEST_JOBS sets how many test processes run at once.
-ASSAY_PUBLIC_DATA names the folder of public data; see CONTRIBUTING.md.
+ASSAY_PUBLIC_DATA names the folder of public data; see TESTING.md.
 Logs are in target/test-run, and JUnit XML in target/test-reports.`;
 
 /**
