@@ -41,6 +41,16 @@ FAMILIES = {
     "laguna": {**EXPERTS, **SLIDING},
     "llama": {"tie_word_embeddings": True},
     "minimax_m2": LOCAL_EXPERTS,
+    "minimax_m3_vl_text": {
+        **LOCAL_EXPERTS,
+        "shared_intermediate_size": 32,
+        "layer_types": ["full_attention", "indexed_attention"] * 2,
+        "rotary_dim": 8,
+        "index_n_heads": 2,
+        "index_head_dim": 16,
+        "index_block_size": 4,
+        "index_topk_blocks": 3,
+    },
     "mistral": {"sliding_window": 8},
     "mixtral": LOCAL_EXPERTS,
     "nemotron_h": {

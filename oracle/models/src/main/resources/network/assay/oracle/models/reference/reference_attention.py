@@ -69,7 +69,9 @@ def sliced_attention(attend: Callable[..., Any], module: Any, *tensors: torch.Te
 
     def compute(group: int, rows: slice) -> torch.Tensor:
         queries, keys, values = (each.chunk(count, 1)[group] for each in (query, key, value))
-        return attend(heads_of(module, group, count), queries[:, :, rows], keys, values, mask[:, :, rows], **named)[0]
+        # In MiniMax M3, each head has its own mask.
+        seen = mask.chunk(count, 1)[group] if mask.shape[1] > 1 else mask
+        return attend(heads_of(module, group, count), queries[:, :, rows], keys, values, seen[:, :, rows], **named)[0]
 
     scores_of_one = query.shape[1] // count * key.shape[2] if stores_scores else 1
     groups = [by_rows(partial(compute, group), query.shape[2], scores_of_one) for group in range(count)]

@@ -31,6 +31,7 @@ MODEL_TYPES = (
     "laguna",
     "llama",
     "minimax_m2",
+    "minimax_m3_vl_text",
     "mistral",
     "mixtral",
     "nemotron_h",

@@ -29,6 +29,52 @@ GEMMA_31B = {
     "sliding_window": 1_024,
     "hidden_size_per_layer_input": 0,
 }
+WINDOWS = ["full_attention", *["sliding_attention"] * 3] * 12
+LAGUNA_S = {
+    "hidden_size": 3_072,
+    "intermediate_size": 12_288,
+    "num_hidden_layers": 48,
+    "layer_types": WINDOWS,
+    "num_attention_heads_per_layer": [48, 72, 72, 72] * 12,
+    "num_experts_per_tok": 10,
+    "moe_intermediate_size": 1_024,
+    "shared_expert_intermediate_size": 1_024,
+}
+NEMOTRON_ULTRA = {
+    "hidden_size": 8_192,
+    # As many layers of each kind as the model has. Their order does not change the memory.
+    "hybrid_override_pattern": "MEMEMEM*E" * 12,
+    "num_attention_heads": 64,
+    "num_key_value_heads": 2,
+    "mamba_num_heads": 256,
+    "n_routed_experts": 512,
+    "num_experts_per_tok": 22,
+    "moe_intermediate_size": 5_120,
+    "moe_latent_size": 2_048,
+    "moe_shared_expert_intermediate_size": 10_240,
+}
+STEP_FLASH = {"sliding_window": 512, "layer_types": WINDOWS[:45], "num_sliding_attention_heads": 96}
+MINIMAX_M3 = {
+    "layer_types": ["full_attention"] * 3 + ["indexed_attention"] * 57,
+    "mlp_layer_types": ["dense"] * 3 + ["sparse"] * 57,
+}
+GRANITE_1B = {
+    "vocab_size": 49_155,
+    "hidden_size": 1_024,
+    "intermediate_size": 512,
+    "num_hidden_layers": 24,
+    "num_attention_heads": 16,
+    "num_key_value_heads": 8,
+    "num_local_experts": 32,
+    "num_experts_per_tok": 8,
+}
+SMOLLM2_360M = {
+    "vocab_size": 49_152,
+    "hidden_size": 960,
+    "intermediate_size": 2_560,
+    "num_attention_heads": 15,
+    "num_key_value_heads": 5,
+}
 # Each has its architecture, its quantisation, and the sizes that differ from Transformers' defaults.
 MODELS: dict[str, tuple[str, dict[str, Any], dict[str, Any]]] = {
     "gpt-oss-120b": ("gpt_oss", {"quant_method": "mxfp4"}, {}),
@@ -39,6 +85,13 @@ MODELS: dict[str, tuple[str, dict[str, Any], dict[str, Any]]] = {
     "MiniMax M2": ("minimax_m2", FP8, {}),
     "Gemma 4 31B": ("gemma4_text", {}, GEMMA_31B),
     "Hy3": ("hy_v3", FP8, {}),
+    "Laguna S 2.1": ("laguna", {}, LAGUNA_S),
+    "Nemotron 3 Ultra": ("nemotron_h", {}, NEMOTRON_ULTRA),
+    "Step 3.7 Flash": ("step3p7", {}, {"text_config": STEP_FLASH}),
+    "MiniMax M3": ("minimax_m3_vl_text", {}, MINIMAX_M3),
+    "Granite 3.1 1B": ("granitemoe", {}, GRANITE_1B),
+    "SmolLM2-360M": ("llama", {}, SMOLLM2_360M),
+    "SmolLM3-3B": ("smollm3", {}, {}),
 }
 GPU_GB = (24, 80)
 # The server leaves the rest of a GPU's memory free.
