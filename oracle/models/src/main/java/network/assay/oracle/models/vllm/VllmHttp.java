@@ -225,6 +225,7 @@ public final class VllmHttp {
   }
 
   static ModelException failed(Exception cause) {
-    return new ModelException("The request to vLLM failed: " + cause.getMessage(), cause);
+    return new ModelException(
+        "The request to the model's server failed: " + cause.getMessage(), cause);
   }
 }

@@ -41,6 +41,17 @@ final class EngineTests {
     suspected = true;
   }
 
+  /** A restart can take minutes, so the engine counts as down until its next test passes. */
+  void exited() {
+    if (running.tryLock()) {
+      try {
+        fail(failed.map(Outage::cause).orElse("Its process has exited, and is restarting."));
+      } finally {
+        running.unlock();
+      }
+    }
+  }
+
   void runIfDue() {
     if ((suspected || failed.isPresent())
         && !clock.instant().isBefore(dueAt)

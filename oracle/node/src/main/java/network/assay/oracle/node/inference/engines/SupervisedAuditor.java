@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.InferenceWindow;
+import network.assay.contracts.protocol.telemetry.score.Device;
 import network.assay.oracle.inference.answers.NextTokens;
 import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -55,7 +56,7 @@ public final class SupervisedAuditor implements Auditor, NextTokens.Source {
   /** Tests an engine that has failed, unless that was done a moment ago. Blocks. */
   public void testIfDue() {
     if (auditor.hasExited()) {
-      tests.suspect("Its process has exited.");
+      tests.exited();
     }
     tests.runIfDue();
   }

@@ -101,7 +101,11 @@ class SupervisedAuditorTest {
   @Test
   void anEngineThatHasExitedRestartsWithoutAnAudit() {
     engine.hasExited = true;
-    engine.duringTest = () -> engine.hasExited = false;
+    engine.duringTest =
+        () -> {
+          assertThat(auditor.outage()).as("during the restart").isPresent();
+          engine.hasExited = false;
+        };
 
     auditor.testIfDue();
 
