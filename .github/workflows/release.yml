@@ -28,6 +28,27 @@ jobs:
           awk -v title="## ${GITHUB_REF_NAME#v}" '/^## / { on = $0 == title; next } on' CHANGELOG.md >notes.md
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes-file notes.md \
             target/dist/*.tar.gz target/dist/*.oci.tar target/dist/*.tgz target/dist/*.whl target/dist/SHA256SUMS
+  confidential:
+    needs: publish
+    runs-on: ${{ vars.TEE_RUNNER || 'ubuntu-24.04' }}
+    timeout-minutes: 90
+    permissions:
+      contents: write
+      packages: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      TEE_IMAGE: ${{ vars.TEE_IMAGE }}:${{ github.ref_name }}
+      VLLM_IMAGE: ${{ vars.VLLM_IMAGE }}
+      DSTACK_KEY_PROVIDER: ${{ vars.DSTACK_KEY_PROVIDER }}
+      DSTACK_MR: ${{ vars.DSTACK_MR }}
+    steps:
+      - uses: actions/checkout@v5
+      - name: Build the image of the confidential VM, and publish its policy
+        run: |
+          gh release download "$GITHUB_REF_NAME" --pattern 'assay-*-linux-*.tar.gz' --output package.tar.gz
+          printenv GH_TOKEN | docker login "${TEE_IMAGE%%/*}" --username "$GITHUB_ACTOR" --password-stdin
+          node-agent/confidential/build.sh package.tar.gz target/confidential
+          gh release upload "$GITHUB_REF_NAME" target/confidential/*
   manual:
     needs: publish
     runs-on: ubuntu-24.04

@@ -13,6 +13,8 @@
     <dependency><groupId>network.assay</groupId><artifactId>assay-agent-app</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-runtime</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-gpu</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-models</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>

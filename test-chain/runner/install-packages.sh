@@ -14,6 +14,7 @@ has ps || packages+=(procps)
 has shellcheck || packages+=(shellcheck)
 
 if [[ $1 != build ]]; then
+  has jq || packages+=(jq)
   has z3 || packages+=(z3)
   # Container jobs run in real sandboxes.
   has podman || packages+=(podman)

@@ -27,7 +27,7 @@ export const SHARDS = {
     about: "a hostile consumer against vLLM's renderer, and the reference server",
     classes: /\.(RealRenderer|ReferenceServer)Test/,
   },
-  vllm: { about: "a real vLLM server on the CPU", classes: /\.vllm\.|\.(Tuned)?CheckpointsTest/ },
+  vllm: { about: "a real vLLM server on the CPU", classes: /\.vllm\.|\.(Tuned|Sealed)?CheckpointsTest/ },
   clients: { about: "coding agents, frameworks and the x402 examples", classes: /\.(OtherClients|X402Examples)Test/ },
   programs: { about: "fine-tuning with PyTorch, and rendering with Blender", classes: /ProgramsTest/ },
   hosts: {

@@ -26,6 +26,8 @@ const UNAUDITED = new Map([
   ["unclaimed", "It says that the provider never claimed its pay."],
 ]);
 
+const SEALED = "Trust rests on the TEE alone: no oracle can read or re-run a sealed request.";
+
 const CONFIRM = "Check it on chain with: assay verify FILE --rpc URL";
 
 const isOfNetwork = (verdict: InferenceVerdict, network: DOMStringMap): boolean =>
@@ -107,6 +109,15 @@ function facts(verdict: InferenceVerdict, network: DOMStringMap): HTMLElement {
   );
 }
 
+function tee({ statedTee }: InferenceVerdict): HTMLElement[] {
+  if (!statedTee) return [];
+  const rows = { Hardware: statedTee.hardware, Application: statedTee.application, Weights: statedTee.weights };
+  return [
+    make("p", {}, "The buyer's client noted the following from the TEE's evidence. It is unsigned, and this page cannot check it."),
+    make("dl", { class: "terms" }, ...Object.entries(rows).map(([name, text]) => pair(name, String(text)))),
+  ];
+}
+
 /** Says how much of the text was checked, and what ties the device to the network. */
 function scope(verdict: InferenceVerdict, network: DOMStringMap): HTMLElement {
   const { signedBytes, answer, prompt, model } = checkedText(verdict.checks);
@@ -126,11 +137,11 @@ export function showInference(box: HTMLElement, verdict: InferenceVerdict, netwo
   const dollars = ((Number(verdict.response["amount"]) + Number(verdict.response["auditFee"])) / 1e6).toFixed(6);
   const said = `an inference receipt with valid signatures, for $${dollars}.`;
   if (!verdict.textDoubt && isUnaudited(verdict) && isOfNetwork(verdict, network)) {
-    const text = `${UNAUDITED.get(verdict.auditState)} Only the chain shows that its device and its payment are real. ${CONFIRM}`;
-    say(box, "plain", `Signed, not audited: ${said}`, text, scope(verdict, network), facts(verdict, network));
+    const text = `${verdict.isSealed ? SEALED : UNAUDITED.get(verdict.auditState)} Only the chain shows that its device and its payment are real. ${CONFIRM}`;
+    say(box, "plain", `Signed, not audited: ${said}`, text, scope(verdict, network), facts(verdict, network), ...tee(verdict));
     return;
   }
   const open = verdict.textDoubt || doubt(verdict, network);
   const audit = verdict.passed ? `It passed the re-run by ${verdict.auditors.length} of the oracles.` : "The re-run gave no clear result.";
-  say(box, open ? "wait" : "good", `${open ? "Undecided" : "Good"}: ${said}`, open || audit, ...precision(verdict, network), scope(verdict, network), facts(verdict, network));
+  say(box, open ? "wait" : "good", `${open ? "Undecided" : "Good"}: ${said}`, open || audit, ...precision(verdict, network), scope(verdict, network), facts(verdict, network), ...tee(verdict));
 }

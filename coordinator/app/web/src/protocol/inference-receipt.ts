@@ -44,8 +44,16 @@ interface ReceiptFile {
   };
   enclave?: string;
   enclaveSignature?: string;
+  tee?: StatedTee;
   payload?: string;
   output?: string;
+}
+
+/** What the buyer's client noted from a TEE's evidence. It is unsigned, and no check covers it. */
+export interface StatedTee {
+  hardware: string;
+  application: string;
+  weights: string;
 }
 
 /** A struct with its members and its digest. */
@@ -80,6 +88,8 @@ export interface InferenceVerdict {
   ratio: Ratio | undefined;
   /** Undefined if only the answer could tell, and this copy has none. */
   cachedTokens: bigint | undefined;
+  isSealed: boolean;
+  statedTee: StatedTee | undefined;
 }
 
 export const isInferenceReceipt = (json: string): boolean => json.includes(`"${FORMAT}"`) || isPaidResponse(json);
@@ -90,6 +100,8 @@ function read(type: Struct, words: string, domain: Domain): Message {
 }
 
 const check = (name: string, passed: boolean, detail: string): Check => ({ name, passed, detail });
+
+const isSealed = (request: Message): boolean => (Number(request.values["flags"]) & SEALED_FLAG) !== 0;
 
 /** Throws if the text is neither such a receipt nor a paid response with one. */
 export async function verifyInferenceReceipt(json: string, ownRequest?: string): Promise<InferenceVerdict> {
@@ -133,6 +145,8 @@ export async function verifyInferenceReceipt(json: string, ownRequest?: string):
     session: session.values,
     request: request.values,
     response: response.values,
+    isSealed: isSealed(request),
+    statedTee: isSealed(request) ? file.tee : undefined,
     auditState: String(file.audit.state),
     auditors: [...new Set(auditors.filter((key) => key !== null))],
     passed: results.length > 0 && results.every(({ values }) => values["outcome"] === PASSED),
@@ -170,8 +184,7 @@ async function signatures(file: ReceiptFile, session: Message, request: Message,
 
 async function enclave(file: ReceiptFile, domain: Domain, session: Message, request: Message, response: Message): Promise<Check[]> {
   if (file.enclave === undefined) {
-    const isSealed = (Number(request.values["flags"]) & SEALED_FLAG) !== 0;
-    return isSealed ? [check("enclave", false, "a sealed response has no enclave signature")] : [];
+    return isSealed(request) ? [check("enclave", false, "a sealed response has no enclave signature")] : [];
   }
   const { values } = read(ENCLAVE, file.enclave, domain);
   const fits = values["device"] === session.values["device"] && values["model"] === session.values["model"];

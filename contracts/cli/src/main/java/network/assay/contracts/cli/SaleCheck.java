@@ -96,7 +96,10 @@ final class SaleCheck {
         .map(seconds ->
             "on sale, but asleep. A request through assay proxy wakes it, which last took %d s"
                 .formatted(seconds))
-        .orElse("on sale");
+        .orElse(
+            model.sealedOnly().orElse(false)
+                ? "on sale, but only through assay proxy --sealed"
+                : "on sale");
   }
 
   /** For a model without an offer, {@link #whyNoOffer} says this. */
@@ -183,6 +186,12 @@ final class SaleCheck {
           .formatted(silent);
     }
     List<Address> lacking = others(committee, model.auditors());
+    if (model.sealedOnly().orElse(false)) {
+      return lacking.isEmpty()
+          ? "it is sold sealed only, and no TEE that the oracles' policy accepts offers it. A provider must follow docs/provide/confidential.md"
+          : "it is sold sealed only. The oracle operators of %s must opt in: add %s to inference.models, and set attestation.policyFile"
+              .formatted(lacking, model.id());
+    }
     boolean checkpoint = model.checkpoint().orElse(false);
     if (lacking.size() > spare) {
       return "only %d of the %d required oracles %s. %s"

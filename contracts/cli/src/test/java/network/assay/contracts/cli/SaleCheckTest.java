@@ -45,6 +45,7 @@ class SaleCheckTest {
             Optional.empty(),
             wakeS,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return lastCheck(model);
   }
@@ -60,6 +61,7 @@ class SaleCheckTest {
             Optional.empty(),
             Optional.empty(),
             drawing,
+            Optional.empty(),
             Optional.empty()));
   }
 

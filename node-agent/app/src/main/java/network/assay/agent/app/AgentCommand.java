@@ -10,6 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import network.assay.agent.app.program.CheckProgramCommand;
 import network.assay.agent.app.program.MeasureLoraCommand;
 import network.assay.agent.app.program.WorkerCommand;
+import network.assay.agent.gpu.GpuDiscovery;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.service.AssayVersion;
@@ -79,6 +80,29 @@ public final class AgentCommand {
     System.exit(code);
   }
 
+  static void startLogging() {
+    LoggingSystem logging = LoggingSystem.get(AgentCommand.class.getClassLoader());
+    logging.beforeInitialize();
+    logging.initialize(new LoggingInitializationContext(new StandardEnvironment()), null, null);
+    logging.setLogLevel("org.apache", LogLevel.WARN);
+    logging.setLogLevel("org.springframework", LogLevel.WARN);
+  }
+
+  /** Announces the agent only once a signal would stop it in order. */
+  static void runUntilShutdown(AgentNode node, Runnable announce) throws InterruptedException {
+    CountDownLatch stopped = new CountDownLatch(1);
+    try (node) {
+      Runtime.getRuntime()
+          .addShutdownHook(
+              new Thread(() -> {
+                node.close();
+                stopped.countDown();
+              }));
+      announce.run();
+      stopped.await();
+    }
+  }
+
   /** The group of the agent's commands. */
   @Command(
       name = "agent",
@@ -88,6 +112,7 @@ public final class AgentCommand {
         CheckCommand.class,
         EnrollCommand.class,
         Up.class,
+        ConfidentialCommand.class,
         Status.class,
         EarningsCommand.class,
         DemandCommand.class,
@@ -131,35 +156,19 @@ public final class AgentCommand {
     @Override
     public Integer call() throws InterruptedException {
       LoadedAgent loaded = AgentSettings.load(config, System.getenv());
-      LoggingSystem logging = LoggingSystem.get(AgentCommand.class.getClassLoader());
-      logging.beforeInitialize();
-      logging.initialize(new LoggingInitializationContext(new StandardEnvironment()), null, null);
-      logging.setLogLevel("org.apache", LogLevel.WARN);
-      logging.setLogLevel("org.springframework", LogLevel.WARN);
-      CountDownLatch stop = new CountDownLatch(1);
-      try (AgentNode node =
+      startLogging();
+      AgentNode node =
           AgentNode.start(
               loaded,
               () -> AgentSettings.read(config, System.getenv()).oracleEndpoints(),
               ports -> ports,
-              AgentNode::openEngine)) {
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> end(node, stop)));
-        spec.commandLine()
-            .getOut()
-            .println(
-                "agent "
-                    + loaded.settings().name()
-                    + " is up; health on http://127.0.0.1:"
-                    + node.healthPort()
-                    + "/health");
-        stop.await();
-      }
+              AgentNode::openEngine,
+              GpuDiscovery::open);
+      String started =
+          "agent %s is up; health on http://127.0.0.1:%s/health"
+              .formatted(loaded.settings().name(), node.healthPort());
+      runUntilShutdown(node, () -> spec.commandLine().getOut().println(started));
       return 0;
-    }
-
-    private static void end(AgentNode node, CountDownLatch stop) {
-      node.close();
-      stop.countDown();
     }
   }
 

@@ -44,7 +44,6 @@ import network.assay.agent.execute.Tee;
 import network.assay.agent.execute.WorkloadRuntime;
 import network.assay.agent.execute.container.Containers;
 import network.assay.agent.execute.container.SharedCards;
-import network.assay.agent.gpu.GpuDiscovery;
 import network.assay.agent.gpu.matrix.EngineMultiplier;
 import network.assay.agent.gpu.matrix.Engines;
 import network.assay.agent.gpu.matrix.MatrixEngine;
@@ -94,6 +93,11 @@ class AgentConfiguration {
   @FunctionalInterface
   interface PortsWrapper {
     Ports wrap(Ports ports);
+  }
+
+  /** Finds this machine's GPUs. */
+  interface GpuSource {
+    Gpu open();
   }
 
   /** Reads the oracles' current addresses. */
@@ -234,8 +238,8 @@ class AgentConfiguration {
   }
 
   @Bean
-  Gpu gpu() {
-    return GpuDiscovery.open();
+  Gpu gpu(GpuSource source) {
+    return source.open();
   }
 
   @Bean

@@ -9,7 +9,10 @@ import network.assay.agent.app.inference.EngineOpener;
 import network.assay.agent.app.inference.InferenceService;
 import network.assay.agent.app.link.Endpoint;
 import network.assay.agent.engines.Engines;
+import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.Ports;
+import network.assay.agent.execute.Tee;
+import network.assay.agent.gpu.GpuDiscovery;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.spring.ServiceApplication;
 import network.assay.oracle.inference.manifest.LocalModel;
@@ -57,7 +60,17 @@ public final class AgentNode implements AutoCloseable {
       LoadedAgent config,
       UnaryOperator<Ports> ports,
       BiFunction<LocalModel, EngineOptions, Engine> engines) {
-    return start(config, config.settings()::oracleEndpoints, ports, engines);
+    return start(config, config.settings()::oracleEndpoints, ports, engines, GpuDiscovery::open);
+  }
+
+  /** Starts an agent with other GPUs than this machine's. */
+  public static AgentNode startOn(Gpu gpu, LoadedAgent config) {
+    return start(
+        config,
+        config.settings()::oracleEndpoints,
+        ports -> ports,
+        AgentNode::openEngine,
+        () -> gpu);
   }
 
   /**
@@ -69,7 +82,8 @@ public final class AgentNode implements AutoCloseable {
       LoadedAgent config,
       Supplier<Map<Address, Endpoint>> oracles,
       UnaryOperator<Ports> ports,
-      BiFunction<LocalModel, EngineOptions, Engine> engines) {
+      BiFunction<LocalModel, EngineOptions, Engine> engines,
+      AgentConfiguration.GpuSource gpus) {
     AgentSettings settings = config.settings();
     AgentConfiguration.OracleBook book = oracles::get;
     AgentConfiguration.PortsWrapper wrapper = ports::apply;
@@ -84,7 +98,7 @@ public final class AgentNode implements AutoCloseable {
             AgentController.class,
             AgentMetrics.class,
             Maintenance.class);
-    List.of(config, settings, book, wrapper, opener).forEach(application::singleton);
+    List.of(config, settings, book, wrapper, opener, gpus).forEach(application::singleton);
     application.listen("127.0.0.1", settings.healthPort()).management(settings.managementListen());
     return new AgentNode(application.run());
   }
@@ -103,6 +117,14 @@ public final class AgentNode implements AutoCloseable {
   public AgentStatus status() {
     var inference = context.getBeanProvider(InferenceService.class).stream().findFirst();
     return context.getBean(AgentService.class).status(inference.map(InferenceService::status));
+  }
+
+  InferenceService inference() {
+    return context.getBean(InferenceService.class);
+  }
+
+  Tee tee() {
+    return context.getBean(Tee.class);
   }
 
   /** Stops; unfinished jobs are taken up at the next start over the same folder. */

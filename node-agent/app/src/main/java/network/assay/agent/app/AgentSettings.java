@@ -140,6 +140,10 @@ public record AgentSettings(
         network.isPresent() || coordinator.address().isPresent(),
         "Set 'coordinator.address' or 'network'.");
     require(!models.isEmpty() || inference.isPresent(), "Set 'inference' or list some 'models'.");
+    require(
+        tee.flatMap(AgentTee.Choice::checkpoints).isEmpty()
+            || inference.flatMap(InferenceSettings::onDemand).isEmpty(),
+        "A checkpoint in a TEE stays loaded. Set 'tee.checkpoints' or 'inference.onDemand', not both.");
     require(healthPort >= 0 && healthPort <= 65_535, "'healthPort' must be from 0 to 65535.");
     require(
         retentionS >= DAY_S && retentionS <= 3_650 * DAY_S,

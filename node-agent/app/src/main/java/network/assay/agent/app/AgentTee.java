@@ -11,6 +11,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import network.assay.agent.app.confidential.CheckpointHosting;
+import network.assay.agent.app.confidential.DstackSocket;
+import network.assay.agent.app.confidential.DstackTee;
+import network.assay.agent.app.confidential.VendorCollateral;
 import network.assay.agent.evidence.tee.AttestingTee;
 import network.assay.agent.evidence.tee.AzureVtpm;
 import network.assay.agent.evidence.tee.BootLog;
@@ -24,11 +28,13 @@ import network.assay.agent.execute.Clock;
 import network.assay.agent.execute.DeviceReports;
 import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.PortException;
+import network.assay.agent.execute.Tee;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.oracle.collateral.CollateralException;
 import network.assay.oracle.collateral.CollateralFiles;
 import network.assay.oracle.collateral.CollateralItem;
+import network.assay.oracle.collateral.service.ServiceEndpoints;
 import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.Collateral;
 import network.assay.oracle.verify.attest.job.EvidencePackage;
@@ -42,7 +48,8 @@ public final class AgentTee {
   /**
    * What the operator chose.
    *
-   * @param kind {@code configfs-tsm}, {@code azure-vtpm}, {@code nitro} or {@code simulator}
+   * @param kind {@code dstack}, {@code configfs-tsm}, {@code azure-vtpm}, {@code nitro} or {@code
+   *     simulator}
    * @param collateral a bundle or folder of this machine's collateral, from {@code assay attest
    *     collateral}; read anew for every job
    * @param simulatorSecretFile everything simulated follows from its bytes
@@ -51,6 +58,7 @@ public final class AgentTee {
    * @param eventLog of a TD: the log that explains its RTMRs, usually {@link BootLog#CCEL}
    * @param tpm a TPM's quote beside the host's
    * @param containers whether containers are sold at grade attested
+   * @param socket of dstack's guest agent
    */
   public record Choice(
       String kind,
@@ -60,7 +68,21 @@ public final class AgentTee {
       @DefaultValue("false") boolean gpus,
       Optional<Path> eventLog,
       Optional<Tpm> tpm,
-      @DefaultValue("false") boolean containers) {}
+      @DefaultValue("false") boolean containers,
+      Optional<Path> socket,
+      Optional<CheckpointHosting> checkpoints) {
+    public Choice {
+      boolean isDstack = kind.equals(DSTACK);
+      if (isDstack && (!gpus || containers || eventLog.isPresent() || tpm.isPresent())) {
+        throw new IllegalArgumentException(
+            "The kind dstack needs 'gpus': true, and takes no 'containers', 'eventLog' or 'tpm'.");
+      }
+      if (!isDstack
+          && (socket.isPresent() || (checkpoints.isPresent() && !kind.equals("simulator")))) {
+        throw new IllegalArgumentException("'socket' and 'checkpoints' need the kind dstack.");
+      }
+    }
+  }
 
   /**
    * A TPM beside the host.
@@ -83,6 +105,7 @@ public final class AgentTee {
     }
   }
 
+  private static final String DSTACK = "dstack";
   private static final String AZURE = "azure-vtpm";
 
   /** Azure's attestation key, and every register. */
@@ -99,13 +122,14 @@ public final class AgentTee {
    *
    * @throws ConfigProblem in one sentence
    */
-  static AttestingTee open(Choice choice, long chainId, Clock clock, Gpu cards) {
+  static Tee open(Choice choice, long chainId, Clock clock, Gpu cards) {
     try {
       List<Companion> beside = companions(choice, cards);
       for (Companion companion : beside) {
         var _ = companion.beside(Bytes32.ZERO);
       }
       return switch (choice.kind()) {
+        case DSTACK -> onDstack(choice, clock, (DeviceReports) cards);
         case "configfs-tsm" -> probed(ConfigFsTsm.open(), choice, clock, beside);
         case AZURE ->
             probed(AzureVtpm.open(tpm(choice.tpm().orElse(AZURE_TPM))), choice, clock, beside);
@@ -113,12 +137,28 @@ public final class AgentTee {
         case "simulator" -> simulated(choice, chainId, clock, beside);
         default ->
             throw new ConfigProblem(
-                "tee: The kind must be configfs-tsm, azure-vtpm, nitro or simulator, but is %s."
+                "tee: The kind must be dstack, configfs-tsm, azure-vtpm, nitro or simulator, but is %s."
                     .formatted(choice.kind()));
       };
     } catch (PortException | IllegalArgumentException e) {
       throw new ConfigProblem("tee: " + e.getMessage(), e);
     }
+  }
+
+  private static Tee onDstack(Choice choice, Clock clock, DeviceReports gpu) throws PortException {
+    choice.checkpoints().ifPresent(CheckpointHosting::requireInMemory);
+    VendorCollateral vendors = new VendorCollateral(ServiceEndpoints.vendors());
+    DstackTee tee =
+        new DstackTee(
+            new DstackSocket(choice.socket().orElse(DstackSocket.DEFAULT)),
+            gpu,
+            (evidence, at) ->
+                choice.collateral().isPresent()
+                    ? collateral(choice.collateral().get(), at)
+                    : latest(vendors.of(evidence, at), at),
+            clock);
+    var _ = tee.evidence(Bytes32.ZERO);
+    return tee;
   }
 
   private static List<Companion> companions(Choice choice, Gpu cards) throws PortException {
@@ -196,16 +236,9 @@ public final class AgentTee {
 
   /** What holds at the time, the latest of each. */
   static List<Collateral.Item> collateral(Path path, Instant at) throws PortException {
-    Map<String, CollateralItem> latest = new LinkedHashMap<>();
+    List<Collateral.Item> latest;
     try {
-      for (CollateralItem item : CollateralFiles.read(path, at).items()) {
-        if (item.validity().covers(at)) {
-          latest.merge(
-              item.kind() + "/" + item.key(),
-              item,
-              (old, other) -> other.validity().from().isAfter(old.validity().from()) ? other : old);
-        }
-      }
+      latest = latest(CollateralFiles.read(path, at).items(), at);
     } catch (CollateralException e) {
       throw new PortException("Cannot load the collateral in " + path + ": " + e.getMessage(), e);
     }
@@ -213,6 +246,19 @@ public final class AgentTee {
       throw new PortException(
           "%s has %s collateral items, but the limit is %s. Keep only this machine's."
               .formatted(path, latest.size(), EvidencePackage.COLLATERAL_MAX));
+    }
+    return latest;
+  }
+
+  static List<Collateral.Item> latest(List<CollateralItem> items, Instant at) {
+    Map<String, CollateralItem> latest = new LinkedHashMap<>();
+    for (CollateralItem item : items) {
+      if (item.validity().covers(at)) {
+        latest.merge(
+            item.kind() + "/" + item.key(),
+            item,
+            (old, other) -> other.validity().from().isAfter(old.validity().from()) ? other : old);
+      }
     }
     return latest.values().stream().map(AgentTee::forVerifier).toList();
   }

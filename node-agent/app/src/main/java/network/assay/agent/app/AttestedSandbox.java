@@ -24,9 +24,9 @@ final class AttestedSandbox {
    *
    * @throws ConfigProblem if the sandbox is not inside the TEE
    */
-  static Optional<Tee> quoting(AgentSettings settings, AttestingTee tee) {
+  static Optional<Tee> quoting(AgentSettings settings, Tee tee) {
     AgentTee.Choice choice = settings.tee().orElseThrow();
-    if (!choice.containers()) {
+    if (!choice.containers() || !(tee instanceof AttestingTee attesting)) {
       return Optional.empty();
     }
     AgentContainers.Choice sandbox =
@@ -35,7 +35,7 @@ final class AttestedSandbox {
     if (!choice.kind().equals("simulator")) {
       requireProtected(sandbox.state(settings.dataFolder()));
     }
-    return Optional.of(tee.forContainers());
+    return Optional.of(attesting.forContainers());
   }
 
   static void requireLocal(String engine) {

@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.agent.app.cards.SharedGpus;
 import network.assay.agent.app.chain.Onboarding;
+import network.assay.agent.app.confidential.OwnServers;
 import network.assay.agent.app.fault.GpuFaults;
 import network.assay.agent.app.inference.CatalogSource;
 import network.assay.agent.app.inference.ContractMarket;
@@ -103,6 +104,17 @@ class InferenceConfiguration {
     EngineOpener onOwnGpus =
         new PlacedEngines(
             engines, config.settings(), registered.ports().gpu(), registered.gpuHealth(), gpus);
+    Optional<OwnServers> ownServers =
+        config
+            .settings()
+            .tee()
+            .flatMap(AgentTee.Choice::checkpoints)
+            .map(hosting ->
+                new OwnServers(
+                    hosting,
+                    ModelStore.standard(),
+                    registered.gpuHealth().uuids(),
+                    onOwnGpus::open));
     InferenceService service =
         InferenceService.start(
             config.inference().orElseThrow(),
@@ -122,7 +134,8 @@ class InferenceConfiguration {
                 sender,
                 new Onboarding(contracts, sender, config.deviceKey(), config.provider())),
             oracles,
-            new CatalogSource(ModelCatalog.watched(contracts), ModelStore.standard(), onOwnGpus),
+            new CatalogSource(
+                ModelCatalog.watched(contracts), ModelStore.standard(), onOwnGpus, ownServers),
             new CommitteeTrials(
                 contracts,
                 oracles,

@@ -103,7 +103,11 @@ final class InitCommand implements Callable<Integer> {
     Address device = key("device.key");
     Address provider = key("provider.key");
     if (checked.isPresent()) {
-      checked.get().write(file, config(device, checked.get(), sale, stake, hosting));
+      checked
+          .get()
+          .write(
+              file,
+              config(Objects.requireNonNull(network), device, checked.get(), sale, stake, hosting));
     } else {
       NewFiles.create(file, template(hosting).getBytes(UTF_8));
     }
@@ -135,7 +139,7 @@ final class InitCommand implements Callable<Integer> {
     return CheckedNetwork.check(description, rpc, spec.commandLine().getErr()::println);
   }
 
-  private static NetworkDescription withAgentEndpoint(NetworkDescription given) {
+  static NetworkDescription withAgentEndpoint(NetworkDescription given) {
     Optional<AgentEndpoint> endpoint = NetworkAddresses.agentEndpoint(given);
     if (endpoint.isEmpty()) {
       throw new ConfigProblem(
@@ -145,7 +149,8 @@ final class InitCommand implements Callable<Integer> {
     return given.withAgentEndpoint(endpoint.get());
   }
 
-  private String config(
+  static String config(
+      String network,
       Address device,
       CheckedNetwork checked,
       Optional<InitialSale.Sale> sale,
@@ -153,7 +158,7 @@ final class InitCommand implements Callable<Integer> {
       Map<String, String> hosting)
       throws IOException {
     NetworkDescription description = checked.description();
-    String followed = NetworkAddress.parse(Objects.requireNonNull(network)).toFollow(description);
+    String followed = NetworkAddress.parse(network).toFollow(description);
     return fill(
         "agent-" + device.hex().substring(2, 8),
         checked.rpc(),

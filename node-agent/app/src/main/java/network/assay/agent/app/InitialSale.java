@@ -161,6 +161,9 @@ final class InitialSale {
     ListedModel model =
         ModelCatalog.resolve(listed, name)
             .orElseThrow(() -> new ConfigProblem(ModelCatalog.whyUnknown(listed, name)));
+    if (model.manifest().modelKind().isSealedOnly()) {
+      throw new ConfigProblem(name + " is sold only from a TEE. See docs/provide/confidential.md.");
+    }
     if (model.manifest().modelKind().needsOwnEngine() && vllm == null) {
       throw new ConfigProblem(
           "%s is a checkpoint, which needs --vllm URL. Start the server with: %s"

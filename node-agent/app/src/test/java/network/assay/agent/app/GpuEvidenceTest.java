@@ -35,6 +35,7 @@ import network.assay.oracle.verify.Assessment;
 import network.assay.oracle.verify.Check;
 import network.assay.oracle.verify.EvidenceVerifier;
 import network.assay.oracle.verify.attest.Anchor;
+import network.assay.oracle.verify.attest.Attestation;
 import network.assay.oracle.verify.attest.Collateral;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.TrustAnchors;
@@ -126,7 +127,9 @@ class GpuEvidenceTest {
             true,
             Optional.empty(),
             Optional.empty(),
-            false),
+            false,
+            Optional.empty(),
+            Optional.empty()),
         31_337,
         CLOCK,
         cards);

@@ -67,6 +67,9 @@ public final class Engines {
   /** Returns the cause of a refusal. A checkpoint's engine may qualify only for a lower tier. */
   private static Optional<String> qualify(
       LocalModel model, ChatEngine engine, EngineOptions options) {
+    if (model.manifest().modelKind().isSealedOnly()) {
+      return Qualification.withoutReference(engine);
+    }
     Qualification result = Qualification.run(model, engine, options.threads(), Qualification.SHORT);
     if (result.refusal().isEmpty() && result.ratio().isPresent()) {
       engine.sellAt(InferenceTier.ofLabel(result.tier()).orElseThrow());

@@ -25,4 +25,9 @@ public interface DeviceReports {
    *     not at all
    */
   List<Report> reports(Bytes32 nonce) throws PortException;
+
+  /** Fails unless the host cannot read the cards' memory. A card in DevTools mode reports too. */
+  default void requireProtectedMemory() throws PortException {
+    throw new PortException("The GPU's driver does not state its confidential mode.");
+  }
 }

@@ -20,6 +20,7 @@ import network.assay.agent.execute.GpuErrors;
 import network.assay.agent.execute.PortException;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.Report;
 import network.assay.contracts.protocol.TelemetrySample;
 
 /**
@@ -224,6 +225,14 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
       all.add(NvmlReports.ask(nvml, card.handle(), card.uuid(), nonce));
     }
     return List.copyOf(all);
+  }
+
+  @Override
+  public synchronized void requireProtectedMemory() throws PortException {
+    if (closed) {
+      throw new PortException("the NVIDIA driver's library has been closed");
+    }
+    NvmlReports.requireProtectedMemory(nvml);
   }
 
   private TelemetrySample.Gpu reading(Card card, Arena arena) {

@@ -51,6 +51,7 @@ final class NvmlFunctions {
   private final Optional<MethodHandle> systemGetDriverVersion;
   private final Optional<MethodHandle> deviceGetAttestationReport;
   private final Optional<MethodHandle> deviceGetCertificate;
+  private final Optional<MethodHandle> systemGetConfidentialState;
 
   /**
    * Binds all functions. Those of confidential computing are younger than the rest, and nothing
@@ -77,6 +78,7 @@ final class NvmlFunctions {
     deviceGetAttestationReport =
         binder.bindIfThere("nvmlDeviceGetConfComputeGpuAttestationReport", DEVICE_OUT);
     deviceGetCertificate = binder.bindIfThere("nvmlDeviceGetConfComputeGpuCertificate", DEVICE_OUT);
+    systemGetConfidentialState = binder.bindIfThere("nvmlSystemGetConfComputeState", OUT);
   }
 
   int init() {
@@ -162,6 +164,13 @@ final class NvmlFunctions {
   /** Writes an {@code nvmlConfComputeGpuCertificate_t}. */
   int certificate(MemorySegment device, MemorySegment out) {
     return optional(deviceGetCertificate, device, out);
+  }
+
+  /** Writes {@code nvmlConfComputeSystemState_t}: environment, ccFeature and devToolsMode. */
+  int confidentialState(MemorySegment out) {
+    return systemGetConfidentialState
+        .map(handle -> call(() -> (int) handle.invokeExact(out)))
+        .orElse(NvmlReturn.FUNCTION_NOT_FOUND);
   }
 
   private static int optional(

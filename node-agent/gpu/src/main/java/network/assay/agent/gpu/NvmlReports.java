@@ -74,6 +74,20 @@ final class NvmlReports {
     }
   }
 
+  static void requireProtectedMemory(NvmlFunctions nvml) throws PortException {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment state = arena.allocate(JAVA_INT, 3);
+      answered(nvml.confidentialState(state), "driver", "confidential state");
+      boolean isOn = state.getAtIndex(JAVA_INT, 1) == 1;
+      boolean hasDevTools = state.getAtIndex(JAVA_INT, 2) != 0;
+      if (!isOn || hasDevTools) {
+        throw new PortException(
+            "The GPU's confidential mode is \"%s\", so the host can read its memory. Set it to \"on\"."
+                .formatted(isOn ? "devtools" : "off"));
+      }
+    }
+  }
+
   private static void answered(int code, String name, String what) throws PortException {
     if (code == NvmlReturn.SUCCESS) {
       return;

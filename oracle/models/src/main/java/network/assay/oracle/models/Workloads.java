@@ -3,6 +3,7 @@ package network.assay.oracle.models;
 import java.util.List;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.manifest.ModelKind;
 import network.assay.oracle.inference.workload.Workload;
 import network.assay.oracle.models.chat.ChatWorkload;
 import network.assay.oracle.models.checkpoint.CheckpointWorkload;
@@ -17,7 +18,8 @@ public final class Workloads {
           new RerankWorkload(),
           new ChatWorkload(),
           new CheckpointWorkload(false),
-          new CheckpointWorkload(true));
+          new CheckpointWorkload(true),
+          new CheckpointWorkload(ModelKind.SEALED_CHECKPOINT));
 
   private Workloads() {}
 

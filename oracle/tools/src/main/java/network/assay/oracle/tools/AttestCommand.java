@@ -1,5 +1,6 @@
 package network.assay.oracle.tools;
 
+import network.assay.oracle.tools.attest.AttestDstackCommand;
 import network.assay.oracle.tools.attest.AttestPinCommand;
 import network.assay.oracle.tools.attest.AttestPolicyCommand;
 import network.assay.oracle.tools.attest.AttestVerifyCommand;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Command;
     subcommands = {
       AttestVerifyCommand.class,
       AttestPinCommand.class,
+      AttestDstackCommand.class,
       AttestPolicyCommand.class,
       ConformanceCommand.class,
       CollateralCommand.class

@@ -27,6 +27,7 @@ import network.assay.contracts.protocol.inference.InferenceReceipt.AuditState;
 import network.assay.contracts.protocol.inference.InferenceReceiptCheck;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.contracts.protocol.inference.TeeSummary;
 import network.assay.contracts.support.PrintableText;
 import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.Manifest;
@@ -203,7 +204,11 @@ final class InferenceVerdict {
     limits = facts.model().flatMap(RatioLimits::of);
     String rule = limits.isPresent() ? " (by the band; an audit by the ratio needs 64 tokens)" : "";
     rulesOut =
-        facts.rulesOut().filter(_ -> receipt.audit().ratios().isEmpty()).map(text -> text + rule);
+        facts
+            .rulesOut()
+            .filter(
+                _ -> receipt.audit().ratios().isEmpty() && !receipt.request().message().sealed())
+            .map(text -> text + rule);
     reduced = facts.model().map(ReducedSetups::of).orElse(ReducedSetups.NONE);
     checksPrecision =
         facts.model().map(AuditMethod::of).orElse(AuditMethod.RELEASED).checksPrecision();
@@ -324,7 +329,22 @@ final class InferenceVerdict {
         : "Nothing ties this device to a network that you trust.";
   }
 
+  private Optional<TeeSummary> tee() {
+    return receipt.countersignature().flatMap(InferenceReceipt.Countersignature::tee);
+  }
+
+  private static void print(TeeSummary tee, PrintWriter out) {
+    out.println(
+        "The buyer's client noted this from the TEE's evidence. It is unsigned, and was not checked here:");
+    out.printf(
+        "  hardware     %s%n  application  %s%n  weights      %s%n",
+        tee.hardware(), tee.application(), tee.weights());
+  }
+
   private String auditSentence() {
+    if (audit.isEmpty() && receipt.request().message().sealed()) {
+      return "NOT AUDITED. " + TeeSummary.TRUST;
+    }
     if (audit.isEmpty()) {
       return switch (receipt.audit().state()) {
         case PENDING -> "NOT AUDITED YET: the audit was pending when this receipt was written.";
@@ -376,6 +396,7 @@ final class InferenceVerdict {
       out.put("precisionChecked", false);
     }
     ratio().ifPresent(reading -> out.put("ratio", ratioJson(reading)));
+    tee().ifPresent(tee -> out.put("statedTee", tee));
     out.put("textChecked", checkedText());
     out.put("trust", trust());
     out.put("checks", checks);
@@ -408,6 +429,7 @@ final class InferenceVerdict {
     out.println(checkedText().describeModel());
     out.println(trust());
     out.println(auditSentence());
+    tee().ifPresent(tee -> print(tee, out));
     ratio().ifPresent(reading -> out.println(reading.describe()));
     if (!checksPrecision && ratio().isEmpty()) {
       out.println(AuditMethod.UNCHECKED);

@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A checkpoint on a development network. One vLLM server stands in for those of all its roles. */
 public record DevnetCheckpoint(Manifest manifest, VllmProcess engine) implements AutoCloseable {
-  private static final int CONTEXT_TOKENS = 8_192;
+  static final int CONTEXT_TOKENS = 8_192;
 
   /**
    * Uses the vLLM on the PATH or in {@code ASSAY_VLLM}, and otherwise installs a build for the CPU.
@@ -119,7 +119,7 @@ public record DevnetCheckpoint(Manifest manifest, VllmProcess engine) implements
         Map.of("name", manifest.name(), "vllm", Map.of("url", engine.url())));
   }
 
-  private static void add(Path file, String list, Object entry) {
+  static void add(Path file, String list, Object entry) {
     JsonNode config = JsonMapper.shared().readTree(file);
     config.withObjectProperty("inference").withArrayProperty(list).addPOJO(entry);
     JsonMapper.shared().writeValue(file, config);

@@ -121,6 +121,12 @@ final class DevnetCommands implements Runnable {
               description =
                   "Sell --model as a checkpoint for text, and audit it by the ratio. The oracles share one reference server.")
           boolean ratios,
+      @Option(
+              names = "--sealed",
+              paramLabel = "NAME",
+              description =
+                  "Also sell this hub model sealed only, on vLLM in a simulated TEE that proves nothing. The first run installs 12 GB.")
+          Optional<String> sealed,
       @Option(names = "--json", description = "Print the result as JSON.") boolean json)
       throws IOException, InterruptedException {
     Path folder = where.path();
@@ -174,7 +180,11 @@ final class DevnetCommands implements Runnable {
     if (clusters) {
       more.add("--clusters");
     }
-    if (simulatedTee) {
+    if (sealed.isPresent()) {
+      var _ = DevnetSealed.manifest(sealed.get(), progress);
+      more.addAll(List.of("--sealed", sealed.get()));
+    }
+    if (simulatedTee || sealed.isPresent()) {
       more.add("--simulated-tee");
     }
     if (model.isPresent()) {
@@ -194,6 +204,7 @@ final class DevnetCommands implements Runnable {
             json
                 ? state.toJson(true, health(state))
                 : "up: " + hint(state, model.orElse(HubModels.CHAT)));
+    sealed.filter(_ -> !json).ifPresent(name -> out().println(DevnetSealed.hint(folder, name)));
     if (clusters && !json) {
       out().println(DevnetClusters.HINT);
     }
@@ -261,6 +272,7 @@ final class DevnetCommands implements Runnable {
       @Option(names = "--simulated-tee") boolean simulatedTee,
       @Option(names = "--program") @Nullable List<Path> programs,
       @Option(names = "--model") Optional<String> model,
+      @Option(names = "--sealed") Optional<String> sealed,
       @Option(names = "--ratios") boolean ratios)
       throws Exception {
     Path folder = where.path();
@@ -286,6 +298,7 @@ final class DevnetCommands implements Runnable {
             .toList();
     TestChain.Kind kind = TestChain.Kind.parse(chain);
     Optional<Manifest> chosen = model.map(name -> manifestOf(name, ratios, progress));
+    Optional<Manifest> inTee = sealed.map(name -> DevnetSealed.manifest(name, progress));
     try (DevnetCheckpoint checkpoint =
             chosen
                 .filter(each -> each.modelKind().needsOwnEngine())
@@ -317,6 +330,9 @@ final class DevnetCommands implements Runnable {
         }
         checkpoint.attachToProvider(devnet, "one");
       }
+      if (inTee.isPresent()) {
+        DevnetSealed.configure(devnet, inTee.get());
+      }
       if (services) {
         DevnetServices.enable(devnet, DevnetServices.settings());
       }
@@ -332,6 +348,9 @@ final class DevnetCommands implements Runnable {
       List<Manifest> defaults =
           imports.stream().flatMap(each -> each.join().stream()).map(LocalModel::manifest).toList();
       offerModels(devnet, defaults, chosen, progress);
+      if (inTee.isPresent()) {
+        DevnetSealed.offer(devnet, inTee.get(), progress);
+      }
       DevnetState.of(devnet).write(folder);
       progress.say("ready");
       stop.await();

@@ -35,8 +35,20 @@ public record InferenceReceipt(
   /** Enough for the largest payload and output in Base64. */
   public static final int BYTES_MAX = 20 * 1024 * 1024;
 
-  /** An enclave's statement, and its signer's signature over the response's digest. */
-  public record Countersignature(Enclave enclave, Signature signature) {}
+  /**
+   * An enclave's statement, and its signer's signature over the response's digest.
+   *
+   * @param tee present in the consumer's own copy of a sealed response
+   */
+  public record Countersignature(Enclave enclave, Signature signature, Optional<TeeSummary> tee) {
+    public Countersignature(Enclave enclave, Signature signature) {
+      this(enclave, signature, Optional.empty());
+    }
+
+    public Countersignature with(Optional<TeeSummary> summary) {
+      return new Countersignature(enclave, signature, summary);
+    }
+  }
 
   /** The request's payload and the response's output, both in plain text. */
   public record Content(Payload payload, byte[] output) {}

@@ -112,6 +112,9 @@ final class InferenceReceiptJson {
     writeAudit(receipt.audit(), audit);
     writeTier(receipt, version -> version >= InferenceRules.RATIOS, audit);
     receipt.countersignature().ifPresent(signed -> writeCountersignature(signed, out));
+    if (receipt.request().message().sealed()) {
+      out.put("trust", TeeSummary.TRUST);
+    }
     return out;
   }
 
@@ -174,6 +177,7 @@ final class InferenceReceiptJson {
   private static void writeCountersignature(Countersignature signed, ObjectNode out) {
     out.put("enclave", Hex.encode(signed.enclave().words()));
     out.put("enclaveSignature", signed.signature().hex());
+    signed.tee().ifPresent(tee -> out.set("tee", MAPPER.valueToTree(tee)));
   }
 
   private static void writeContent(Content content, ObjectNode out) {
@@ -230,7 +234,13 @@ final class InferenceReceiptJson {
     }
     return Optional.of(
         new Countersignature(
-            Enclave.fromWords(words(in, "enclave")), signature(in, "enclaveSignature")));
+            Enclave.fromWords(words(in, "enclave")),
+            signature(in, "enclaveSignature"),
+            in.optional("tee").map(InferenceReceiptJson::readTee)));
+  }
+
+  private static TeeSummary readTee(JsonNode in) {
+    return new TeeSummary(text(in, "hardware"), text(in, "application"), text(in, "weights"));
   }
 
   private static Audit readAudit(JsonNode in) {

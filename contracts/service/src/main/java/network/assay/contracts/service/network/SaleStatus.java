@@ -66,7 +66,8 @@ public record SaleStatus(
       Optional<List<Bytes32>> answerers,
       Optional<Integer> wakeS,
       Optional<List<Bytes32>> drawsPenalties,
-      Optional<Boolean> precisionEnforced) {
+      Optional<Boolean> precisionEnforced,
+      Optional<Boolean> sealedOnly) {
     /** A model that does not sleep. */
     public ModelStatus(
         Bytes32 id,
@@ -82,6 +83,7 @@ public record SaleStatus(
           offer,
           checkpoint,
           answerers,
+          Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty());

@@ -27,6 +27,9 @@ record Candidates(
     List<OfferBook.Available> offers) {
   /** Validates the request, and refuses it if no device can serve it. */
   static Candidates of(InferenceChain chain, OfferBook book, Purchases.Ask ask) {
+    if (ask.model().manifest().modelKind().isSealedOnly()) {
+      throw RequestRefused.sealedOnly(ask.model().manifest().name());
+    }
     List<OfferBook.Available> offers =
         book.available(chain.nowS()).stream()
             .filter(each -> each.offer().terms().model().equals(ask.model().id()))

@@ -67,6 +67,10 @@ public final class OfferBook {
       return !precisionEnforced.orElse(true);
     }
 
+    public boolean isSealedOnly() {
+      return model.listed().manifest().modelKind().isSealedOnly();
+    }
+
     Router.Target target() {
       return new Router.Target(offer.terms().device(), offer.terms().model());
     }
@@ -210,9 +214,10 @@ public final class OfferBook {
             .count();
   }
 
-  /** The offers for a consumer who has not asked for the reduced tier. */
+  /** The offers for a consumer who has asked for neither the reduced tier nor sealing. */
   public List<Available> available(long nowS) {
     return ofEveryTier(nowS).stream()
+        .filter(each -> !each.isSealedOnly())
         .filter(each -> each.offer().rules().tier() != InferenceTier.REDUCED)
         .toList();
   }

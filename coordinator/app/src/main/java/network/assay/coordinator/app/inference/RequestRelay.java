@@ -24,6 +24,7 @@ import network.assay.contracts.wire.InferenceCall;
 import network.assay.contracts.wire.InferenceError;
 import network.assay.contracts.wire.InferenceEvent;
 import network.assay.contracts.wire.InferenceResult;
+import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.routing.RequestShape;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestRefused;
@@ -230,6 +231,10 @@ public final class RequestRelay {
             .loaded(session.model())
             .orElseThrow(() ->
                 Refusals.deviceUnavailable(session.device(), "does not offer this model now"));
+    Manifest manifest = model.listed().manifest();
+    if (manifest.modelKind().isSealedOnly() && !submission.request().message().sealed()) {
+      throw RequestRefused.sealedOnly(manifest.name());
+    }
     Optional<DeviceOffer> offer = Optional.ofNullable(link.offers().get(session.model()));
     offer.ifPresent(terms -> book.limits().requireAuditable(model, terms, submission));
     Optional<Enclave> enclave = offer.flatMap(DeviceOffer::enclave);

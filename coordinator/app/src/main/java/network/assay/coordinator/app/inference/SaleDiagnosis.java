@@ -14,6 +14,7 @@ import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.network.SaleStatus;
 import network.assay.contracts.wire.AuditedModels;
 import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.manifest.ModelKind;
 
 /**
  * Collects what {@code assay doctor} needs to explain a missing offer, and who can answer
@@ -61,7 +62,8 @@ public final class SaleDiagnosis {
 
   private SaleStatus.ModelStatus status(
       ListedModel model, Map<Bytes32, AuditedModels> loaded, long nowS) {
-    boolean checkpoint = model.manifest().modelKind().needsOwnEngine();
+    ModelKind kind = model.manifest().modelKind();
+    boolean checkpoint = kind.needsOwnEngine() && !kind.isSealedOnly();
     Optional<List<Bytes32>> drawing =
         Optional.of(pins(loaded, oracle -> AuditLimits.drawsPenalties(oracle, model.id())))
             .filter(_ -> checkpoint);
@@ -74,7 +76,8 @@ public final class SaleDiagnosis {
         Optional.of(pins(loaded, oracle -> canAnswer(oracle, model.id()))),
         inference.offers().wakeS(model.id(), nowS),
         drawing,
-        drawing.map(pins -> pins.size() >= oracles.quorum()));
+        drawing.map(pins -> pins.size() >= oracles.quorum()),
+        Optional.of(true).filter(_ -> kind.isSealedOnly()));
   }
 
   /** Whether 2f+1 oracles say that they can answer this question. */

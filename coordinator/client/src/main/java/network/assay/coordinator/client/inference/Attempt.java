@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.TeeSummary;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -62,6 +63,7 @@ record Attempt(
   private Completion signAndSend() {
     Optional<RequestCodec> codec = purchase.codec(offer);
     codec.ifPresent(exact -> exact.usageMax(purchase.request().body()));
+    Optional<TeeSummary> tee = client.offers().teeOf(offer);
     BigInteger costMax = purchase.costMax(offer);
     // A key that cannot pay must not open a session.
     purchase.requireKeyAllows(offer, costMax);
@@ -76,6 +78,7 @@ record Attempt(
                   reservation,
                   purchase.request(),
                   codec,
+                  tee,
                   purchase.choice().turn(reservation.session()),
                   nowS());
           holdForKey(exchange);
@@ -103,6 +106,7 @@ record Attempt(
    * Runs the request while its reservation counts as running, and tells the budget how it ended.
    */
   private Completion holding(Reservation reservation, Supplier<Completion> request) {
+    Optional<TeeSummary> tee = client.offers().teeOf(offer);
     BigInteger costMax = purchase.costMax(offer);
     try {
       return request.get();

@@ -18,6 +18,7 @@ import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.PayloadSealing;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.contracts.protocol.inference.TeeSummary;
 import network.assay.oracle.inference.conversation.internal.Conversations;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
@@ -42,6 +43,7 @@ final class Exchange {
   /** Present for a sealed request. */
   private final Optional<RequestCodec> codec;
 
+  private final Optional<TeeSummary> tee;
   private final Optional<Conversations.Turn> turn;
   private Optional<String> truncation = Optional.empty();
 
@@ -50,8 +52,10 @@ final class Exchange {
       Reservation reservation,
       ApiRequest call,
       Optional<RequestCodec> codec,
+      Optional<TeeSummary> tee,
       Optional<Conversations.Turn> turn,
       long nowS) {
+    this.tee = tee;
     this.turn = turn;
     byte[] salt = new byte[Bytes32.SIZE];
     RANDOM.nextBytes(salt);
@@ -132,7 +136,11 @@ final class Exchange {
     byte[] output = content(result.path("output"));
     InferenceReceipt receipt =
         InferenceReceipt.delivered(
-                domain, session.terms, request, theirs.response(), theirs.countersignature())
+                domain,
+                session.terms,
+                request,
+                theirs.response(),
+                theirs.countersignature().map(signed -> signed.with(tee)))
             .withContent(new InferenceReceipt.Content(payload, output));
     List<String> problems = InferenceReceiptCheck.responseProblems(receipt);
     if (!problems.isEmpty()) {

@@ -70,10 +70,14 @@ final class MarketApi {
     return Duration.ofSeconds(Math.clamp(retryAfterS, 0, RETRY_AFTER_MAX_S));
   }
 
-  JsonNode offers(Optional<String> model, boolean reduced) {
+  JsonNode offers(Optional<String> model, boolean reduced, boolean sealed) {
     String query = model.map(name -> "model=" + URLEncoder.encode(name, UTF_8) + "&").orElse("");
     return call(
-        "offers?" + query + (reduced ? "tier=reduced&" : "") + "sleeping=true",
+        "offers?"
+            + query
+            + (reduced ? "tier=reduced&" : "")
+            + (sealed ? "sealed=true&" : "")
+            + "sleeping=true",
         null,
         QUERY_TIMEOUT);
   }

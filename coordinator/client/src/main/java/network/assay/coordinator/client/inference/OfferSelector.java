@@ -25,16 +25,13 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.cache.BoundedMap;
-import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.protocol.inference.TeeSummary;
 import network.assay.contracts.support.PrintableText;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestRefused;
-import network.assay.oracle.verify.Finding;
-import network.assay.oracle.verify.attest.job.HardwareRules;
-import network.assay.oracle.verify.inference.EnclaveCheck;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -51,7 +48,7 @@ final class OfferSelector {
 
   private static final Duration LISTING_AGE_MAX = Duration.ofSeconds(2);
 
-  /** How long a model's id and an accepted enclave are not checked again. */
+  /** How long a model's id is not checked again. */
   private static final Duration CHECK_AGE_MAX = Duration.ofMinutes(1);
 
   private static final Comparator<ModelOffer> CHEAPEST_FIRST =
@@ -79,7 +76,7 @@ final class OfferSelector {
   private final Map<String, LastKnown<Optional<ListedModel>>> catalog =
       Collections.synchronizedMap(BoundedMap.lru(SPELLINGS_MAX));
 
-  private final Set<Bytes32> acceptedEnclaves = ConcurrentHashMap.newKeySet();
+  private final Optional<EnclaveChecks> enclaves;
   private final Set<Bytes32> warnedOf = Collections.newSetFromMap(BoundedMap.lru(OFFERS_MAX));
   private volatile Instant checkedAt = Instant.EPOCH;
   private final AbsentOffers absent;
@@ -98,6 +95,8 @@ final class OfferSelector {
       Sleepers sleepers,
       Budget budget) {
     this.absent = new AbsentOffers(settings);
+    this.enclaves =
+        settings.enclaveRules.map(rules -> new EnclaveChecks(rules, domain, settings.clock));
     this.budget = budget;
     this.sleepers = sleepers;
     this.router = router;
@@ -296,7 +295,6 @@ final class OfferSelector {
       checkedAt = settings.clock.instant();
       models.clear();
       owners.clear();
-      acceptedEnclaves.clear();
     }
   }
 
@@ -311,7 +309,11 @@ final class OfferSelector {
           .filter(MODEL_ID.asMatchPredicate())
           .map(Bytes32::fromHex);
     }
-    return Optional.of(required(model).id());
+    ListedModel listed = required(model);
+    if (enclaves.isEmpty() && listed.manifest().modelKind().isSealedOnly()) {
+      throw RequestRefused.sealedOnly(listed.manifest().name());
+    }
+    return Optional.of(listed.id());
   }
 
   /** The model's manifest on chain. Empty without an RPC endpoint. */
@@ -341,7 +343,8 @@ final class OfferSelector {
   }
 
   private List<Listed> listed(Optional<String> model) {
-    JsonNode listing = api.offers(model, settings.tier == InferenceTier.REDUCED);
+    JsonNode listing =
+        api.offers(model, settings.tier == InferenceTier.REDUCED, enclaves.isPresent());
     try {
       requireOurNetwork(listing);
       return listing
@@ -407,31 +410,12 @@ final class OfferSelector {
     if (offer.rules().tier() == InferenceTier.REDUCED && settings.tier != InferenceTier.REDUCED) {
       return Optional.of("An offer has the reduced tier, which needs --tier reduced.");
     }
-    return sleepers
-        .objection(offer)
-        .or(() -> settings.enclaveRules.flatMap(rules -> enclaveObjection(offer, rules)));
+    return sleepers.objection(offer).or(() -> enclaves.flatMap(checks -> checks.objection(offer)));
   }
 
-  private Optional<String> enclaveObjection(ModelOffer offer, HardwareRules rules) {
-    Optional<Enclave> enclave =
-        offer
-            .enclave()
-            .filter(each -> each.digest(domain).equals(offer.signed().message().attestation()))
-            .filter(each -> each.device().equals(offer.device()))
-            .filter(each -> each.model().equals(offer.model()));
-    if (enclave.isEmpty()) {
-      return Optional.of("An offer does not come from a TEE, which --sealed requires.");
-    }
-    if (acceptedEnclaves.contains(offer.signed().message().attestation())) {
-      return Optional.empty();
-    }
-    long nowS = settings.clock.instant().getEpochSecond();
-    Finding finding = EnclaveCheck.check(domain, enclave.get(), offer.evidence(), rules, nowS);
-    if (finding.holds()) {
-      acceptedEnclaves.add(offer.signed().message().attestation());
-    }
-    return finding.holds()
-        ? Optional.empty()
-        : Optional.of("Your attestation policy does not accept an offer's evidence: " + finding);
+  /** Empty unless requests are sealed. */
+  Optional<TeeSummary> teeOf(ModelOffer offer) {
+    return enclaves.flatMap(
+        checks -> checks.summary(offer, required(offer.model().hex()).manifest()));
   }
 }

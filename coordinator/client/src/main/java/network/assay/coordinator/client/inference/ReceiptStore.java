@@ -25,6 +25,7 @@ import network.assay.coordinator.client.keys.internal.KeyLedger;
 import network.assay.coordinator.client.keys.internal.NamedKey;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Keeps receipts, and asks the coordinator for their audit state until it is final. */
 final class ReceiptStore {
@@ -302,8 +303,11 @@ final class ReceiptStore {
     return merged;
   }
 
-  /** Parses a receipt from the coordinator. */
+  /** Parses a receipt from the coordinator, which has no say in what a TEE's evidence shows. */
   static InferenceReceipt parse(JsonNode tree) {
+    if (tree instanceof ObjectNode fields) {
+      fields.remove("tee");
+    }
     try {
       return InferenceReceipt.parse(tree);
     } catch (ProtocolException e) {

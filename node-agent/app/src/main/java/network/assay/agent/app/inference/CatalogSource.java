@@ -1,7 +1,9 @@
 package network.assay.agent.app.inference;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import network.assay.agent.app.confidential.OwnServers;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.manifest.Manifest;
@@ -14,8 +16,14 @@ public final class CatalogSource implements HostedModels.Source {
   private final ModelCatalog catalog;
   private final ModelStore store;
   private final EngineOpener engines;
+  private final Optional<OwnServers> ownServers;
 
-  public CatalogSource(ModelCatalog catalog, ModelStore store, EngineOpener engines) {
+  public CatalogSource(
+      ModelCatalog catalog,
+      ModelStore store,
+      EngineOpener engines,
+      Optional<OwnServers> ownServers) {
+    this.ownServers = ownServers;
     this.catalog = catalog;
     this.store = store;
     this.engines = engines;
@@ -33,6 +41,9 @@ public final class CatalogSource implements HostedModels.Source {
 
   @Override
   public Engine start(Manifest manifest, EngineOptions options, Consumer<String> progress) {
+    if (ownServers.isPresent() && OwnServers.runs(manifest, options)) {
+      return ownServers.get().start(manifest, options, progress);
+    }
     return engines.open(store.load(manifest, progress), options);
   }
 }

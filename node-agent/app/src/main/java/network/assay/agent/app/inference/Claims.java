@@ -68,10 +68,8 @@ final class Claims {
             window,
             failures,
             guard,
-            () -> {
-              attestationRefused.run();
-              builder.dissolve(id);
-            });
+            attestationRefused,
+            () -> builder.dissolve(id));
     running.put(id, claim);
     tasks.repeat(
         "claim window " + id,

@@ -94,6 +94,10 @@ final class HostedModel implements AutoCloseable {
     return engine;
   }
 
+  boolean isSealedOnly() {
+    return listing.manifest().modelKind().isSealedOnly();
+  }
+
   Optional<ModelEnclave> enclave() {
     return enclave;
   }

@@ -15,6 +15,7 @@ import network.assay.agent.execute.cards.LoadPrice;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.inference.workload.EngineProfile;
@@ -125,7 +126,7 @@ final class HostedModels implements AutoCloseable {
         load(model);
       } catch (RuntimeException | LinkageError e) {
         LOG.warn("Failed to load {}: {}", model.listing().manifest().name(), e.getMessage());
-        progress.put(id, "The model failed to load: " + e.getMessage());
+        progress.put(id, InferenceStatus.LOAD_FAILED + e.getMessage());
         retryAtMs.put(id, context.monotonicMs() + LOAD_RETRY_MS);
       }
     }
@@ -134,6 +135,10 @@ final class HostedModels implements AutoCloseable {
   private void load(Wanted model) {
     Bytes32 id = model.listing().id();
     Manifest manifest = model.listing().manifest();
+    if (manifest.modelKind().isSealedOnly() && !isMeasured(model)) {
+      throw new ModelException(
+          "It is sold sealed only, so it needs a TEE and takes no 'vllm' or 'server'. See docs/provide/confidential.md.");
+    }
     progress.put(id, "The model is loading.");
     Consumer<String> report = line -> progress.put(id, "The model is loading: " + line);
     EngineOptions options = config.engine().with(model.entry().chat());
@@ -153,17 +158,19 @@ final class HostedModels implements AutoCloseable {
         () -> find(id).map(HostedModel::isIdle).orElse(true));
   }
 
+  /** This machine's measurement says nothing about a server that the provider attaches. */
+  private boolean isMeasured(Wanted model) {
+    return tee.attests() && model.entry().chat().vllm().isEmpty();
+  }
+
   /** Does nothing for a model that has woken again. */
   private void host(Wanted model, Engine engine) {
     Bytes32 id = model.listing().id();
     if (hosted.containsKey(id)) {
       return;
     }
-    // The measurement of this machine says nothing about a vLLM server.
     Optional<ModelEnclave> enclave =
-        tee.attests() && model.entry().chat().vllm().isEmpty()
-            ? Optional.of(new ModelEnclave(context, tee, id))
-            : Optional.empty();
+        isMeasured(model) ? Optional.of(new ModelEnclave(context, tee, id)) : Optional.empty();
     enclave.ifPresent(HostedModels::attestFirst);
     Optional<ServedTurns> turns = turns(model, engine);
     if (model.entry().chat().vllm().isPresent() && model.placement().isEmpty()) {

@@ -390,8 +390,7 @@ public final class InferenceService implements AutoCloseable {
           .forEach(why -> problems.add(wanted.listing().manifest().name() + ": " + why));
     }
     if (offers.areEnclavesPaused()) {
-      problems.add(
-          "Oracles refused an attested window, so models are offered without attestation for an hour.");
+      problems.add("Oracles refused an attested window, so nothing is sold attested for an hour.");
     }
     return problems;
   }

@@ -33,6 +33,8 @@ public record InferenceStatus(
     BigInteger forfeited,
     BigInteger unclaimed,
     List<ExpiredPay.Day> expired) {
+  /** In a problem, the cause follows this. */
+  public static final String LOAD_FAILED = "The model failed to load: ";
 
   /**
    * A listed model that the agent is configured to sell.

@@ -2,6 +2,7 @@ package network.assay.agent.app.inference;
 
 import com.google.protobuf.ByteString;
 import java.security.SecureRandom;
+import java.util.Optional;
 import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.Tee;
 import network.assay.contracts.protocol.Bytes32;
@@ -68,6 +69,11 @@ final class ModelEnclave {
   boolean isAttested() {
     return tee.obstacle().isEmpty()
         && context.clock().wallMs() - attestedAtMs < EnclaveCheck.AGE_MAX_S * 1_000 / 2;
+  }
+
+  /** Why the oracles do not accept this machine's evidence. */
+  Optional<String> refusal() {
+    return tee.obstacle();
   }
 
   Bytes32 id() {

@@ -88,9 +88,19 @@ final class Offers {
     }
     return coverage
         .obstacle(id)
+        .or(() -> attestationProblem(model.get()).filter(_ -> model.get().isSealedOnly()))
         .or(() -> claimObstacle.apply(id))
         .or(() -> guard.obstacle(model.get()))
         .or(() -> rulesObstacle(model.get()));
+  }
+
+  private Optional<String> attestationProblem(HostedModel model) {
+    if (enclave(model).isPresent()) {
+      return Optional.empty();
+    }
+    String cause =
+        model.enclave().flatMap(ModelEnclave::refusal).orElse("It has no accepted evidence now.");
+    return Optional.of("The model is sold only while it is attested. " + cause);
   }
 
   private Optional<String> rulesObstacle(HostedModel model) {
@@ -174,6 +184,7 @@ final class Offers {
     return model
         .turns()
         .map(ServedTurns::terms)
+        .filter(_ -> !model.isSealedOnly())
         .filter(_ -> rules(model).version() >= ConversationTurn.RULES_VERSION);
   }
 

@@ -250,7 +250,10 @@ final class RequestServer {
   private Call.Serving serving(SignedCall call, Payload payload, HostedModel model) {
     byte[] wallet = call.session().consumer().toArray();
     byte[] scope = CacheScope.of(payload.body()).toArray();
-    return new Call.Serving(Keccak.hash(cacheSecret, wallet, scope), offers.contextTokens(model));
+    // A TEE's host can fake the chain, and so a session of any wallet. It cannot fake the signer.
+    byte[] signer = call.request().sealed() ? call.session().signer().toArray() : new byte[0];
+    return new Call.Serving(
+        Keccak.hash(cacheSecret, wallet, scope, signer), offers.contextTokens(model));
   }
 
   private HostedModel admit(SignedCall call) throws InterruptedException {
@@ -265,6 +268,9 @@ final class RequestServer {
         offers
             .onSale(call.session().model())
             .orElseThrow(() -> Refusals.unavailable("The device does not serve this model now."));
+    if (model.isSealedOnly() && !call.request().sealed()) {
+      throw RequestRefused.sealedOnly(model.listing().manifest().name());
+    }
     if (!offers.serves(model, call.request().rules())) {
       throw Refusals.sessionEnded(
           "The device does not sell this model at the request's tier and rules version.");

@@ -37,6 +37,7 @@ final class WindowClaim {
   private final Executor executor;
   private final InferenceWindow window;
   private final Bytes32 id;
+  private final Runnable pauseEnclaves;
   private final Runnable dissolve;
   private final WindowLosses losses;
   private final PrecisionGuard guard;
@@ -47,8 +48,9 @@ final class WindowClaim {
   private volatile int sessions;
   private volatile BigInteger heldPay = BigInteger.ZERO;
   private volatile boolean committed;
+  private boolean wasEnclaveRefused;
 
-  /** {@code dissolve} is run instead of a commit if oracles refuse the window's enclave. */
+  /** The two actions are run instead of a commit if oracles refuse the window's enclave. */
   WindowClaim(
       Context context,
       Certifier certifier,
@@ -56,7 +58,9 @@ final class WindowClaim {
       InferenceWindow window,
       AuditFailures failures,
       PrecisionGuard guard,
+      Runnable pauseEnclaves,
       Runnable dissolve) {
+    this.pauseEnclaves = pauseEnclaves;
     this.guard = guard;
     this.context = context;
     this.certifier = certifier;
@@ -140,6 +144,14 @@ final class WindowClaim {
     } catch (Certifier.NoQuorum e) {
       if (!e.enclaveRefused || window.attestation().isZero()) {
         refusal = Optional.of(String.valueOf(e.getMessage()));
+        throw new PortException(String.valueOf(e.getMessage()), e);
+      }
+      if (!wasEnclaveRefused) {
+        wasEnclaveRefused = true;
+        pauseEnclaves.run();
+      }
+      // Sealed responses cannot be claimed in another way, and the oracles may correct a policy.
+      if (responses.stream().allMatch(served -> served.request().sealed())) {
         throw new PortException(String.valueOf(e.getMessage()), e);
       }
       LOG.warn(

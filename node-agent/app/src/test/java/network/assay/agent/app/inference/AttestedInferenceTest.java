@@ -5,6 +5,7 @@ import static network.assay.agent.app.inference.FakeMarket.DOMAIN;
 import static network.assay.agent.app.inference.Provider.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import network.assay.agent.evidence.tee.AttestingTee;
 import network.assay.agent.evidence.tee.simulator.SimulatedTdx;
 import network.assay.agent.evidence.tee.simulator.TdxSimulator;
 import network.assay.agent.execute.PortException;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Signature;
@@ -32,6 +34,8 @@ import network.assay.contracts.protocol.inference.Windows;
 import network.assay.contracts.wire.InferenceError;
 import network.assay.contracts.wire.InferenceOfferMessage;
 import network.assay.contracts.wire.InferenceResult;
+import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.attest.Anchor;
 import network.assay.oracle.verify.attest.TrustAnchors;
@@ -145,6 +149,60 @@ class AttestedInferenceTest extends ProviderTestBase {
         .allSatisfy(proposal ->
             assertThat(proposal.getEnclave().getEnclave().toByteArray())
                 .isEqualTo(enclave.words()));
+  }
+
+  private void restartSealedOnly() {
+    provider.kill();
+    provider.modelName = "test/echo";
+    provider.catalog =
+        List.of(
+            new ListedModel(
+                Provider.MODEL, Address.ZERO, Provider.LISTING.manifest().sealedOnly()));
+    provider.launch();
+  }
+
+  private void awaitAnotherEnclave() {
+    ByteString old = ByteString.copyFrom(enclave.words());
+    until(
+        "another enclave",
+        () ->
+            coordinator.offers.stream()
+                .anyMatch(offer -> !offer.getEnclave().getEnclave().equals(old)));
+    enclave =
+        Enclave.fromWords(coordinator.offers.getFirst().getEnclave().getEnclave().toByteArray());
+  }
+
+  @Test
+  void aSealedOnlyModelIsNeverSoldPlainAndKeepsItsPayThroughARefusal() {
+    restartSealedOnly();
+    awaitAnotherEnclave();
+    assertThat(provider.ask(session, "plain").error()).isEqualTo("400 SEALED_ONLY");
+
+    provider.oracles.forEach(oracle -> oracle.behaviour = FakeOracle.Behaviour.REFUSES_ENCLAVES);
+    InferenceResponse sealed = sendSealed(provider.payload("secret")).response();
+    market.skip(Provider.WINDOW_S);
+    provider.awaitProblem("sold only while it is attested");
+    until("no offer", () -> coordinator.offers.isEmpty());
+
+    provider.oracles.forEach(oracle -> oracle.behaviour = FakeOracle.Behaviour.HONEST);
+    until("the commit", () -> !market.commits.isEmpty());
+    assertThat(market.commits.getFirst().window().root())
+        .isEqualTo(Windows.tree(List.of(sealed)).root());
+  }
+
+  @Test
+  void anAttachedServerIsNeverAttested() {
+    provider.kill();
+    provider.chat = ChatServing.on(ChatServing.Vllm.at("http://127.0.0.1:1"));
+    provider.start();
+    until(
+        "an offer without an enclave",
+        () -> coordinator.offers.stream().anyMatch(offer -> !offer.hasEnclave()));
+
+    restartSealedOnly();
+
+    provider.awaitProblem("takes no 'vllm' or 'server'");
+    until("no offer", () -> coordinator.offers.isEmpty());
   }
 
   private String journalBytes() throws IOException {

@@ -23,6 +23,7 @@ import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.EngineProfile;
 import network.assay.oracle.models.checkpoint.CalibrationPrompts;
 import network.assay.oracle.models.checkpoint.LongSample;
+import network.assay.oracle.models.checkpoint.RenderingCodec;
 import network.assay.oracle.models.checkpoint.ServeCommand;
 import network.assay.oracle.models.checkpoint.Yardstick;
 import network.assay.oracle.models.llama.RerunOptions;
@@ -128,6 +129,16 @@ public record Qualification(
         speed,
         measured.refusal(),
         measured.ratio());
+  }
+
+  /** Runs only the exact checks, for a listing without audit limits. Returns why they fail. */
+  public static Optional<String> withoutReference(ChatEngine engine) {
+    if (engine.codec() instanceof RenderingCodec rendering) {
+      rendering.requireListedRenderer();
+    }
+    Call call = call(REQUESTS.getFirst(), SHORT, InferenceTier.NONE);
+    Answer answer = engine.answer(call, _ -> {}, () -> false);
+    return cause(checkExactly(engine, List.of(call), List.of(answer), 0));
   }
 
   private record Measured(

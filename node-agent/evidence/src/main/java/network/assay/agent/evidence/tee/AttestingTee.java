@@ -10,6 +10,7 @@ import network.assay.agent.execute.Tee;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.oracle.verify.attest.Attestation;
 import network.assay.oracle.verify.attest.Collateral;
 import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.job.ContainerBinding;
@@ -91,16 +92,21 @@ public final class AttestingTee implements Tee {
     List<Evidence> evidence = forContainers ? quoteRun(reportData) : quote(reportData, companions);
     // After the report: what the hardware dates itself must not lie after what we say.
     long madeAtS = Math.max(notBeforeS, clock.wallMs() / 1_000);
+    return pack(madeAtS, evidence, collateral.at(Instant.ofEpochSecond(madeAtS)));
+  }
+
+  /** Encodes evidence, of which the host's comes first. */
+  public static Attestation pack(
+      long madeAtS, List<Evidence> evidence, List<Collateral.Item> collateral)
+      throws PortException {
     try {
-      EvidencePackage whole =
-          new EvidencePackage(madeAtS, evidence, collateral.at(Instant.ofEpochSecond(madeAtS)));
-      byte[] bytes = whole.encode();
+      byte[] bytes = new EvidencePackage(madeAtS, evidence, collateral).encode();
       if (bytes.length >= EvidenceBundle.ATTESTATION_BYTES_MAX) {
         throw new PortException(
             "Evidence and collateral must have fewer than %s bytes, but have %s."
                 .formatted(EvidenceBundle.ATTESTATION_BYTES_MAX, bytes.length));
       }
-      return new Attestation(source.family().code(), bytes);
+      return new Attestation(evidence.getFirst().family().code(), bytes);
     } catch (ProtocolException e) {
       throw new PortException(
           "This machine's evidence does not fit in a bundle: " + e.getMessage(), e);

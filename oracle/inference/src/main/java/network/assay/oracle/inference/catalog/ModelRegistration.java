@@ -201,7 +201,8 @@ public final class ModelRegistration {
         ManifestJson.hash(manifest),
         ManifestJson.tokenizerHash(manifest),
         manifest.precision(),
-        Math.clamp(ModelCalls.ppb(manifest.band(Manifest.DISTANCE)), 1, BAND_PPB_MAX),
+        Math.clamp(
+            ModelCalls.ppb(manifest.bands().getOrDefault(Manifest.DISTANCE, 0.0)), 1, BAND_PPB_MAX),
         1);
   }
 

@@ -75,6 +75,13 @@ public record Manifest(
         newName, kind, precision, contextTokens, source, files, settings, bands, calibration);
   }
 
+  /** This checkpoint as one that is sold only with sealed prompts. */
+  public Manifest sealedOnly() {
+    String sealed = ModelKind.SEALED_CHECKPOINT.id();
+    return new Manifest(
+        name, sealed, precision, contextTokens, source, files, settings, Map.of(), calibration);
+  }
+
   /** This manifest with a shorter context, for local runs that need less memory. */
   public Manifest withContextTokens(int tokens) {
     return new Manifest(name, kind, precision, tokens, source, files, settings, bands, calibration);

@@ -50,11 +50,17 @@ public final class ManifestRules {
             && manifest.files().keySet().stream().allMatch(WORD.asMatchPredicate())
             && manifest.files().values().stream().allMatch(file -> file.bytes() <= FILE_BYTES_MAX),
         "files");
-    require(
-        manifest.bands().getOrDefault(Manifest.DISTANCE, 0.0) > 0
-            && manifest.bands().values().stream()
-                .allMatch(band -> Double.isFinite(band) && band >= 0),
-        "bands");
+    require(hasValidBands(manifest), "bands");
+  }
+
+  private static boolean hasValidBands(Manifest manifest) {
+    if (manifest.modelKind().isSealedOnly()) {
+      return manifest.bands().isEmpty()
+          && !manifest.hasReference()
+          && !manifest.calibration().containsKey(Manifest.RULES_OUT);
+    }
+    return manifest.bands().getOrDefault(Manifest.DISTANCE, 0.0) > 0
+        && manifest.bands().values().stream().allMatch(band -> Double.isFinite(band) && band >= 0);
   }
 
   private static boolean isValid(Manifest.Source source) {

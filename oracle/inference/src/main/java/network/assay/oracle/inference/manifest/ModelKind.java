@@ -18,6 +18,9 @@ public enum ModelKind {
       Trait.OWN_ENGINE,
       Trait.UNCHECKED_BAND,
       Trait.IMAGES),
+  /** A checkpoint for text that only a TEE sells, and that no oracle runs. It has no band. */
+  SEALED_CHECKPOINT(
+      "sealed-checkpoint", Trait.CHAT, Trait.AS_PUBLISHED, Trait.OWN_ENGINE, Trait.UNCHECKED_BAND),
   /** Anyone can list a manifest, so it may have a kind that this version does not know. */
   UNKNOWN("");
 
@@ -51,6 +54,11 @@ public enum ModelKind {
   /** Whether the model writes text, and so has output tokens and an output price. */
   public boolean isChat() {
     return traits.contains(Trait.CHAT);
+  }
+
+  /** Whether every request must be sealed, so that trust rests on the TEE alone. */
+  public boolean isSealedOnly() {
+    return this == SEALED_CHECKPOINT;
   }
 
   public boolean readsImages() {

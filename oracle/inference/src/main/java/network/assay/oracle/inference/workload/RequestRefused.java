@@ -51,6 +51,16 @@ public final class RequestRefused extends RuntimeException {
     return new RequestRefused(400, TOO_COSTLY, param, message);
   }
 
+  /** For a plain request to a model that is sold only with sealed prompts. */
+  public static RequestRefused sealedOnly(String model) {
+    return new RequestRefused(
+        400,
+        "SEALED_ONLY",
+        "model",
+        model
+            + " is sold only with sealed prompts, and no oracle audits it. Buy it through assay proxy --sealed --attestation-policy FILE.");
+  }
+
   public int status() {
     return status;
   }

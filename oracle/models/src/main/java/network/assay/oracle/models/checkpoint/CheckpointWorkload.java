@@ -21,7 +21,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
  * Chat completions from a checkpoint. Whether it reads images is part of its kind, so a consumer
  * knows before it pays.
  */
-public record CheckpointWorkload(boolean readsImages) implements Workload {
+public record CheckpointWorkload(ModelKind modelKind) implements Workload {
   /** An answer may fill the context, up to this many tokens. */
   public static final int ANSWER_TOKENS_MAX = 262_144;
 
@@ -30,9 +30,17 @@ public record CheckpointWorkload(boolean readsImages) implements Workload {
 
   private static final ParsedRequests<CheckpointRequest> REQUESTS = new ParsedRequests<>();
 
+  public CheckpointWorkload(boolean readsImages) {
+    this(readsImages ? ModelKind.VISION_CHECKPOINT : ModelKind.CHECKPOINT);
+  }
+
+  public boolean readsImages() {
+    return modelKind.readsImages();
+  }
+
   @Override
   public String kind() {
-    return readsImages ? ModelKind.VISION_CHECKPOINT.id() : ModelKind.CHECKPOINT.id();
+    return modelKind.id();
   }
 
   @Override
@@ -60,7 +68,7 @@ public record CheckpointWorkload(boolean readsImages) implements Workload {
   public byte[] clean(byte[] requestBody, Consumer<String> ignored) {
     return RequestCleaner.clean(
         requestBody,
-        readsImages ? RequestCleaner.Target.VISION_CHECKPOINT : RequestCleaner.Target.CHECKPOINT,
+        readsImages() ? RequestCleaner.Target.VISION_CHECKPOINT : RequestCleaner.Target.CHECKPOINT,
         ignored);
   }
 
@@ -86,7 +94,7 @@ public record CheckpointWorkload(boolean readsImages) implements Workload {
   private CheckpointRequest parse(byte[] body) {
     return REQUESTS.get(
         body,
-        readsImages ? 1 : 0,
-        _ -> CheckpointRequest.parse(body, readsImages, JsonNodeFactory.instance.objectNode()));
+        readsImages() ? 1 : 0,
+        _ -> CheckpointRequest.parse(body, readsImages(), JsonNodeFactory.instance.objectNode()));
   }
 }

@@ -94,6 +94,21 @@ public final class ServeCommand {
     return command(manifest, "'" + folder.toString().replace("'", "'\\''") + "'", PROVIDER_FLAGS);
   }
 
+  /** The words with which an agent in a TEE starts vLLM. The provider chooses none of them. */
+  public static List<String> inTee(String program, Manifest manifest, Path folder) {
+    return Stream.of(
+            List.of(program, "serve", folder.toString(), "--served-model-name", "model"),
+            List.of("--load-format", "safetensors", "--allowed-media-domains", "none.invalid"),
+            manifest.modelKind().readsImages()
+                ? List.<String>of()
+                : List.of("--language-model-only"),
+            COMMON_FLAGS,
+            PROVIDER_FLAGS,
+            exactFlags(architectureOf(manifest)))
+        .flatMap(List::stream)
+        .toList();
+  }
+
   public static String forOracle(Manifest manifest) {
     return command(manifest, ORACLE_FLAGS);
   }

@@ -138,6 +138,31 @@ public record CheckpointListing(Hub hub, Path folder) {
   }
 
   /**
+   * The manifest of a checkpoint that is sold sealed only. It needs the renderer, but no weights.
+   */
+  public Manifest sealedOnly(String source, ListingOptions options, Consumer<String> progress) {
+    PublishedFiles files = PublishedFiles.of(hub, source, progress);
+    Parsers parsers = CheckpointDraft.of(files, options, LocalDate.EPOCH).parsers();
+    Path own = folderOf(List.of(files.repository(), files.version(), parsers, "sealed only"));
+    Path kept = own.resolve("manifest.json");
+    return locked(
+        own,
+        () -> {
+          if (!Files.exists(kept)) {
+            Manifest manifest = describe(CheckpointDraft.of(files, options, date(own)), progress);
+            AtomicWriter.CACHE.write(kept, ManifestJson.write(manifest.sealedOnly()));
+          }
+          return ManifestJson.parse(Files.readAllBytes(kept));
+        });
+  }
+
+  private static Manifest describe(CheckpointDraft draft, Consumer<String> progress) {
+    try (RendererServer server = startRenderer(draft, progress)) {
+      return draft.describe(new Renderer(server::url, RENDER_TIMEOUT), progress).manifest();
+    }
+  }
+
+  /**
    * Fails unless a calibration from another machine is for these files. Needs neither weights nor
    * Python.
    */
@@ -171,6 +196,9 @@ public record CheckpointListing(Hub hub, Path folder) {
   /** The same with the files of this folder or commit. */
   public Reproduction reproduce(
       Manifest listed, String source, ListingOptions options, Consumer<String> progress) {
+    if (listed.modelKind().isSealedOnly()) {
+      throw new ModelException(listed.name() + " is sold sealed only, so it has no audit limits.");
+    }
     requireEngine(source, options);
     PublishedFiles files = PublishedFiles.of(hub, source, progress);
     files.requireListedBy(listed);

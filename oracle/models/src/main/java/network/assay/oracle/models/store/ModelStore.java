@@ -184,6 +184,18 @@ public final class ModelStore {
     }
   }
 
+  /**
+   * Copies all files of a checkpoint into an emptied folder, and hashes the copies. Whoever can
+   * write to this store or to the hub's cache then has no influence on them.
+   */
+  public LocalModel copyCheckpoint(Manifest manifest, Path target, Consumer<String> progress) {
+    try {
+      return new LocalCheckpoints(folder, hub).copy(manifest, target, progress);
+    } catch (IOException e) {
+      throw new ModelException("Cannot copy the checkpoint to " + target + ": " + e, e);
+    }
+  }
+
   /** Fetches and checks a checkpoint's weights, and starts a reference server on them. */
   public ReferenceServer startReference(
       Manifest manifest, ReferenceOptions options, int port, Consumer<String> progress) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -79,6 +80,11 @@ public record RendererSetup(
    * the repository.
    */
   public VllmProcess start(int port, Consumer<String> progress) {
+    return start(port, Optional.empty(), progress);
+  }
+
+  /** The same with another log than the one beside that copy. */
+  public VllmProcess start(int port, Optional<Path> log, Consumer<String> progress) {
     Path program = RendererInstallation.of(version).program(progress);
     Path folder = stage();
     List<String> command =
@@ -118,7 +124,7 @@ public record RendererSetup(
             tunables(),
             "VLLM_SYSTEM_START_DATE",
             date.toString()),
-        folder.resolve(ProcessHandle.current().pid() + ".log"));
+        log.orElse(folder.resolve(ProcessHandle.current().pid() + ".log")));
   }
 
   /** The operator's own tunables come last, so that they take precedence. */

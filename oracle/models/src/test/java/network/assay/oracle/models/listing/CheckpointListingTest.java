@@ -3,6 +3,7 @@ package network.assay.oracle.models.listing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
@@ -93,6 +95,40 @@ class CheckpointListingTest {
         .hasMessageContaining("./assay models calibrate acme/tiny --out");
     assertThat(mock.downloads)
         .noneMatch(file -> file.contains(".safetensors") || file.contains(".py"));
+  }
+
+  @Test
+  void aTeesCopyIsHashedAfterItHasLeftTheCache(@TempDir Path own) throws IOException {
+    PublishedFiles files = publish(LeadingModels.all().getFirst().config(), 1);
+    Manifest manifest =
+        new Manifest(
+                MockHub.REPOSITORY,
+                "",
+                "fp8",
+                1,
+                files.source(),
+                files.roles(),
+                Map.of(),
+                Map.of(),
+                Map.of())
+            .sealedOnly();
+    String shard = files.weights().getFirst().path();
+    Path cached = files.download(hub, _ -> {}).get(shard);
+    Files.writeString(own.resolve("planted.safetensors"), "by the host");
+
+    assertThat(store.copyCheckpoint(manifest, own, _ -> {}).paths().values())
+        .allMatch(path -> path.startsWith(own));
+    assertThat(CacheFiles.list(own))
+        .containsExactlyInAnyOrder("config.json", "tokenizer.json", "tokenizer_config.json", shard);
+
+    Consumer<String> changeAWeight =
+        step -> {
+          if (step.equals("Copying and hashing " + shard)) {
+            assertDoesNotThrow(() -> Files.write(cached, new byte[] {1}));
+          }
+        };
+    assertThatThrownBy(() -> store.copyCheckpoint(manifest, own, changeAWeight))
+        .hasMessage(shard + " has another hash than the manifest states.");
   }
 
   @Test

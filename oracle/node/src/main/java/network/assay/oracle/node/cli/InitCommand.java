@@ -32,6 +32,7 @@ import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.network.NetworkDescription.Oracle;
 import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ManifestJson;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.inference.workload.ChatServing;
@@ -40,6 +41,7 @@ import network.assay.oracle.models.reference.ReferenceServer;
 import network.assay.oracle.models.vllm.RendererInstallation;
 import network.assay.oracle.node.bond.BondTarget;
 import network.assay.oracle.node.bond.Dollars;
+import network.assay.oracle.node.inference.engines.ModelLoader;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -229,6 +231,13 @@ public final class InitCommand implements Callable<Integer> {
       return;
     }
     try {
+      if (manifest.modelKind().isSealedOnly()) {
+        ModelLoader.requireOptIn(ManifestJson.id(manifest), List.of(name));
+        spec.commandLine()
+            .getErr()
+            .println(name + " is sold sealed only. Also set attestation.policyFile.");
+        return;
+      }
       ReferenceServer.requireText(manifest);
     } catch (ModelException e) {
       throw new ConfigProblem("--model: " + e.getMessage(), e);

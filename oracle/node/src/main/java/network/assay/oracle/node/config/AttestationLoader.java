@@ -68,13 +68,13 @@ public final class AttestationLoader {
       throw new IllegalArgumentException("Set either 'tpmRoots' or a simulator, not both.");
     }
     Simulator.require(config.simulator().orElse(""), chainId);
-    Cert root =
-        Cert.parseAll(SavedFile.content(read(config.simulatorRootFile().get(), Cert.BYTES_MAX)), 1)
-            .getFirst();
+    TrustAnchors simulated =
+        Simulator.anchors(
+            SavedFile.content(read(config.simulatorRootFile().get(), Cert.BYTES_MAX)));
     LOG.warn(
         "THIS ORACLE BELIEVES A SIMULATED TEE (root SHA-256 {}): attested means nothing on this network",
-        root.sha256());
-    return TrustAnchors.builder().trust(Anchor.INTEL_SGX, root).build();
+        simulated.of(Anchor.INTEL_SGX).getFirst().sha256());
+    return simulated;
   }
 
   /** The pinned roots, and for TPM keys alone those that the configuration names. */

@@ -16,6 +16,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.protocol.telemetry.score.Device;
 import network.assay.oracle.inference.answers.NextTokens;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
@@ -54,6 +55,8 @@ public final class FakeAuditor implements Auditor, RequestCodec, Auditors, NextT
 
   /** Whether the engine is gone. */
   public volatile boolean down;
+
+  public volatile boolean sealedOnly;
 
   private volatile SupervisedAuditor supervised =
       new SupervisedAuditor(this, InstantSource.system());
@@ -197,6 +200,11 @@ public final class FakeAuditor implements Auditor, RequestCodec, Auditors, NextT
     return loaded().contains(model)
         ? Optional.of(supervised)
         : Optional.ofNullable(otherModels.get(model));
+  }
+
+  @Override
+  public boolean isSealedOnly(Bytes32 model) {
+    return sealedOnly;
   }
 
   @Override

@@ -86,6 +86,14 @@ final class PolicyFile {
     return true;
   }
 
+  /** Removes the references with exactly these facts. */
+  void unpin(Family family, Map<String, String> facts) {
+    JsonNode values = JsonMapper.shared().valueToTree(facts);
+    if (root.path("families").path(family.label()).path("accept") instanceof ArrayNode accept) {
+      accept.removeIf(known -> ((ObjectNode) known).deepCopy().without("name").equals(values));
+    }
+  }
+
   int entryCount() {
     return root.path("families").valueStream().mapToInt(rules -> rules.path("accept").size()).sum();
   }

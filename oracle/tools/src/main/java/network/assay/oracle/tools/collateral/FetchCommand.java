@@ -6,17 +6,25 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import network.assay.oracle.collateral.CollateralCache;
 import network.assay.oracle.collateral.CollateralException;
 import network.assay.oracle.collateral.CollateralItem;
 import network.assay.oracle.collateral.service.AmdKds;
 import network.assay.oracle.collateral.service.Backoff;
+import network.assay.oracle.collateral.service.EvidenceQuestions;
 import network.assay.oracle.collateral.service.IntelPcs;
 import network.assay.oracle.collateral.service.NvidiaServices;
+import network.assay.oracle.collateral.service.Question;
 import network.assay.oracle.collateral.service.ServiceEndpoints;
 import network.assay.oracle.collateral.service.ServiceHttp;
+import network.assay.oracle.tools.attest.EvidenceFileVerifier;
+import network.assay.oracle.verify.attest.AttestException;
+import network.assay.oracle.verify.attest.compose.CollateralNeeds;
+import network.assay.oracle.verify.attest.compose.Need;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -178,8 +186,22 @@ final class FetchCommand implements Callable<Integer> {
     }
     chips.forEach(chip -> questions.add(notes -> List.of(chip(kds, chip))));
     rims.forEach(id -> questions.add(notes -> List.of(nvidia.rim(id))));
-    evidence.forEach(file -> new EvidenceQuestions(pcs, kds, nvidia).of(file, chains, questions));
+    for (Path file : evidence) {
+      new EvidenceQuestions(http, at, clock)
+          .of(needs(file), String.valueOf(file.getFileName()), questions);
+    }
     return questions;
+  }
+
+  private Set<Need> needs(Path file) {
+    try {
+      EvidenceFileVerifier reader = new EvidenceFileVerifier();
+      Set<Need> needs = new LinkedHashSet<>(CollateralNeeds.of(reader.evidence(file, chains)));
+      reader.otherEvidence(file, chains).forEach(other -> needs.addAll(CollateralNeeds.of(other)));
+      return needs;
+    } catch (AttestException e) {
+      throw new CollateralException(e.reason(), e.got() + " in " + file, e.want(), e);
+    }
   }
 
   private static void intel(

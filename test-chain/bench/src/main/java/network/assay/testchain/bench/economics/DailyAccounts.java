@@ -67,6 +67,14 @@ record DailyAccounts(Prices prices, Map<String, Long> gas, int oracles, double r
     return lastLoss == GPUS_MAX ? 0 : lastLoss + 1;
   }
 
+  /**
+   * The daily sales of one GPU in a TEE that cover the oracles' servers and gas. They need no GPU.
+   */
+  double sealedBreakEven() {
+    double cost = oracles * prices.oracleCost + prices.dollars(gasOf(Role.ORACLES, 1));
+    return cost * 10_000 / PARAMS.feesOrDefaults().oracleBps();
+  }
+
   private long gasOf(Role role, int gpus) {
     return switch (role) {
       case PROVIDERS ->

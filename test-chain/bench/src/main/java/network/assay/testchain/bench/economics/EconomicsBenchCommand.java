@@ -108,6 +108,7 @@ public final class EconomicsBenchCommand extends BenchmarkCommand {
       }
       results.figure(name + "_break_even_gpus", day.breakEven(role));
     }
+    results.figure(prefix + "sealed_break_even_dollars", Math.round(day.sealedBreakEven()));
     DailyAccounts conversations = day.withConversations();
     for (int gpus : List.of(GOAL_GPUS, 1_000)) {
       results.figure(

@@ -76,6 +76,9 @@ public class InferenceController {
       @Parameter(description = "true reports that the caller could use no offer of this model")
           @RequestParam("missed")
           Optional<String> missed,
+      @Parameter(description = "true also lists the models that are sold only with sealed prompts")
+          @RequestParam("sealed")
+          Optional<String> sealed,
       HttpServletRequest request) {
     Optional<Bytes32> model = name.map(this::modelId);
     long nowS = inference.offers().nowS();
@@ -84,6 +87,7 @@ public class InferenceController {
     List<InferenceViews.Offer> offers =
         inference.offers().withSleeping(nowS).stream()
             .filter(each -> listsReduced || each.offer().rules().tier() != InferenceTier.REDUCED)
+            .filter(each -> sealed.equals(Optional.of("true")) || !each.isSealedOnly())
             .filter(each -> listsSleeping || !each.offer().isAsleep())
             .filter(each -> model.isEmpty() || model.get().equals(each.offer().terms().model()))
             // Sleeping offers cost little, and must not push the others out of the list.

@@ -12,6 +12,7 @@ import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.CacheTerms;
 import network.assay.contracts.protocol.inference.InferenceOffer;
+import network.assay.contracts.protocol.inference.TeeSummary;
 import network.assay.coordinator.app.api.model.NetworkResponse.Token;
 import network.assay.coordinator.app.inference.DeviceOffer;
 import network.assay.coordinator.app.inference.MarketTerms;
@@ -79,6 +80,8 @@ final class InferenceViews {
               description =
                   "False if one audit does not check the model's precision; otherwise absent")
           @Nullable Boolean precisionChecked,
+      @Schema(description = "Only for a model that is sold sealed only: what a buyer relies on")
+          @Nullable String trust,
       String sampler,
       @Schema(description = "Token base units per million input tokens") BigInteger inputPrice,
       @Schema(description = "Token base units per million output tokens") BigInteger outputPrice,
@@ -118,6 +121,7 @@ final class InferenceViews {
           offer.rules().tier().label(),
           available.precisionEnforced().orElse(null),
           AuditMethod.of(manifest).checksPrecision() ? null : false,
+          available.isSealedOnly() ? TeeSummary.TRUST : null,
           offer.service().sampler(),
           BigInteger.valueOf(terms.inputPrice()),
           BigInteger.valueOf(terms.outputPrice()),

@@ -121,14 +121,9 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
             ? manifest.name()
             : id.hex();
     boolean chats = manifest.modelKind().isChat();
-    InferenceTier tier = cheapest.rules().tier();
-    String caveat = offers.getFirst().isUnenforced() ? ", not enforced" : "";
-    if (!AuditMethod.of(manifest).checksPrecision()) {
-      caveat = ", not checked by one audit";
-    }
     int sleeping = (int) offers.stream().filter(each -> each.offer().isAsleep()).count();
     String request =
-        (tier == InferenceTier.REDUCED ? "# Start the proxy with --tier reduced.\n" : "")
+        proxyHint(offers.getFirst())
             + "curl http://127.0.0.1:8484%s \\\n  -d '{\"model\": \"%s\", %s}'"
                 .formatted(model.workload().route(), name, example(manifest.kind(), chats));
     return new Row(
@@ -139,12 +134,34 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
         cheapest.cache().map(cache -> dollars(cache.price())).orElse("no discount"),
         chats ? dollars(cheapest.terms().outputPrice()) : NO_OUTPUT,
         offers.stream().mapToInt(OfferBook.Available::contextTokens).max().orElse(0),
-        tier == InferenceTier.NONE ? manifest.precision() : tier.label() + " tier" + caveat,
+        promise(offers.getFirst()),
         offers.size() - sleeping,
         sleeping,
         inference.auditRecords().of(id),
         request,
         new TokenPrices(cheapest.terms().inputPrice(), cheapest.terms().outputPrice()));
+  }
+
+  private static String promise(OfferBook.Available available) {
+    Manifest manifest = available.model().listed().manifest();
+    InferenceTier tier = available.offer().rules().tier();
+    if (available.isSealedOnly()) {
+      return manifest.precision() + ", sealed only: trust rests on the TEE alone";
+    }
+    String caveat = available.isUnenforced() ? ", not enforced" : "";
+    if (!AuditMethod.of(manifest).checksPrecision()) {
+      caveat = ", not checked by one audit";
+    }
+    return tier == InferenceTier.NONE ? manifest.precision() : tier.label() + " tier" + caveat;
+  }
+
+  private static String proxyHint(OfferBook.Available available) {
+    if (available.isSealedOnly()) {
+      return "# Start the proxy with --sealed --attestation-policy FILE.\n";
+    }
+    return available.offer().rules().tier() == InferenceTier.REDUCED
+        ? "# Start the proxy with --tier reduced.\n"
+        : "";
   }
 
   private static String example(String kind, boolean chats) {

@@ -71,10 +71,12 @@ final class CheckpointOptions {
 
   /** Whether any is given, which makes sense only for a checkpoint. */
   boolean isGiven() {
-    return toolParser.isPresent()
-        || reasoningParser.isPresent()
-        || contextTokens.isPresent()
-        || isTextOnly
+    return toolParser.isPresent() || reasoningParser.isPresent() || isTextOnly || calibrates();
+  }
+
+  /** Whether any is given that only a calibration uses. */
+  boolean calibrates() {
+    return contextTokens.isPresent()
         || !controls.isEmpty()
         || !flags.isEmpty()
         || !honestSetups.isEmpty();

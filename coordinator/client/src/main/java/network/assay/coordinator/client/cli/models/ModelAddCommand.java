@@ -88,6 +88,12 @@ final class ModelAddCommand implements Callable<Integer> {
           "List a checkpoint with this report of 'models calibrate'. Needs neither its weights nor Python.")
   private Optional<Path> calibration = Optional.empty();
 
+  @Option(
+      names = "--sealed-only",
+      description =
+          "List a checkpoint for text that only TEEs sell, and that no oracle runs. Needs no GPU and no calibration.")
+  private boolean isSealedOnly;
+
   @Mixin private CheckpointOptions checkpoint = new CheckpointOptions();
 
   @Override
@@ -96,6 +102,11 @@ final class ModelAddCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(),
           "A checkpoint is not converted, so it takes no --quant. List the publisher's quantised repository instead.");
+    }
+    if (isSealedOnly && (quant != null || calibration.isPresent() || checkpoint.calibrates())) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--sealed-only neither converts nor calibrates. Leave out --quant, --calibration, --context, --control, --also and --vllm-flags.");
     }
     String chosen = ModelImport.name(source, Optional.ofNullable(name));
     Deployment at = options.addressBook();
@@ -134,6 +145,9 @@ final class ModelAddCommand implements Callable<Integer> {
 
   private Manifest manifest(String chosen, Consumer<String> progress) {
     ModelStore store = ModelStore.standard();
+    if (isSealedOnly) {
+      return store.checkpoints().sealedOnly(source, checkpoint.listing(), progress).named(chosen);
+    }
     if (calibration.isPresent()) {
       if (!checkpoint.listing().flags().isEmpty()) {
         throw new ParameterException(

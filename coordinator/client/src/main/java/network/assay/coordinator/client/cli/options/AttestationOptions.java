@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongFunction;
 import network.assay.coordinator.client.ConsumerException;
-import network.assay.oracle.verify.attest.Anchor;
 import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.TrustAnchors;
 import network.assay.oracle.verify.attest.compose.Verifiers;
@@ -85,11 +84,7 @@ public final class AttestationOptions {
     }
     try {
       Simulator.require(simulator, chainId);
-      return TrustAnchors.builder()
-          .trust(
-              Anchor.INTEL_SGX,
-              Cert.parseAll(SavedFile.content(read(root, Cert.BYTES_MAX)), 1).getFirst())
-          .build();
+      return Simulator.anchors(SavedFile.content(read(root, Cert.BYTES_MAX)));
     } catch (IllegalArgumentException e) {
       throw new ConsumerException("SIMULATOR_REFUSED", String.valueOf(e.getMessage()), e);
     }

@@ -27,6 +27,7 @@ import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.protocol.inference.TeeSummary;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.support.DollarText;
@@ -202,6 +203,13 @@ public final class ProxyCommand implements Callable<Integer> {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(stopRequested, stopped)));
       announce(
           server, client, endpoints != null, apiKey.isPresent() || new NamedKeys(data).areInUse());
+      if (sealed) {
+        spec.commandLine()
+            .getErr()
+            .println(
+                "Prompts are sealed to TEEs that your policy accepts. They get no cache discount and no requested audit. "
+                    + TeeSummary.TRUST);
+      }
       warnOfLargeKeys();
       stopRequested.await();
       spec.commandLine()

@@ -69,8 +69,16 @@ public final class TdxSimulator {
    * @param reportData at most 64 bytes; the rest of the field is zero
    */
   public byte[] quote(byte[] reportData) {
+    return quote(reportData, new byte[0]);
+  }
+
+  /** A quote of a VM with this MRCONFIGID, in which dstack measures its application. */
+  public byte[] quote(byte[] reportData, byte[] configId) {
     byte[] signed =
-        ByteBuffer.allocate(48 + REPORT_BYTES).put(header()).put(report(reportData)).array();
+        ByteBuffer.allocate(48 + REPORT_BYTES)
+            .put(header())
+            .put(report(reportData, configId))
+            .array();
     byte[] chain = certificates.pckChain().getBytes(UTF_8);
     byte[] auth = new byte[32];
     byte[] qe = qeReport(auth);
@@ -117,7 +125,7 @@ public final class TdxSimulator {
   }
 
   /** A TD without debug, on TDX module 1.3. */
-  private static byte[] report(byte[] reportData) {
+  private static byte[] report(byte[] reportData, byte[] configId) {
     if (reportData.length > 64) {
       throw new IllegalArgumentException(
           "expected at most 64 bytes of report data, got " + reportData.length);
@@ -127,6 +135,7 @@ public final class TdxSimulator {
     out.put(16 + 48 + 48 + 8, new byte[] {0, 0, 0, 0x10});
     out.put(16 + 48 + 48 + 8 + 8, HEX.parseHex("e702060000000000"));
     out.put(16 + 48 + 48 + 8 + 8 + 8, HEX.parseHex(MRTD));
+    out.put(16 + 48 + 48 + 8 + 8 + 8 + 48, configId);
     out.put(REPORT_BYTES - 64, reportData);
     return bytes(out);
   }

@@ -66,7 +66,7 @@ public final class Certifier {
             .check(
                 window, proposal.getEntriesList(), enclaves.accept(window, proposal.getEnclave()));
     SupervisedAuditor auditor = context.auditor(window.model());
-    claims.forEach(claim -> claim.requireFit(auditor));
+    claims.forEach(context::requireFit);
     auditor.outage().ifPresent(outage -> requireServedBefore(outage, claims));
     long chargeableUntilS = checkSessions(window, claims);
     byte[] secret = new byte[Bytes32.SIZE];

@@ -96,7 +96,7 @@ public final class OpeningIntake {
           "NOT_SUPPORTED", "This market audits a response only after its commit.");
     }
     new WindowRules(context.domain(), params).checkRequested(claim);
-    claim.requireFit(context.auditor(claim.session().model()));
+    context.requireFit(claim);
     if (openings.find(claim.response().leaf()).isEmpty()) {
       Opening opening = Opening.bind(claim, message);
       if (context

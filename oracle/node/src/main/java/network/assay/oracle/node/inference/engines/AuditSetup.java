@@ -8,16 +8,19 @@ import network.assay.oracle.inference.workload.Auditor;
 /**
  * How this oracle audits a model.
  *
- * @param rule "ratio" or "band"
+ * @param rule "ratio", "band", or "tee" for a model that is sold sealed only
  * @param problem why a GPU of this machine is not used; usually empty
  */
 public record AuditSetup(String device, int contextTokens, String rule, String problem) {
 
+  private static final String TEE = "tee";
+
   static AuditSetup of(Manifest manifest, Auditor auditor) {
+    String rerun = auditor.rules() >= InferenceRules.RATIOS ? "ratio" : "band";
     return new AuditSetup(
         auditor.device().name(),
         Math.min(manifest.contextTokens(), auditor.contextTokens().orElse(Integer.MAX_VALUE)),
-        auditor.rules() >= InferenceRules.RATIOS ? "ratio" : "band",
+        manifest.modelKind().isSealedOnly() ? TEE : rerun,
         auditor.device().problem());
   }
 
@@ -26,6 +29,9 @@ public record AuditSetup(String device, int contextTokens, String rule, String p
   }
 
   public String describe() {
+    if (rule.equals(TEE)) {
+      return "on a TEE's evidence alone, for sealed requests only";
+    }
     String setup =
         String.format(
             Locale.ROOT, "on %s, up to %,d tokens, by the %s", device, contextTokens, rule);

@@ -23,6 +23,11 @@ public interface Auditors {
     return false;
   }
 
+  /** Whether this oracle certifies the model on a TEE's evidence alone. */
+  default boolean isSealedOnly(Bytes32 model) {
+    return false;
+  }
+
   Set<Bytes32> loaded();
 
   /** The models that are expected, or whose engine is down. May contain {@link #ALL}. */

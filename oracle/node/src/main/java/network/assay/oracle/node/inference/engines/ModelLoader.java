@@ -22,6 +22,7 @@ import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.models.store.ModelStore;
 import network.assay.oracle.node.config.OracleConfig;
@@ -75,6 +76,7 @@ public final class ModelLoader implements Auditors, AutoCloseable {
   private final Map<Bytes32, SupervisedAuditor> auditors = new ConcurrentHashMap<>();
   private final Map<Bytes32, Model> models = new ConcurrentHashMap<>();
   private final Map<Bytes32, Long> retryAtPoll = new HashMap<>();
+  private final Set<Bytes32> sealedOnly = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
   private volatile boolean catalogRead;
   private long polls;
@@ -154,12 +156,9 @@ public final class ModelLoader implements Auditors, AutoCloseable {
   private void load(ListedModel model) {
     String name = model.manifest().name();
     try {
-      Auditor auditor =
-          opener.apply(
-              model.manifest(),
-              progress -> models.put(model.id(), describe(model, State.LOADING, progress)));
+      Auditor auditor = open(model);
       auditors.put(model.id(), new SupervisedAuditor(auditor, InstantSource.system()));
-      String detail = auditor.answersQuestions() ? "" : DECLINES;
+      String detail = auditor.answersQuestions() || isSealedOnly(model.id()) ? "" : DECLINES;
       AuditSetup setup = AuditSetup.of(model.manifest(), auditor);
       models.put(model.id(), new Model(name, model.id(), State.READY, detail, Optional.of(setup)));
       LOG.info("Loaded model {} ({}) for audits {}", name, model.id(), setup.describe());
@@ -171,6 +170,34 @@ public final class ModelLoader implements Auditors, AutoCloseable {
     if (closed) {
       closeAuditors();
     }
+  }
+
+  private Auditor open(ListedModel model) {
+    if (!model.manifest().modelKind().isSealedOnly()) {
+      return opener.apply(
+          model.manifest(),
+          progress -> models.put(model.id(), describe(model, State.LOADING, progress)));
+    }
+    requireOptIn(model.id(), wanted);
+    sealedOnly.add(model.id());
+    return new SealedOnlyAuditor();
+  }
+
+  /**
+   * The governor can give a name to another listing, so only an id is the operator's own choice.
+   */
+  public static void requireOptIn(Bytes32 sealedModel, List<String> wanted) {
+    if (wanted.stream().noneMatch(sealedModel.hex()::equalsIgnoreCase)) {
+      throw new ModelException(
+          "It is sold sealed only. To certify it on a TEE's evidence alone, name it by its id, "
+              + sealedModel.hex()
+              + ".");
+    }
+  }
+
+  @Override
+  public boolean isSealedOnly(Bytes32 model) {
+    return sealedOnly.contains(model);
   }
 
   private static Model describe(ListedModel model, State state, String detail) {

@@ -7,6 +7,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.TypedStruct;
 import network.assay.contracts.wire.SignedStruct;
+import network.assay.oracle.inference.intake.ResponseIntake;
 import network.assay.oracle.node.chain.Chain;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.Wire;
@@ -44,6 +45,17 @@ public record AuditContext(
     return chain.committee(epoch).indexOf(key.address()) >= 0
         && !chain.removedKeys().contains(key.address())
         && view.nowS() <= chain.answersUntilS(epoch);
+  }
+
+  /** Refuses a response that does not fit the way in which this oracle checks its model. */
+  public void requireFit(Claim claim) {
+    Bytes32 model = claim.session().model();
+    claim.requireFit(auditor(model));
+    if (auditors.isSealedOnly(model) && !claim.request().sealed()) {
+      throw claim.refusal(
+          new ResponseIntake.Fault(
+              "SEALED_ONLY", "is not sealed, although its model is sold sealed only"));
+    }
   }
 
   /** Refuses a model that this oracle cannot run at the moment. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.inference.AuditFailure;
@@ -236,16 +237,19 @@ class CertifyTest {
   }
 
   private WindowProposal attested(
-      Enclave enclave, Bytes32 bound, Secp256k1.PrivateKey countersigner, int flags) {
-    Claim claim = device.serve(HONEST, flags, new byte[1]).claim();
-    WindowEntry entry =
-        claim.entry().toBuilder()
-            .setEnclaveSignature(signed(claim.response(), countersigner).getSignature())
-            .build();
+      Enclave enclave, Bytes32 bound, Secp256k1.PrivateKey countersigner, int... flags) {
+    List<WindowEntry> entries =
+        IntStream.of(flags)
+            .mapToObj(each -> device.serve(HONEST, each, new byte[1]).claim())
+            .map(claim ->
+                claim.entry().toBuilder()
+                    .setEnclaveSignature(signed(claim.response(), countersigner).getSignature())
+                    .build())
+            .toList();
     Evidence quote = new Evidence(Family.TDX, bound.toArray(), List.of());
     byte[] evidence =
         new EvidencePackage(committee.market.nowS(), List.of(quote), List.of()).encode();
-    return propose(1, enclave.digest(DOMAIN), List.of(entry)).toBuilder()
+    return propose(1, enclave.digest(DOMAIN), entries).toBuilder()
         .setEnclave(
             EnclaveEvidence.newBuilder()
                 .setEnclave(ByteString.copyFrom(enclave.words()))
@@ -272,6 +276,18 @@ class CertifyTest {
         .isEqualTo("WRONG_SEALING");
     assertThat(refused(propose(device.serve(HONEST, InferenceRequest.SEALED, new byte[1]))))
         .isEqualTo("WRONG_SEALING");
+  }
+
+  @Test
+  void aSealedOnlyModelNeedsAWhollySealedWindow() {
+    committee.auditors.getFirst().sealedOnly = true;
+    committee.start(List.of(0), 0, Optional.of(POLICY));
+    Bytes32 id = ENCLAVE.digest(DOMAIN);
+    int sealed = InferenceRequest.SEALED;
+
+    Bytes32 _ = committee.certify(0, attested(ENCLAVE, id, ENCLAVE_KEY, sealed, sealed));
+    assertThat(refused(attested(ENCLAVE, id, ENCLAVE_KEY, sealed, 0))).isEqualTo("SEALED_ONLY");
+    assertThat(refused(propose(device.serve(HONEST)))).isEqualTo("SEALED_ONLY");
   }
 
   @Test

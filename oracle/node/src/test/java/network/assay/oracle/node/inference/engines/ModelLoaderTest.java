@@ -74,6 +74,23 @@ class ModelLoaderTest {
   }
 
   @Test
+  void aSealedOnlyModelNeedsItsIdAndLoadsNothing() {
+    Bytes32 id = list("large");
+    catalog.set(0, new ListedModel(id, Address.ZERO, catalog.getFirst().manifest().sealedOnly()));
+    try (ModelLoader byName = loader("large");
+        ModelLoader byId = loader(id.hex())) {
+      byName.poll();
+      byId.poll();
+
+      assertThat(byName.loaded()).isEmpty();
+      assertThat(byName.status().getFirst().detail()).contains("name it by its id, " + id.hex());
+      assertThat(byId.findWorking(id)).isPresent();
+      assertThat(byId.isSealedOnly(id)).isTrue();
+      assertThat(opened).isEmpty();
+    }
+  }
+
+  @Test
   void healthAndStatusNameAnEngineThatFailsItsTest() {
     Bytes32 id = list("small");
     try (ModelLoader loader = loader("*")) {

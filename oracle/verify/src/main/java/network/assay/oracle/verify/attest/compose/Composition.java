@@ -2,6 +2,7 @@ package network.assay.oracle.verify.attest.compose;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +92,7 @@ public final class Composition {
       Bytes32 deviceBinding,
       Instant at) {
     Evidence first = pieces.getFirst();
-    Appraisal host = appraise(first, collateral, Expectations.reportData(binding.toArray()), at);
+    Appraisal host = appraiseHost(pieces, collateral, binding, at);
     Claims claims = new Claims();
     claims.check(
         "compose.host",
@@ -128,6 +129,17 @@ public final class Composition {
     }
     requireGpus(devices, claims);
     return new Composed(claims.finding(), claims.list(), host, devices);
+  }
+
+  /** The host's software decides whether its quote covers the devices, and signs that choice. */
+  private Appraisal appraiseHost(
+      List<Evidence> pieces, Collateral collateral, Bytes32 binding, Instant at) {
+    Evidence host = pieces.getFirst();
+    Appraisal alone = appraise(host, collateral, Expectations.reportData(binding.toArray()), at);
+    byte[] covering = CoveredDevices.reportData(binding, pieces.subList(1, pieces.size()));
+    return alone.facts().reportData().filter(data -> Arrays.equals(data, covering)).isPresent()
+        ? appraise(host, collateral, Expectations.reportData(covering), at)
+        : alone;
   }
 
   /** Without a minimum, the owner of a revoked GPU could leave its report out. */

@@ -21,6 +21,7 @@ import network.assay.oracle.verify.attest.x509.Cert;
 public final class DocumentRules implements HardwareRules {
   private final Composition composition;
   private final Bytes32 policy;
+  private final boolean isSimulated;
   private final Optional<HardwareRules> containers;
 
   /**
@@ -39,6 +40,7 @@ public final class DocumentRules implements HardwareRules {
       Optional<PolicyDocument> forContainers) {
     this.composition = composition(verifiers, anchors, document);
     this.policy = VerificationPolicy.attestedV1(identity(anchors, document));
+    this.isSimulated = Simulator.isTrustedBy(anchors);
     this.containers =
         forContainers.map(other ->
             new ForContainers(
@@ -91,6 +93,14 @@ public final class DocumentRules implements HardwareRules {
     return composition
         .judge(evidence.evidence(), evidence.lookups(), binding, evidence.at())
         .finding();
+  }
+
+  @Override
+  public Optional<Machine> describe(EvidencePackage evidence, Bytes32 binding) {
+    return Optional.of(
+            composition.judge(evidence.evidence(), evidence.lookups(), binding, evidence.at()))
+        .filter(judged -> judged.finding().holds())
+        .map(judged -> MachineText.of(judged, isSimulated));
   }
 
   @Override

@@ -30,6 +30,19 @@ public interface HardwareRules {
   }
 
   /**
+   * What accepted evidence shows.
+   *
+   * @param hardware such as "TDX with 1 NVIDIA HOPPER"
+   * @param application the name and value of the measurement that identifies the software
+   */
+  record Machine(String hardware, String application) {}
+
+  /** Empty unless {@link #appraise} accepts the evidence. */
+  default Optional<Machine> describe(EvidencePackage evidence, Bytes32 binding) {
+    return Optional.empty();
+  }
+
+  /**
    * The separate rules for containers, whose binding is a {@link ContainerBinding#run} digest.
    * Empty if this verifier judges no attested containers.
    */

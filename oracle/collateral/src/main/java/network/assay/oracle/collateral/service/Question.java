@@ -1,10 +1,10 @@
-package network.assay.oracle.tools.collateral;
+package network.assay.oracle.collateral.service;
 
 import java.util.List;
 import network.assay.oracle.collateral.CollateralItem;
 
 /** One thing to ask a service. */
-interface Question {
+public interface Question {
   /**
    * Asks.
    *

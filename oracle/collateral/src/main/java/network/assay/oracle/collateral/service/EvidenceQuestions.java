@@ -1,28 +1,22 @@
-package network.assay.oracle.tools.collateral;
+package network.assay.oracle.collateral.service;
 
-import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import network.assay.oracle.collateral.CollateralException;
 import network.assay.oracle.collateral.CollateralItem;
-import network.assay.oracle.collateral.service.AmdKds;
-import network.assay.oracle.collateral.service.IntelPcs;
-import network.assay.oracle.collateral.service.NvidiaServices;
-import network.assay.oracle.tools.attest.EvidenceFileVerifier;
 import network.assay.oracle.verify.attest.AttestException;
-import network.assay.oracle.verify.attest.compose.CollateralNeeds;
 import network.assay.oracle.verify.attest.compose.Need;
 import network.assay.oracle.verify.attest.nvidia.NvidiaNeeds;
 import network.assay.oracle.verify.attest.snp.SnpProduct;
 import network.assay.oracle.verify.attest.snp.TcbVersion;
 import org.jspecify.annotations.Nullable;
 
-/** What services are asked so that one file of evidence can be verified without a network. */
-final class EvidenceQuestions {
+/** What services are asked so that evidence can be verified without a network. */
+public final class EvidenceQuestions {
   private static final int NONCE_BYTES = 32;
 
   private final IntelPcs pcs;
@@ -33,29 +27,17 @@ final class EvidenceQuestions {
   /** A certificate that stands in several chains is asked for once. */
   private final Set<Need> asked = new HashSet<>();
 
-  EvidenceQuestions(IntelPcs pcs, AmdKds kds, NvidiaServices nvidia) {
-    this.pcs = pcs;
-    this.kds = kds;
-    this.nvidia = nvidia;
+  public EvidenceQuestions(ServiceHttp http, ServiceEndpoints at, InstantSource clock) {
+    this.pcs = new IntelPcs(http, at, clock);
+    this.kds = new AmdKds(http, at, clock);
+    this.nvidia = new NvidiaServices(http, at, clock);
   }
 
-  /**
-   * Adds the questions of a file.
-   *
-   * @throws CollateralException where it holds no evidence
-   */
-  void of(Path file, List<Path> chains, List<Question> into) {
-    Set<Need> needs = new LinkedHashSet<>();
-    try {
-      EvidenceFileVerifier reader = new EvidenceFileVerifier();
-      needs.addAll(CollateralNeeds.of(reader.evidence(file, chains)));
-      reader.otherEvidence(file, chains).forEach(other -> needs.addAll(CollateralNeeds.of(other)));
-    } catch (AttestException e) {
-      throw new CollateralException(e.reason(), e.got() + " in " + file, e.want(), e);
-    }
+  /** Adds the questions for these needs. Notes call their evidence by this name. */
+  public void of(Set<Need> needs, String name, List<Question> into) {
     if (needs.isEmpty()) {
       into.add(notes -> {
-        notes.add(file.getFileName() + " needs no collateral");
+        notes.add(name + " needs no collateral");
         return List.of();
       });
     }
@@ -64,7 +46,7 @@ final class EvidenceQuestions {
       into.add(notes -> {
         notes.add(
             "not fetched: the device's revocation status, because "
-                + file.getFileName()
+                + name
                 + " has no certificates; give --chain FILE");
         return List.of();
       });

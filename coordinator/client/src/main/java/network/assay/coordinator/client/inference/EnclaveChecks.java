@@ -1,0 +1,93 @@
+package network.assay.coordinator.client.inference;
+
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.cache.BoundedMap;
+import network.assay.contracts.protocol.inference.Enclave;
+import network.assay.contracts.protocol.inference.TeeSummary;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.verify.Finding;
+import network.assay.oracle.verify.attest.job.EvidencePackage;
+import network.assay.oracle.verify.attest.job.HardwareRules;
+import network.assay.oracle.verify.inference.EnclaveCheck;
+
+/** Checks the evidence of offers against the consumer's attestation policy. Thread-safe. */
+final class EnclaveChecks {
+  private static final int REMEMBERED_MAX = 4_096;
+  private static final long ACCEPTED_AGE_MAX_S = 60;
+
+  private record Accepted(long atS, Optional<HardwareRules.Machine> machine) {}
+
+  private final HardwareRules rules;
+  private final Eip712Domain domain;
+  private final InstantSource clock;
+  private final Map<Bytes32, Accepted> accepted =
+      Collections.synchronizedMap(BoundedMap.lru(REMEMBERED_MAX));
+
+  EnclaveChecks(HardwareRules rules, Eip712Domain domain, InstantSource clock) {
+    this.rules = rules;
+    this.domain = domain;
+    this.clock = clock;
+  }
+
+  /** Why no prompt may be sealed to this offer's enclave. */
+  Optional<String> objection(ModelOffer offer) {
+    Bytes32 id = offer.signed().message().attestation();
+    Optional<Enclave> enclave =
+        offer
+            .enclave()
+            .filter(each -> each.digest(domain).equals(id))
+            .filter(each -> each.device().equals(offer.device()))
+            .filter(each -> each.model().equals(offer.model()));
+    if (enclave.isEmpty()) {
+      return Optional.of("An offer does not come from a TEE, which --sealed requires.");
+    }
+    long nowS = clock.instant().getEpochSecond();
+    Accepted known = accepted.get(id);
+    if (known != null && Math.abs(nowS - known.atS()) < ACCEPTED_AGE_MAX_S) {
+      return Optional.empty();
+    }
+    Finding finding = EnclaveCheck.check(domain, enclave.get(), offer.evidence(), rules, nowS);
+    if (finding.holds()) {
+      accepted.put(
+          id,
+          new Accepted(
+              nowS,
+              known != null
+                  ? known.machine()
+                  : rules.describe(EvidencePackage.parse(offer.evidence()), id)));
+    }
+    return cause(finding)
+        .map(why -> "Your attestation policy does not accept an offer's evidence: " + why + ".");
+  }
+
+  private static Optional<String> cause(Finding finding) {
+    return switch (finding) {
+      case Finding.Accepted _ -> Optional.empty();
+      case Finding.Rejected why ->
+          Optional.of(
+              "%s, %.400s, but it expects %.400s".formatted(why.reason(), why.got(), why.want()));
+      case Finding.Inconclusive why -> Optional.of("it lacks " + why.missing());
+    };
+  }
+
+  /** What the receipt says about an offer that was accepted. */
+  Optional<TeeSummary> summary(ModelOffer offer, Manifest model) {
+    return Optional.ofNullable(accepted.get(offer.signed().message().attestation()))
+        .flatMap(Accepted::machine)
+        .map(machine -> new TeeSummary(machine.hardware(), machine.application(), weights(model)));
+  }
+
+  private static String weights(Manifest model) {
+    Manifest.Source source = model.source();
+    String origin =
+        source.repository().isEmpty()
+            ? model.name()
+            : source.repository() + "@" + source.revision();
+    return origin + ", SHA-256 " + model.file(Manifest.WEIGHTS).sha256();
+  }
+}

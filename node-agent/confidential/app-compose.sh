@@ -1,0 +1,38 @@
+#!/bin/sh
+# Prints the app-compose.json that dstack measures. Needs jq.
+#   app-compose.sh IMAGE@sha256:DIGEST KEY_PROVIDER
+# KEY_PROVIDER is the MRENCLAVE of dstack's local key provider.
+set -eu
+if [ $# != 2 ] || ! printf '%s %s' "$@" | grep -Eqzx '[a-z0-9][A-Za-z0-9./:_-]*@sha256:[0-9a-f]{64} [0-9a-f]{64}'; then
+  sed -n '2,4s/^# //p' "$0" >&2
+  exit 2
+fi
+
+# Docker checks an image only when it pulls it. In memory, not even the disk's key can change it afterwards.
+# shellcheck disable=SC2016 # the VM's shell expands it
+init='for name in docker containerd sysbox; do mount -t tmpfs -o mode=711,size=64g none "/var/lib/$name" || exit 1; done'
+# dstack starts Docker even if that script has not run. A confidential GPU takes no work until it is marked as ready.
+# shellcheck disable=SC2016
+launch='for name in docker containerd; do grep -q "/lib/$name tmpfs " /proc/mounts || exit 1; done
+nvidia-smi conf-compute -srs 1'
+
+sed "s|image: IMAGE|image: $1|" "$(dirname "$0")/compose.yaml" |
+  jq --raw-input --slurp --arg key "$2" --arg init "$init" --arg launch "$launch" '{
+    manifest_version: 2,
+    name: "assay",
+    runner: "docker-compose",
+    docker_compose_file: .,
+    init_script: $init,
+    pre_launch_script: $launch,
+    key_provider: "local",
+    key_provider_id: $key,
+    local_key_provider_enabled: true,
+    kms_enabled: false,
+    gateway_enabled: false,
+    public_logs: false,
+    public_sysinfo: false,
+    allowed_envs: [],
+    no_instance_id: true,
+    secure_time: true,
+    storage_fs: "zfs"
+  }'

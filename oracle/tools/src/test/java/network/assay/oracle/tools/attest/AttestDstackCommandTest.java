@@ -1,0 +1,93 @@
+package network.assay.oracle.tools.attest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import network.assay.oracle.tools.OracleToolsCommand;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+class AttestDstackCommandTest {
+  private static final String PLAIN = "{\"runner\":\"docker-compose\"}";
+  private static final String REGISTER = "c1".repeat(48);
+  private static final String PRINTED =
+      "Machine measurements:\nMRTD: @\nRTMR0: @\nRTMR1: @\nRTMR2: @\n";
+
+  @TempDir Path folder;
+
+  private String pin(String compose, String measurements, String... more) throws IOException {
+    List<String> args = new ArrayList<>(List.of("attest", "dstack", "--json"));
+    args.add("--policy=" + folder.resolve("policy.json"));
+    args.add("--compose=" + Files.writeString(folder.resolve("app-compose.json"), compose));
+    args.add(
+        "--measurements="
+            + Files.writeString(folder.resolve("mr"), measurements.replace("@", REGISTER)));
+    args.addAll(List.of(more));
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text, true);
+    return OracleToolsCommand.execute(out, out, args.toArray(String[]::new)) + " " + text;
+  }
+
+  private JsonNode family(String name) {
+    return JsonMapper.shared().readTree(folder.resolve("policy.json")).at("/families/" + name);
+  }
+
+  /** The hashes were computed with other libraries, by the formulas in dstack's mr_config.rs. */
+  @Test
+  void theMeasurementFollowsFromEveryByteAndFromTheKeyProvider() throws IOException {
+    String plain = "011120e42a7b5f2ca50128696ea414771441b4fa92373427108a7173181cc80b55";
+    String withKeyProvider =
+        "{\"runner\":\"docker-compose\",\"key_provider\":\"local\",\"key_provider_id\":\"6b5e\"}";
+
+    assertThat(pin(PLAIN, PRINTED)).startsWith("0 ").contains(plain + "00".repeat(15));
+    assertThat(pin(PLAIN + "\n", PRINTED)).startsWith("0 ").doesNotContain(plain);
+    assertThat(pin(withKeyProvider, PRINTED))
+        .contains("020185784bf1eee49097c0e84847548206fcaa02422cf879798611c95a57050328");
+    assertThat(family("nvidia-gpu").path("limits").path("devices.min").asInt()).isOne();
+  }
+
+  @Test
+  void bothFormsOfTheMeasurementsGiveOneEntry() throws IOException {
+    assertThat(pin(PLAIN, PRINTED)).contains("\"changed\":true");
+    assertThat(pin(PLAIN, "{'mrtd':'@','rtmr0':'@','rtmr1':'@','rtmr2':'@'}".replace('\'', '"')))
+        .contains("\"changed\":false");
+  }
+
+  @Test
+  void namedPlatformsReplaceTheEntryForAnyPlatform() throws IOException {
+    pin(PLAIN, PRINTED);
+    pin(PLAIN, PRINTED, "--platform=" + "A".repeat(32) + "," + "b".repeat(32));
+
+    assertThat(
+            family("tdx")
+                .path("accept")
+                .valueStream()
+                .map(entry -> entry.path("ppid").asString("")))
+        .containsExactly("a".repeat(32), "b".repeat(32));
+  }
+
+  @Test
+  void whatTheHostCouldChangeIsNamed() throws IOException {
+    String open =
+        "{'runner':'x','kms_enabled':true,'public_logs':true,'allowed_envs':['A'],'docker_compose_file':' image: a:1'}";
+
+    assertThat(pin(open.replace('\'', '"'), PRINTED))
+        .contains("public_logs", "allowed_envs", "key_provider_id", "no digest");
+  }
+
+  @Test
+  void wrongInputWritesNothing() throws IOException {
+    assertThat(pin("services: {}", PRINTED)).startsWith("3 ").contains("app-compose.json");
+    assertThat(pin(PLAIN, "MRTD: @")).startsWith("3 ").contains("0 values of rtmr0");
+    assertThat(pin(PLAIN, PRINTED, "--platform=x")).startsWith("3 ").contains("PPID");
+    assertThat(folder.resolve("policy.json")).doesNotExist();
+  }
+}
