@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.InferenceWindow;
-import network.assay.contracts.protocol.telemetry.score.Device;
 import network.assay.oracle.inference.answers.NextTokens;
 import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.manifest.ModelException;
