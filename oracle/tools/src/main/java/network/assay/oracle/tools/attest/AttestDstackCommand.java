@@ -63,7 +63,8 @@ public final class AttestDstackCommand implements Callable<Integer> {
       names = "--platform",
       paramLabel = "PPID",
       split = ",",
-      description = "Accept only these Intel platforms. Default: any.")
+      description =
+          "Accept only these Intel platforms. Default: those that the policy names, or else any.")
   private List<String> platforms = new ArrayList<>();
 
   @Option(
@@ -95,15 +96,17 @@ public final class AttestDstackCommand implements Callable<Integer> {
     String before = file.text();
     boolean wasEmpty = file.entryCount() == 0;
     DstackApplication application = new DstackApplication(exactBytes(compose));
+    // A new release must not open a policy that names its platforms.
+    List<String> accepted = platforms.isEmpty() ? file.platforms() : platforms;
     List<Map<String, String>> entries = new ArrayList<>();
     for (Path output : measurements) {
       Map<String, String> software = software(output, application);
-      if (platforms.isEmpty()) {
+      if (accepted.isEmpty()) {
         entries.add(software);
       } else {
         // An entry for any platform would make the list meaningless.
         file.unpin(Family.TDX, software);
-        platforms.forEach(ppid -> entries.add(on(ppid, software)));
+        accepted.forEach(ppid -> entries.add(on(ppid, software)));
       }
     }
     entries.forEach(entry -> file.pin(Family.TDX, name, entry));

@@ -85,6 +85,10 @@ final class DstackApplication {
     if (!keyProvider().equals("none") && keyProviderId().isEmpty()) {
       warnings.add("key_provider_id is empty, so the host can choose the disk's key.");
     }
+    if (!json.path("storage_fs").stringValue("").equals("ext4")) {
+      warnings.add(
+          "storage_fs is not ext4, so the host may be able to mount a ZFS pool of its own in the VM.");
+    }
     if (json.path("docker_compose_file")
         .stringValue("")
         .lines()

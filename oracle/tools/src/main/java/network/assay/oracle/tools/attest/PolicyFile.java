@@ -94,6 +94,11 @@ final class PolicyFile {
     }
   }
 
+  /** The PPIDs that the TDX entries name. */
+  List<String> platforms() {
+    return root.at("/families/tdx/accept").findValuesAsString("ppid").stream().distinct().toList();
+  }
+
   int entryCount() {
     return root.path("families").valueStream().mapToInt(rules -> rules.path("accept").size()).sum();
   }

@@ -75,12 +75,22 @@ class AttestDstackCommandTest {
   }
 
   @Test
+  void anotherApplicationIsAcceptedOnlyOnThePlatformsThatThePolicyNames() throws IOException {
+    pin(PLAIN, PRINTED, "--platform=" + "a".repeat(32));
+    pin(PLAIN + "\n", PRINTED);
+
+    assertThat(family("tdx").path("accept").valueStream())
+        .hasSize(2)
+        .allMatch(entry -> entry.path("ppid").asString("").equals("a".repeat(32)));
+  }
+
+  @Test
   void whatTheHostCouldChangeIsNamed() throws IOException {
     String open =
         "{'runner':'x','kms_enabled':true,'public_logs':true,'allowed_envs':['A'],'docker_compose_file':' image: a:1'}";
 
     assertThat(pin(open.replace('\'', '"'), PRINTED))
-        .contains("public_logs", "allowed_envs", "key_provider_id", "no digest");
+        .contains("public_logs", "allowed_envs", "key_provider_id", "no digest", "storage_fs");
   }
 
   @Test
