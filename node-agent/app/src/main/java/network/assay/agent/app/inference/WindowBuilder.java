@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 final class WindowBuilder {
   private static final Logger LOG = LoggerFactory.getLogger(WindowBuilder.class);
 
-  private record Key(Bytes32 model, long epoch, Bytes32 attestation) {}
+  /** A refused window of plain responses is claimed without its enclave, unlike a sealed one. */
+  private record Key(Bytes32 model, long epoch, Bytes32 attestation, boolean sealed) {}
 
   /** The responses of one key, in the journal's order. */
   private static final class Batch {
@@ -107,7 +108,7 @@ final class WindowBuilder {
   }
 
   private static Key key(ServedResponse served) {
-    return new Key(served.session().model(), served.epoch(), served.attestation());
+    return new Key(served.session().model(), served.epoch(), served.attestation(), served.request().sealed());
   }
 
   /**

@@ -248,9 +248,9 @@ class AttestedInferenceTest extends ProviderTestBase {
   }
 
   @Test
-  void plainResponsesArePaidEvenIfOraclesRefuseTheEnclave() {
+  void aRefusalOfTheEnclaveLosesNeitherPlainNorSealedPay() {
     provider.oracles.forEach(oracle -> oracle.behaviour = FakeOracle.Behaviour.REFUSES_ENCLAVES);
-    sendSealed(provider.payload("secret")).result();
+    InferenceResponse sealed = sendSealed(provider.payload("secret")).response();
     InferenceResponse plain = provider.ask(session, "plain").response();
 
     assertThat(provider.commitWindow().window())
@@ -260,5 +260,10 @@ class AttestedInferenceTest extends ProviderTestBase {
     until(
         "an offer without an enclave",
         () -> coordinator.offers.stream().anyMatch(offer -> !offer.hasEnclave()));
+
+    provider.oracles.forEach(oracle -> oracle.behaviour = FakeOracle.Behaviour.HONEST);
+    until("the second commit", () -> market.commits.size() == 2);
+    assertThat(market.commits.getLast().window().root())
+        .isEqualTo(Windows.tree(List.of(sealed)).root());
   }
 }
