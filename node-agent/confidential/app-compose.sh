@@ -15,7 +15,11 @@ init='for name in docker containerd sysbox; do mount -t tmpfs -o mode=711,size=6
 # shellcheck disable=SC2016
 launch='for name in docker containerd; do grep -q "/lib/$name tmpfs " /proc/mounts || exit 1; done
 nvidia-smi conf-compute -srs 1'
+# dstack tries to start the container only once, and the agent must return to claim its pay.
+launch="$launch
+until docker pull $1; do sleep 10; done"
 
+# With ZFS, dstack would import a pool from any disk that the host attaches, and mount it where that pool says.
 sed "s|image: IMAGE|image: $1|" "$(dirname "$0")/compose.yaml" |
   jq --raw-input --slurp --arg key "$2" --arg init "$init" --arg launch "$launch" '{
     manifest_version: 2,
@@ -34,5 +38,5 @@ sed "s|image: IMAGE|image: $1|" "$(dirname "$0")/compose.yaml" |
     allowed_envs: [],
     no_instance_id: true,
     secure_time: true,
-    storage_fs: "zfs"
+    storage_fs: "ext4"
   }'

@@ -124,12 +124,15 @@ public final class AgentTee {
    */
   static Tee open(Choice choice, long chainId, Clock clock, Gpu cards) {
     try {
+      if (choice.kind().equals(DSTACK)) {
+        return onDstack(choice, clock, cards);
+      }
       List<Companion> beside = companions(choice, cards);
       for (Companion companion : beside) {
         var _ = companion.beside(Bytes32.ZERO);
       }
       return switch (choice.kind()) {
-        case DSTACK -> onDstack(choice, clock, (DeviceReports) cards);
+        
         case "configfs-tsm" -> probed(ConfigFsTsm.open(), choice, clock, beside);
         case AZURE ->
             probed(AzureVtpm.open(tpm(choice.tpm().orElse(AZURE_TPM))), choice, clock, beside);
@@ -145,11 +148,14 @@ public final class AgentTee {
     }
   }
 
-  private static Tee onDstack(Choice choice, Clock clock, DeviceReports gpu) throws PortException {
+  /**
+   * Makes no first report. A VM whose GPU or quoting service has failed must still start, to claim
+   * its pay. It sells nothing attested until the oracles have accepted its evidence.
+   */
+  private static Tee onDstack(Choice choice, Clock clock, Gpu gpu) {
     choice.checkpoints().ifPresent(CheckpointHosting::requireInMemory);
     VendorCollateral vendors = new VendorCollateral(ServiceEndpoints.vendors());
-    DstackTee tee =
-        new DstackTee(
+    return new DstackTee(
             new DstackSocket(choice.socket().orElse(DstackSocket.DEFAULT)),
             gpu,
             (evidence, at) ->
@@ -157,8 +163,7 @@ public final class AgentTee {
                     ? collateral(choice.collateral().get(), at)
                     : latest(vendors.of(evidence, at), at),
             clock);
-    var _ = tee.evidence(Bytes32.ZERO);
-    return tee;
+    
   }
 
   private static List<Companion> companions(Choice choice, Gpu cards) throws PortException {

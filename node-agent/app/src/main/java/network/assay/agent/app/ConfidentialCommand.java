@@ -76,7 +76,10 @@ final class ConfidentialCommand implements Callable<Integer> {
     LoadedAgent loaded = AgentSettings.load(file, System.getenv());
     AgentCommand.startLogging();
     AgentNode node = AgentNode.start(loaded);
-    node.inference().setMember(!host.leave());
+    // Joining at every start would risk another bond after a slash.
+    if (host.leave() != node.inference().isLeaving()) {
+      node.inference().setMember(!host.leave());
+    }
     tellHost(
         "Device %s of provider %s is up."
             .formatted(loaded.deviceKey().address(), loaded.provider()));

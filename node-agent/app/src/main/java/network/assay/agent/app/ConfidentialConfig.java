@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import network.assay.agent.app.confidential.HostSettings;
+import network.assay.agent.app.fault.GpuFaults;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.rpc.RpcConfig;
@@ -22,6 +23,7 @@ import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.network.CheckedNetwork;
+import network.assay.contracts.service.network.DescribedOracles;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.support.AtomicWriter;
@@ -39,8 +41,13 @@ import tools.jackson.databind.node.ObjectNode;
 public record ConfidentialConfig(HostSettings host, Path memory, Path disk) {
   /** Returns the path of {@code agent.json}. */
   public Path write(Consumer<String> warnings) throws IOException {
+    Path data = disk.toAbsolutePath().resolve("data");
+    // Pay is claimed through the oracles, so a boot must not depend on the coordinator.
     NetworkDescription description =
-        InitCommand.withAgentEndpoint(NetworkAddress.parse(host.network()).load());
+        InitCommand.withAgentEndpoint(
+            NetworkAddress.parse(host.network()).loadOr(data.resolve(DescribedOracles.COPY)));
+    // Nobody can log in to clear a fault. One that lasts is found again.
+    Files.deleteIfExists(data.resolve(GpuFaults.FILE_NAME));
     CheckedNetwork network = CheckedNetwork.check(description, host.rpc(), warnings);
     InitialSale.Sale sale = sale(network);
     Path deviceKey = Files.createDirectories(disk).toAbsolutePath().resolve("device.key");
@@ -53,14 +60,15 @@ public record ConfidentialConfig(HostSettings host, Path memory, Path disk) {
 
     ObjectNode config = Json.forPeople().readValue(usual, ObjectNode.class);
     config.put("deviceKeyFile", deviceKey.toString());
-    config.put("dataFolder", deviceKey.resolveSibling("data").toString());
+    config.put("dataFolder", data.toString());
     config.putArray("models");
     config
         .putObject("tee")
         .put("kind", "dstack")
         .put("gpus", true)
         .putObject("checkpoints")
-        .put("folder", "../weights");
+        // vLLM's user cannot pass through the configuration's folder.
+        .put("folder", memory.toAbsolutePath().resolve("weights").toString());
 
     Path folder = Files.createTempDirectory(Files.createDirectories(memory), "config");
     AtomicWriter.PRIVATE.write(folder.resolve("provider.key"), host.key().getBytes(UTF_8));

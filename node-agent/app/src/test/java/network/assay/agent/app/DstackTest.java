@@ -129,6 +129,16 @@ class DstackTest {
   }
 
   @Test
+  void aVmWithoutItsGpuOrItsQuotesStillStartsButAttestsNothing() {
+    vm.driver.cards = 0;
+    vm.answer = "{}";
+
+    Tee tee = open(true, Optional.empty());
+
+    assertThatThrownBy(() -> tee.attest(BINDING, 0)).isInstanceOf(PortException.class);
+  }
+
+  @Test
   void weightsOnADiskAreRefused() {
     var onDisk = new CheckpointHosting(Path.of("/proc"), "vllm");
 

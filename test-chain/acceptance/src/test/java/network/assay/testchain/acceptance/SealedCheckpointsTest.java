@@ -21,6 +21,7 @@ import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import network.assay.agent.app.AgentNode;
 import network.assay.agent.app.AgentSettings;
 import network.assay.agent.app.ConfidentialConfig;
@@ -29,6 +30,7 @@ import network.assay.agent.app.confidential.HostSettings;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.coordinator.client.inference.ApiRequest;
 import network.assay.coordinator.client.inference.Completion;
 import network.assay.coordinator.client.inference.InferenceClient;
@@ -73,6 +75,7 @@ class SealedCheckpointsTest {
   private FakeDstack vm;
   private Path memory;
   private String compose;
+  private String network;
 
   private <T extends AutoCloseable> T opened(T part) {
     started.push(part);
@@ -81,6 +84,7 @@ class SealedCheckpointsTest {
 
   @BeforeEach
   void startNetwork() throws Exception {
+    assumeTrue(System.getProperty("user.name").equals("root"), "Changing the user needs root.");
     assumeTrue(
         RendererInstallation.obstacle().isEmpty(), RendererInstallation.obstacle().orElse(""));
     model = DevnetSealed.manifest(GRANITE, PROGRESS);
@@ -102,10 +106,13 @@ class SealedCheckpointsTest {
     Path trusted = devnet.layout().folder().resolve("simulator");
     Files.writeString(trusted.resolve("root.pem"), vm.roots());
     compose = recipe();
+    assertThat(JSON.readTree(compose).path("storage_fs").asString()).isEqualTo("ext4");
     vm.configId = pin(compose, trusted.resolve("policy.json"));
     DevnetSealed.optIn(devnet, model);
     devnet.startServices(true);
     devnet.list(model);
+    String url = devnet.coordinatorUrl().toString();
+    network = url + "#" + NetworkAddress.parse(url).load().id();
   }
 
   @AfterEach
@@ -149,6 +156,7 @@ class SealedCheckpointsTest {
   /** Only the disk is left of an earlier boot. */
   private AgentNode boot() throws IOException {
     CacheFiles.deleteTree(memory);
+    Files.createDirectories(memory);
     Path key =
         AgentSettings.load(devnet.layout().agentConfig(PROVIDER), Map.of())
             .settings()
@@ -157,7 +165,7 @@ class SealedCheckpointsTest {
     var host =
         new HostSettings(
             Files.readString(key).strip(),
-            devnet.coordinatorUrl().toString(),
+            network,
             model.name(),
             "3",
             "12",
@@ -204,10 +212,13 @@ class SealedCheckpointsTest {
     assertReceiptShowsTheTee(buyer.receiptFolder().resolve(receipt.id() + ".json"));
     assertNothingIsSoldPlain();
     assertEnginesHaveNoLog();
+    assertAnotherUserReadsOnlyTheWeights();
     assertAChangedComposeFileEndsSales(agent, buyer);
     assertThat(filesWithMarker(memory)).isEmpty();
 
     agent.close();
+    devnet.stopCoordinator();
+    vm.answer = "{\"error\":\"no quoting service\"}";
     boot();
     Address provider = devnet.providerAddress(PROVIDER);
     Steps.polling("the pay")
@@ -283,6 +294,24 @@ class SealedCheckpointsTest {
             .hasToString("/dev/null");
       }
     }
+  }
+
+  /** The image runs vLLM as this user. */
+  private void assertAnotherUserReadsOnlyTheWeights() throws Exception {
+    String weights =
+        ProcessHandle.current()
+            .children()
+            .flatMap(child -> child.info().arguments().stream().flatMap(Stream::of))
+            .filter(word -> word.endsWith(ManifestJson.id(model).hex()))
+            .findFirst()
+            .orElseThrow();
+    String script = "cat $0/* >/dev/null && ! cat $1/config*/provider.key";
+    Process reader =
+        new ProcessBuilder(
+                "setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "sh", "-c", script, weights, memory.toString())
+            .inheritIO()
+            .start();
+    assertThat(reader.waitFor()).isZero();
   }
 
   /** The engine's flags are in the image, whose digest is in the Compose file. */

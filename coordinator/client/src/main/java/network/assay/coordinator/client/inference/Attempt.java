@@ -106,7 +106,6 @@ record Attempt(
    * Runs the request while its reservation counts as running, and tells the budget how it ended.
    */
   private Completion holding(Reservation reservation, Supplier<Completion> request) {
-    Optional<TeeSummary> tee = client.offers().teeOf(offer);
     BigInteger costMax = purchase.costMax(offer);
     try {
       return request.get();

@@ -7,6 +7,7 @@ import network.assay.agent.evidence.tee.Companion;
 import network.assay.agent.evidence.tee.ReportSource;
 import network.assay.agent.execute.Clock;
 import network.assay.agent.execute.DeviceReports;
+import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.Tee;
 import network.assay.contracts.protocol.Bytes32;
@@ -16,7 +17,7 @@ import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.compose.CoveredDevices;
 
 /** A TDX guest with one confidential GPU, whose report the quote covers. */
-public record DstackTee(ReportSource host, DeviceReports gpu, CollateralFor collateral, Clock clock)
+public record DstackTee(ReportSource host, Gpu cards, CollateralFor collateral, Clock clock)
     implements Tee {
   /** Finds what verifiers need beside the evidence. */
   @FunctionalInterface
@@ -32,7 +33,10 @@ public record DstackTee(ReportSource host, DeviceReports gpu, CollateralFor coll
   }
 
   /** The host's quote, and then the GPU's report. */
-  public List<Evidence> evidence(Bytes32 reportData) throws PortException {
+  private List<Evidence> evidence(Bytes32 reportData) throws PortException {
+    if (!(cards instanceof DeviceReports gpu)) {
+      throw new PortException("The GPUs must support attestation. Found: " + cards.describe());
+    }
     List<Evidence> gpus = Companion.gpus(gpu).beside(reportData);
     if (gpus.size() > 1) {
       throw new PortException(

@@ -32,6 +32,8 @@ public final class GpuFaults {
   /** For each GPU, so that one with a rising error count cannot hide another's fault. */
   private static final int FAULTS_MAX = 64;
 
+  public static final String FILE_NAME = "gpu-faults.json";
+
   private static final long CHECK_TIMEOUT_S = 5;
 
   /**
@@ -47,7 +49,7 @@ public final class GpuFaults {
   private volatile CountDownLatch nextCheck = new CountDownLatch(1);
 
   public GpuFaults(Path dataFolder) {
-    this.file = dataFolder.resolve("gpu-faults.json");
+    this.file = dataFolder.resolve(FILE_NAME);
     try {
       state =
           Files.exists(file)

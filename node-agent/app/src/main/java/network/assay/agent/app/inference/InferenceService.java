@@ -269,6 +269,11 @@ public final class InferenceService implements AutoCloseable {
     membership.request(member);
   }
 
+  /** Whether the operator has asked to leave the market, and not to join it again. */
+  public boolean isLeaving() {
+    return membership.isGivenUp();
+  }
+
   /** What was sold since the last call. */
   public List<TokenSale> takeSales() {
     return sales.take();

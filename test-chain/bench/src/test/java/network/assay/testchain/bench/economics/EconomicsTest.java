@@ -22,6 +22,8 @@ class EconomicsTest {
         .allMatch(role -> day.breakEven(role) > 0 && day.breakEven(role) <= 100)
         .filteredOn(role -> day.income(role, 1) > day.cost(role, 1))
         .containsExactly(DailyAccounts.Role.PROVIDERS);
+    // Four servers at $2 a day are 5 % of $160. The rest is gas.
+    assertThat(day.sealedBreakEven()).isBetween(160.0, 170.0);
     prices.gasGwei = 1;
     assertThat(day.breakEven(DailyAccounts.Role.PROVIDERS)).isZero();
   }
