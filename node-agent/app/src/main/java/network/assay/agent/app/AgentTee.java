@@ -132,7 +132,6 @@ public final class AgentTee {
         var _ = companion.beside(Bytes32.ZERO);
       }
       return switch (choice.kind()) {
-        
         case "configfs-tsm" -> probed(ConfigFsTsm.open(), choice, clock, beside);
         case AZURE ->
             probed(AzureVtpm.open(tpm(choice.tpm().orElse(AZURE_TPM))), choice, clock, beside);
@@ -156,14 +155,13 @@ public final class AgentTee {
     choice.checkpoints().ifPresent(CheckpointHosting::requireInMemory);
     VendorCollateral vendors = new VendorCollateral(ServiceEndpoints.vendors());
     return new DstackTee(
-            new DstackSocket(choice.socket().orElse(DstackSocket.DEFAULT)),
-            gpu,
-            (evidence, at) ->
-                choice.collateral().isPresent()
-                    ? collateral(choice.collateral().get(), at)
-                    : latest(vendors.of(evidence, at), at),
-            clock);
-    
+        new DstackSocket(choice.socket().orElse(DstackSocket.DEFAULT)),
+        gpu,
+        (evidence, at) ->
+            choice.collateral().isPresent()
+                ? collateral(choice.collateral().get(), at)
+                : latest(vendors.of(evidence, at), at),
+        clock);
   }
 
   private static List<Companion> companions(Choice choice, Gpu cards) throws PortException {

@@ -164,13 +164,7 @@ class SealedCheckpointsTest {
             .orElseThrow();
     var host =
         new HostSettings(
-            Files.readString(key).strip(),
-            network,
-            model.name(),
-            "3",
-            "12",
-            List.of(),
-            false);
+            Files.readString(key).strip(), network, model.name(), "3", "12", List.of(), false);
     Path config = new ConfidentialConfig(host, memory, disk()).write(PROGRESS::say);
     Map<String, String> simulated =
         Map.of(
@@ -308,7 +302,15 @@ class SealedCheckpointsTest {
     String script = "cat $0/* >/dev/null && ! cat $1/config*/provider.key";
     Process reader =
         new ProcessBuilder(
-                "setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "sh", "-c", script, weights, memory.toString())
+                "setpriv",
+                "--reuid=65534",
+                "--regid=65534",
+                "--clear-groups",
+                "sh",
+                "-c",
+                script,
+                weights,
+                memory.toString())
             .inheritIO()
             .start();
     assertThat(reader.waitFor()).isZero();

@@ -108,7 +108,8 @@ final class WindowBuilder {
   }
 
   private static Key key(ServedResponse served) {
-    return new Key(served.session().model(), served.epoch(), served.attestation(), served.request().sealed());
+    return new Key(
+        served.session().model(), served.epoch(), served.attestation(), served.request().sealed());
   }
 
   /**
