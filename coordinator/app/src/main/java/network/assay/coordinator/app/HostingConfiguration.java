@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import network.assay.contracts.service.NodeCertificate;
 import network.assay.contracts.service.network.NetworkAddress;
@@ -12,6 +13,7 @@ import network.assay.coordinator.app.monitoring.CoordinatorHealth;
 import network.assay.coordinator.app.scheduling.PeriodicTask;
 import network.assay.coordinator.app.scheduling.PeriodicTasks;
 import network.assay.coordinator.app.services.CaddyProcess;
+import network.assay.coordinator.app.services.CertificateWatch;
 import network.assay.coordinator.app.services.Gate;
 import network.assay.coordinator.app.services.RelayServer;
 import network.assay.coordinator.app.services.ServiceDirectory;
@@ -19,6 +21,7 @@ import network.assay.coordinator.app.services.ServiceFiles;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 
 /** Services at HTTPS addresses. Spring closes Caddy first, and the relay last. */
 @Configuration(proxyBeanMethods = false)
@@ -70,6 +73,15 @@ class HostingConfiguration {
   @Bean
   PeriodicTask serviceTask(PeriodicTasks tasks, ServiceDirectory directory) {
     return tasks.monitored("services", Duration.ofSeconds(1), directory::sweep);
+  }
+
+  @Bean
+  @DependsOn("caddy")
+  PeriodicTask certificateTask(
+      PeriodicTasks tasks, ServiceDirectory directory, CoordinatorHealth health) {
+    var watch = new CertificateWatch(directory, InstantSource.system());
+    health.add("certificates", watch::health);
+    return tasks.background("certificates", Duration.ofMinutes(5), watch::refresh);
   }
 
   @Bean

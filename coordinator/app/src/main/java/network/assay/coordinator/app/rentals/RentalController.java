@@ -21,6 +21,7 @@ import network.assay.contracts.service.spring.WebSockets;
 import network.assay.coordinator.app.api.JobQueryService;
 import network.assay.coordinator.app.json.JsonBody;
 import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.coordinator.app.services.HealthCheck;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.RentalEndings;
 import network.assay.coordinator.app.store.Rentals;
@@ -104,6 +105,18 @@ public class RentalController {
 
   public record RentalStop(
       String token, @Schema(description = "Give up the last snapshot") @Nullable Boolean discard) {}
+
+  public record HealthPath(String token, String path) {}
+
+  @Operation(summary = "Tries a health path on a service's machine, without changing its own")
+  @PostMapping("/v1/rentals/{id}/health")
+  HealthCheck tryHealthPath(
+      @PathVariable("id") String id, @JsonBody(bytesMax = 1_024) HealthPath body)
+      throws InterruptedException {
+    Rental rental = load(id);
+    rental.authorize(body.token());
+    return services.tryHealthPath(rental, body.path());
+  }
 
   @Operation(summary = "The state of a rental, and its SSH host key")
   @GetMapping("/v1/rentals/{id}")

@@ -4,6 +4,8 @@ import java.util.Optional;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.wire.RentalOrders;
+import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.coordinator.app.services.HealthCheck;
 import network.assay.coordinator.app.services.ServiceController;
 import network.assay.coordinator.app.services.ServiceDirectory;
 import network.assay.coordinator.app.services.ServiceRental;
@@ -34,6 +36,15 @@ public final class RentalServices {
             .flatMap(service -> services.billed(service, ending))
             .ifPresent(
                 ticket -> orders.setServiceTicket(ticket).setServicePort(services.relayPort())));
+  }
+
+  HealthCheck tryHealthPath(Rental rental, String path) throws InterruptedException {
+    Optional<HealthCheck> result =
+        directory.isPresent()
+            ? directory.get().tryHealthPath(rental.jobId(), path)
+            : Optional.empty();
+    return result.orElseThrow(
+        () -> RefusedException.conflict("NOT_RUNNING", "The rental is not served."));
   }
 
   void retire(Rental rental) {

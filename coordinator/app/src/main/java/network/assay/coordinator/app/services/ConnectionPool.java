@@ -36,6 +36,16 @@ final class ConnectionPool {
     return Optional.empty();
   }
 
+  /** Whether the service has three quarters of the connections that it can get now. */
+  synchronized boolean isCrowded(String host) {
+    int limit = all >= SHARED_MAX ? Math.min(FEW, ofServiceMax) : ofServiceMax;
+    return byHost.getOrDefault(host, 0) >= limit - limit / 4;
+  }
+
+  synchronized boolean takeUnlessCrowded(String host) {
+    return !isCrowded(host) && take(host);
+  }
+
   synchronized boolean take(String host) {
     if (reachedLimit(host).isPresent()) {
       return false;

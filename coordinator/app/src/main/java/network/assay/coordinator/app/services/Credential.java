@@ -30,7 +30,7 @@ record Credential(Source source, String token) {
         .ifPresent(value ->
             found.add(new Credential(Source.BEARER, value.substring(BEARER.length()).strip())));
     first(headers, HEADER).ifPresent(value -> found.add(new Credential(Source.HEADER, value)));
-    cookie(headers)
+    cookie(headers, COOKIE)
         .filter(_ -> isFromOwnPage(headers, hostName))
         .ifPresent(value -> found.add(new Credential(Source.COOKIE, value)));
     return found;
@@ -40,12 +40,12 @@ record Credential(Source source, String token) {
     return Optional.ofNullable(headers.getFirst(name));
   }
 
-  private static Optional<String> cookie(Headers headers) {
+  static Optional<String> cookie(Headers headers, String name) {
     return headers.getOrDefault("Cookie", List.of()).stream()
         .flatMap(line -> Stream.of(line.split(";", -1)))
         .map(String::strip)
-        .filter(pair -> pair.startsWith(COOKIE + "="))
-        .map(pair -> pair.substring(COOKIE.length() + 1))
+        .filter(pair -> pair.startsWith(name + "="))
+        .map(pair -> pair.substring(name.length() + 1))
         .findFirst();
   }
 

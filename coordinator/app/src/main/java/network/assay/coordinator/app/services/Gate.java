@@ -1,9 +1,8 @@
 package network.assay.coordinator.app.services;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,22 +26,23 @@ public final class Gate implements AutoCloseable {
   private static final int BACKLOG = 1_024;
   private static final String LOGIN = ServiceTerms.LOGIN_PATH + "?token=";
   private static final Duration COOKIE_AGE = Duration.ofDays(30);
+  private static final Duration PREFLIGHT_AGE = Duration.ofHours(2);
 
-  private static final Reply NO_MACHINE =
-      new Reply(503, Map.of("Retry-After", "5"), "No machine serves this address now.");
-  private static final Reply NO_TOKEN =
-      new Reply(
+  /** Keeps a visitor with one replica, because many apps hold a session in memory. */
+  private static final String REPLICA_COOKIE = "__Host-assay-replica";
+
+  private static final GateReply NO_MACHINE =
+      new GateReply(503, Map.of("Retry-After", "5"), "No machine serves this address now.");
+  private static final GateReply NO_TOKEN =
+      new GateReply(
           401,
           Map.of("WWW-Authenticate", "Bearer"),
           "This service is private. Send its token as a bearer token or in the header %s, or open %sTOKEN."
               .formatted(Credential.HEADER, LOGIN));
 
   /** A provider's worker would stay in the browser after a move, and see every later login. */
-  private static final Reply NO_WORKER =
-      new Reply(403, Map.of(), "A private service cannot install a service worker.");
-
-  /** Caddy passes the request on after the status 200, and shows any other reply to the visitor. */
-  private record Reply(int status, Map<String, String> headers, String text) {}
+  private static final GateReply NO_WORKER =
+      new GateReply(403, Map.of(), "A private service cannot install a service worker.");
 
   private final ServiceDirectory directory;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -52,8 +52,8 @@ public final class Gate implements AutoCloseable {
     this.directory = directory;
     this.server =
         HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), BACKLOG);
-    server.createContext("/certificate", call -> send(call, certificate(call.getRequestURI())));
-    server.createContext("/request", call -> send(call, request(call.getRequestHeaders())));
+    server.createContext("/certificate", closing(call -> certificate(call.getRequestURI()).send(call)));
+    server.createContext("/request", closing(this::request));
     server.setExecutor(threads);
     server.start();
   }
@@ -62,32 +62,67 @@ public final class Gate implements AutoCloseable {
     return server.getAddress().getPort();
   }
 
-  private Reply certificate(URI question) {
+  private GateReply certificate(URI question) {
     String hostName = Objects.toString(question.getQuery(), "").replaceFirst("^domain=", "");
-    return new Reply(directory.find(hostName).isPresent() ? 200 : 404, Map.of(), "");
+    return new GateReply(directory.find(hostName).isPresent() ? 200 : 404, Map.of(), "");
   }
 
-  private Reply request(Headers headers) {
-    String hostName = Objects.toString(headers.getFirst("Assay-Host"), "").toLowerCase(Locale.ROOT);
+  private void request(HttpExchange call) throws IOException {
+    Headers headers = call.getRequestHeaders();
+    String hostName = header(headers, "Assay-Host").toLowerCase(Locale.ROOT);
     Optional<HostedService> service = directory.find(hostName);
     List<Replica> replicas = service.map(found -> found.answeringTo(hostName)).orElse(List.of());
-    if (replicas.isEmpty()) {
-      return NO_MACHINE;
-    }
-    String uri = Objects.toString(headers.getFirst("Assay-Uri"), "");
-    if (uri.startsWith(LOGIN)) {
-      return login(
-          new Credential(Credential.Source.COOKIE, uri.substring(LOGIN.length())), replicas);
-    }
-    if (headers.containsKey("Service-Worker")
-        && replicas.stream().anyMatch(each -> !each.admits(Optional.empty()))) {
-      return NO_WORKER;
-    }
     Optional<Credential> credential =
         Credential.of(headers, hostName).stream().filter(each -> opens(each, replicas)).findFirst();
     Optional<String> tokenHash = credential.map(Credential::hash);
     List<Replica> allowed = replicas.stream().filter(each -> each.admits(tokenHash)).toList();
-    return allowed.isEmpty() ? NO_TOKEN : route(service.orElseThrow(), allowed, credential);
+    Optional<GateReply> own = ownReply(headers, replicas, !allowed.isEmpty());
+    if (own.isPresent()) {
+      own.get().send(call);
+    } else {
+      route(call, service.orElseThrow(), allowed, credential);
+    }
+  }
+
+  /** The reply to a request that no replica gets. */
+  private static Optional<GateReply> ownReply(
+      Headers headers, List<Replica> replicas, boolean isAdmitted) {
+    if (!isAdmitted && isPreflight(headers)) {
+      return Optional.of(preflight(headers));
+    }
+    if (replicas.isEmpty()) {
+      return Optional.of(NO_MACHINE);
+    }
+    String uri = header(headers, "Assay-Uri");
+    if (uri.startsWith(LOGIN)) {
+      var given = new Credential(Credential.Source.COOKIE, uri.substring(LOGIN.length()));
+      return Optional.of(login(given, replicas));
+    }
+    if (headers.containsKey("Service-Worker")
+        && replicas.stream().anyMatch(each -> !each.admits(Optional.empty()))) {
+      return Optional.of(NO_WORKER);
+    }
+    return isAdmitted ? Optional.empty() : Optional.of(NO_TOKEN);
+  }
+
+  private static String header(Headers headers, String name) {
+    return Objects.toString(headers.getFirst(name), "");
+  }
+
+  private static boolean isPreflight(Headers headers) {
+    return header(headers, "Assay-Method").equals("OPTIONS")
+        && headers.containsKey("Access-Control-Request-Method");
+  }
+
+  /** A browser's preflight never has the token. The request that follows it still needs one. */
+  private static GateReply preflight(Headers headers) {
+    return new GateReply(
+        204,
+        Map.of(
+            "Access-Control-Allow-Methods", "*",
+            "Access-Control-Allow-Headers", header(headers, "Access-Control-Request-Headers"),
+            "Access-Control-Max-Age", Long.toString(PREFLIGHT_AGE.toSeconds())),
+        "");
   }
 
   private static boolean opens(Credential credential, List<Replica> replicas) {
@@ -95,49 +130,87 @@ public final class Gate implements AutoCloseable {
     return replicas.stream().anyMatch(each -> each.rental().terms().tokenHash().equals(hash));
   }
 
-  private static Reply login(Credential given, List<Replica> replicas) {
+  private static GateReply login(Credential given, List<Replica> replicas) {
     if (!given.token().matches("[\\w-]+") || !opens(given, replicas)) {
       return NO_TOKEN;
     }
     String cookie =
         "%s=%s; Path=/; Secure; HttpOnly; SameSite=Lax; Max-Age=%d"
             .formatted(Credential.COOKIE, given.token(), COOKIE_AGE.toSeconds());
-    return new Reply(
+    return new GateReply(
         303, Map.of("Location", "/", "Set-Cookie", cookie, "Referrer-Policy", "no-referrer"), "");
   }
 
   /** Only admitted requests count, so that nobody without the token can use up the limits. */
-  private static Reply route(
-      HostedService service, List<Replica> allowed, Optional<Credential> credential) {
-    Optional<Replica> chosen = service.choose(allowed);
+  private static void route(
+      HttpExchange call,
+      HostedService service,
+      List<Replica> allowed,
+      Optional<Credential> credential)
+      throws IOException {
+    Optional<String> earlier = Credential.cookie(call.getRequestHeaders(), REPLICA_COOKIE);
+    Optional<Replica> chosen = service.choose(allowed, earlier);
     if (chosen.isEmpty()) {
-      return NO_MACHINE;
+      NO_MACHINE.send(call);
+      return;
     }
     Optional<String> limit = service.limits().admitRequest();
     if (limit.isPresent()) {
-      return new Reply(429, Map.of("Retry-After", "1"), limit.get());
+      tooMany(limit.get()).send(call);
+    } else if (service.limits().isCrowded()) {
+      GateReply reply = admission(chosen.get(), ReplicaSocket.Use.CROWDED, credential, earlier);
+      sendWithinShare(call, service.limits().visitors(), reply);
+    } else {
+      admission(chosen.get(), ReplicaSocket.Use.ORDINARY, credential, earlier).send(call);
     }
-    return new Reply(
+  }
+
+  private static GateReply tooMany(String limit) {
+    return new GateReply(429, Map.of("Retry-After", "1"), limit);
+  }
+
+  /** The Caddyfile reads these headers. */
+  private static GateReply admission(
+      Replica replica,
+      ReplicaSocket.Use use,
+      Optional<Credential> credential,
+      Optional<String> earlier) {
+    String cookie =
+        "%s=%s; Path=/; Secure; HttpOnly; SameSite=Lax".formatted(REPLICA_COOKIE, replica.id());
+    return new GateReply(
         200,
         Map.of(
-            "Assay-Socket", chosen.get().socketPath().toString(),
+            "Assay-Socket", replica.socketPath(use).toString(),
+            "Assay-Port", Integer.toString(replica.rental().terms().port()),
+            "Assay-Cookie", earlier.equals(Optional.of(replica.id())) ? "NONE" : cookie,
             "Assay-Credential", credential.map(each -> each.source().name()).orElse("NONE")),
         "");
   }
 
-  private static void send(HttpExchange call, Reply reply) throws IOException {
-    try (call) {
-      reply.headers().forEach(call.getResponseHeaders()::set);
-      call.getResponseHeaders().set("Cache-Control", "no-store");
-      if (reply.text().isEmpty()) {
-        call.sendResponseHeaders(reply.status(), -1);
+  private static void sendWithinShare(HttpExchange call, VisitorShares shares, GateReply admission)
+      throws IOException {
+    String visitor = VisitorShares.visitorOf(header(call.getRequestHeaders(), "Assay-Visitor"));
+    try {
+      if (!shares.take(visitor)) {
+        tooMany(shares.limit()).send(call);
         return;
       }
-      byte[] body = (reply.text() + "\n").getBytes(UTF_8);
-      call.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
-      call.sendResponseHeaders(reply.status(), body.length);
-      call.getResponseBody().write(body);
+      try {
+        admission.sendAndAwaitEnd(call);
+      } finally {
+        shares.release(visitor);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
+  }
+
+  private static HttpHandler closing(HttpHandler handler) {
+    return call -> {
+      try (call) {
+        handler.handle(call);
+      }
+    };
   }
 
   @Override

@@ -16,7 +16,7 @@ import network.assay.contracts.wire.ServiceData;
  *
  * @param detail what happened, as a sentence for the service's owner
  */
-record HealthCheck(boolean passed, String detail) {
+public record HealthCheck(boolean passed, String detail) {
   static final HealthCheck PENDING = new HealthCheck(false, "It has not been checked yet.");
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);

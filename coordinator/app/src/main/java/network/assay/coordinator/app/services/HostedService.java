@@ -50,14 +50,20 @@ final class HostedService {
   /**
    * Takes the healthy ones in turn. If none is healthy, a busy machine that missed its check is
    * better than none.
+   *
+   * @param earlier the id of the visitor's replica, which goes first
    */
-  Optional<Replica> choose(List<Replica> candidates) {
+  Optional<Replica> choose(List<Replica> candidates, Optional<String> earlier) {
     List<Replica> healthy = candidates.stream().filter(Replica::isHealthy).toList();
     List<Replica> best =
         healthy.isEmpty() ? candidates.stream().filter(Replica::isUsable).toList() : healthy;
-    return best.isEmpty()
-        ? Optional.empty()
-        : Optional.of(best.get(Math.floorMod(turn.getAndIncrement(), best.size())));
+    if (best.isEmpty()) {
+      return Optional.empty();
+    }
+    return best.stream()
+        .filter(each -> earlier.equals(Optional.of(each.id())))
+        .findFirst()
+        .or(() -> Optional.of(best.get(Math.floorMod(turn.getAndIncrement(), best.size()))));
   }
 
   /** Called every second. */

@@ -3,9 +3,12 @@ package network.assay.coordinator.app.services;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import network.assay.contracts.protocol.JobIds;
 
 /** One rental of a service, from its first voucher until its last connection has closed. */
 final class Replica implements AutoCloseable {
@@ -26,18 +29,18 @@ final class Replica implements AutoCloseable {
   private final ServiceNames names;
   private final long addedAtNs = System.nanoTime();
   private final AgentLink link;
-  private final ReplicaSocket socket;
+  private final Map<ReplicaSocket.Use, ReplicaSocket> sockets;
   private final CountDownLatch retired = new CountDownLatch(1);
   private volatile HealthCheck health = HealthCheck.PENDING;
   private volatile boolean wasHealthy;
   private volatile boolean ending;
   private volatile long closesAtNs = System.nanoTime() + UNBILLED_MAX.toNanos();
 
-  Replica(ServiceRental rental, ServiceNames names, AgentLink link, ReplicaSocket socket) {
+  Replica(ServiceRental rental, ServiceNames names, AgentLink link, Map<ReplicaSocket.Use, ReplicaSocket> sockets) {
     this.rental = rental;
     this.names = names;
     this.link = link;
-    this.socket = socket;
+    this.sockets = sockets;
   }
 
   /** Starts its checks. They have separate threads, so that slow DNS delays no health check. */
@@ -96,8 +99,18 @@ final class Replica implements AutoCloseable {
     return link.ticket();
   }
 
-  Path socketPath() {
-    return socket.path();
+  Path socketPath(ReplicaSocket.Use use) {
+    return Objects.requireNonNull(sockets.get(use)).path();
+  }
+
+  /** What a visitor's cookie calls it. A restart of the coordinator does not change that. */
+  String id() {
+    return JobIds.text(rental.jobId());
+  }
+
+  /** Checks another health path, which changes nothing. */
+  HealthCheck tryHealthPath(String path) throws InterruptedException {
+    return HealthCheck.run(link, names.host(), rental.terms().withHealth(path));
   }
 
   List<String> provenDomains() {
@@ -158,13 +171,13 @@ final class Replica implements AutoCloseable {
   }
 
   void closeIdleConnections(long nowNs) {
-    socket.closeIdle(nowNs);
+    sockets.values().forEach(socket -> socket.closeIdle(nowNs));
   }
 
   @Override
   public void close() {
     retire();
-    socket.close();
+    sockets.values().forEach(ReplicaSocket::close);
     link.close();
   }
 }

@@ -16,19 +16,29 @@ import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The Unix socket at which Caddy reaches one rental. */
+/** A Unix socket at which Caddy reaches one rental. */
 final class ReplicaSocket implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaSocket.class);
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration ACCEPT_RETRY = Duration.ofSeconds(1);
 
+  /** Which requests the gate sends to a socket. */
+  enum Use {
+    /** Nobody counts them, so they get only three quarters of the service's connections. */
+    ORDINARY,
+    /** The gate counts them for each visitor. */
+    CROWDED
+  }
+
   private final Path path;
+  private final Use use;
   private final ServerSocketChannel listener;
   private final AgentLink link;
   private final ServiceLimits limits;
   private final Set<Splice> open = ConcurrentHashMap.newKeySet();
 
-  ReplicaSocket(Path path, AgentLink link, ServiceLimits limits) throws IOException {
+  ReplicaSocket(Path path, Use use, AgentLink link, ServiceLimits limits) throws IOException {
+    this.use = use;
     this.path = path;
     this.link = link;
     this.limits = limits;
@@ -50,7 +60,7 @@ final class ReplicaSocket implements AutoCloseable {
     while (listener.isOpen()) {
       try {
         SocketChannel caddy = listener.accept();
-        if (limits.takeConnection()) {
+        if (limits.takeConnection(use)) {
           Thread.ofVirtual().name("service-down").start(() -> serve(caddy));
         } else {
           caddy.close();

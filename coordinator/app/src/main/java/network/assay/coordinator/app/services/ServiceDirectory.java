@@ -2,6 +2,7 @@ package network.assay.coordinator.app.services;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,10 +124,13 @@ public final class ServiceDirectory implements AutoCloseable {
                     new ServiceNames(host, config, proofs),
                     new ServiceLimits(host, config, connections)));
     AgentLink link = new AgentLink(relay);
+    Map<ReplicaSocket.Use, ReplicaSocket> own = new EnumMap<>(ReplicaSocket.Use.class);
     try {
-      // No name is used twice, because Caddy keeps its idle connections by that name.
-      ReplicaSocket socket = new ReplicaSocket(files.socket(++sockets), link, service.limits());
-      Replica replica = new Replica(rental, service.names(), link, socket);
+      for (ReplicaSocket.Use use : ReplicaSocket.Use.values()) {
+        // No name is used twice, because Caddy keeps its idle connections by that name.
+        own.put(use, new ReplicaSocket(files.socket(++sockets), use, link, service.limits()));
+      }
+      Replica replica = new Replica(rental, service.names(), link, own);
       service.replicas().add(replica);
       byJob.put(rental.jobId(), replica);
       replica.start();
@@ -136,6 +140,7 @@ public final class ServiceDirectory implements AutoCloseable {
           JobIds.text(rental.jobId()),
           rental.wallet());
     } catch (IOException e) {
+      own.values().forEach(ReplicaSocket::close);
       link.close();
       LOG.warn("Cannot open a socket for {}: {}", host, e.getMessage());
     }
@@ -144,6 +149,20 @@ public final class ServiceDirectory implements AutoCloseable {
   /** Sends no new request to a rental that ends. */
   public void retire(long jobId) {
     Optional.ofNullable(byJob.get(jobId)).ifPresent(Replica::retire);
+  }
+
+  /** Checks a health path on a rental. Empty if the rental is not served. */
+  public Optional<HealthCheck> tryHealthPath(long jobId, String path) throws InterruptedException {
+    Replica replica = byJob.get(jobId);
+    return replica == null ? Optional.empty() : Optional.of(replica.tryHealthPath(path));
+  }
+
+  /** The names of the services that have a machine. */
+  List<ServiceNames> names() {
+    return byHost.values().stream()
+        .filter(service -> !service.replicas().isEmpty())
+        .map(HostedService::names)
+        .toList();
   }
 
   /** The service with this host name, or with this proven domain. */

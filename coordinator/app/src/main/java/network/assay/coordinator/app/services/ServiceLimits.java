@@ -10,11 +10,13 @@ final class ServiceLimits {
   private final RateBudget traffic;
   private final RateBudget requests;
   private final int requestsPerS;
+  private final VisitorShares visitors;
 
   ServiceLimits(String host, ServicesConfig config, ConnectionPool connections) {
     this.host = host;
     this.connections = connections;
     this.requestsPerS = config.requestsPerS();
+    this.visitors = new VisitorShares(config.connectionsMax());
     this.traffic = new RateBudget(config.bytesPerS(), System.nanoTime());
     this.requests = new RateBudget(requestsPerS, System.nanoTime());
   }
@@ -33,8 +35,19 @@ final class ServiceLimits {
     return traffic;
   }
 
-  boolean takeConnection() {
-    return connections.take(host);
+  VisitorShares visitors() {
+    return visitors;
+  }
+
+  boolean isCrowded() {
+    return connections.isCrowded(host);
+  }
+
+  boolean takeConnection(ReplicaSocket.Use use) {
+    return switch (use) {
+      case ORDINARY -> connections.takeUnlessCrowded(host);
+      case CROWDED -> connections.take(host);
+    };
   }
 
   void releaseConnection() {

@@ -1,18 +1,13 @@
 package network.assay.coordinator.app.services;
 
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import javax.net.ssl.SNIHostName;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
 
 /**
@@ -23,14 +18,14 @@ final class ServiceNames {
   private static final Duration WELL_FOR = Duration.ofMinutes(5);
   private static final Duration UNWELL_FOR = Duration.ofSeconds(30);
 
-  /** Caddy gets a missing certificate during the handshake. */
-  private static final int HANDSHAKE_TIMEOUT_MS = 60_000;
+  /** Let's Encrypt allows five failures an hour for a name. */
+  private static final Duration UNCERTIFIED_FOR = Duration.ofMinutes(15);
 
   private final String host;
   private final ServicesConfig config;
   private final DomainProofs proofs;
   private final Set<String> proven = ConcurrentHashMap.newKeySet();
-  private final Map<String, Boolean> hasCertificate = new ConcurrentHashMap<>();
+  private final Map<String, Optional<ServedCertificate>> certificates = new ConcurrentHashMap<>();
 
   ServiceNames(String host, ServicesConfig config, DomainProofs proofs) {
     this.host = host;
@@ -65,25 +60,23 @@ final class ServiceNames {
   Duration checkCertificates(List<String> domains) {
     List<String> names =
         Stream.concat(Stream.of(host), domains.stream().filter(proven::contains)).toList();
-    names.forEach(name -> hasCertificate.put(name, showsCertificate(name)));
-    return WELL_FOR;
+    names.forEach(name -> certificates.put(name, ServedCertificate.read(config, name)));
+    return names.stream().anyMatch(this::lacksCertificate) ? UNCERTIFIED_FOR : WELL_FOR;
   }
 
-  private boolean showsCertificate(String name) {
-    try (SSLSocket socket = (SSLSocket) SSLSocketFactory.getDefault().createSocket()) {
-      socket.connect(
-          new InetSocketAddress(config.host().orElse("127.0.0.1"), config.httpsPort()),
-          HANDSHAKE_TIMEOUT_MS);
-      socket.setSoTimeout(HANDSHAKE_TIMEOUT_MS);
-      SSLParameters parameters = socket.getSSLParameters();
-      parameters.setServerNames(List.of(new SNIHostName(name)));
-      socket.setSSLParameters(parameters);
-      socket.startHandshake();
-      return true;
-    } catch (IOException e) {
-      // Java need not trust the operator's authority.
-      return e.getCause() instanceof CertificateException;
-    }
+  /** A sentence about a name whose certificate expires soon, or has expired. */
+  Optional<String> expiry(String name, Instant now) {
+    return certificates
+        .getOrDefault(name, Optional.empty())
+        .filter(served -> served.expiresSoon(now))
+        .map(served -> "The certificate of %s is valid only until %s.".formatted(name, served.until()));
+  }
+
+  /** False until the name has been checked. */
+  private boolean lacksCertificate(String name) {
+    Optional<ServedCertificate> served = certificates.getOrDefault(name, Optional.empty());
+    return certificates.containsKey(name)
+        && served.filter(found -> found.isValid(Instant.now())).isEmpty();
   }
 
   /** What keeps visitors from its names, as sentences for the owner. */
@@ -96,16 +89,19 @@ final class ServiceNames {
                     .formatted(ServiceTerms.proofRecord(domain), host));
     Stream<String> uncertified =
         Stream.concat(Stream.of(host), domains.stream())
-            .filter(name -> !hasCertificate.getOrDefault(name, true))
+            .filter(this::lacksCertificate)
             .map(name ->
                 name
                     + " has no certificate, so visitors cannot reach it. Check its DNS, or tell the coordinator's operator.");
-    return Stream.concat(unproven, uncertified).toList();
+    Stream<String> expiring =
+        Stream.concat(Stream.of(host), domains.stream())
+            .flatMap(name -> expiry(name, Instant.now()).stream());
+    return Stream.of(unproven, uncertified, expiring).flatMap(each -> each).toList();
   }
 
   /** Forgets the domains that no replica has any more. */
   void keepOnly(Set<String> domains) {
     proven.retainAll(domains);
-    hasCertificate.keySet().removeIf(name -> !name.equals(host) && !domains.contains(name));
+    certificates.keySet().removeIf(name -> !name.equals(host) && !domains.contains(name));
   }
 }

@@ -19,6 +19,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -33,6 +34,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.internal.RentalTerms;
@@ -54,7 +56,7 @@ class ServiceHostingTest {
   private static final Address WALLET = Address.fromHex("0x" + "11".repeat(20));
   private static final Address OTHER = Address.fromHex("0x" + "22".repeat(20));
   private static final String TOKEN = "a1".repeat(32);
-  private static final int CONNECTIONS = 4;
+  private static final int CONNECTIONS = 8;
   private static final Deque<AutoCloseable> OPENED = new ArrayDeque<>();
   private static final AtomicLong JOB_IDS = new AtomicLong();
 
@@ -160,6 +162,13 @@ class ServiceHostingTest {
       try (call) {
         String path = call.getRequestURI().getPath();
         long bytes = call.getRequestBody().transferTo(OutputStream.nullOutputStream());
+        String location = call.getRequestHeaders().getFirst("Redirect-To");
+        if (location != null) {
+          call.getResponseHeaders().set("Location", location);
+          call.getResponseHeaders().set("Set-Cookie", "app=1");
+          call.sendResponseHeaders(301, -1);
+          return;
+        }
         call.sendResponseHeaders(path.equals("/health") ? healthStatus : 200, 0);
         if (path.equals("/wait")) {
           waiting.incrementAndGet();
@@ -181,9 +190,13 @@ class ServiceHostingTest {
     }
 
     CompletableFuture<String> hold() {
+      return holdFrom(1);
+    }
+
+    CompletableFuture<String> holdFrom(int visitor) {
       int before = waiting.get();
       var held =
-          CompletableFuture.supplyAsync(() -> curl(address + "/wait"), Thread::startVirtualThread);
+          CompletableFuture.supplyAsync(() -> curl("--interface", "127.0.0." + visitor, address + "/wait"), Thread::startVirtualThread);
       until(() -> waiting.get() > before);
       return held;
     }
@@ -323,14 +336,111 @@ class ServiceHostingTest {
   void aServiceAtItsConnectionLimitDoesNotHoldUpAnother() throws Exception {
     Machine busy = new Machine(WALLET, "busy", "", "busy");
     Machine quiet = new Machine(WALLET, "quiet", "", "quiet");
-    var held = Stream.generate(busy::hold).limit(CONNECTIONS).toList();
+    var held = IntStream.rangeClosed(1, CONNECTIONS).mapToObj(busy::holdFrom).toList();
 
-    assertThat(curl(busy.address)).contains("at most 4 connections").endsWith("[429]");
+    assertThat(curl(busy.address)).contains("at most 8 connections").endsWith("[429]");
     assertThat(curl(quiet.address)).endsWith("[200]");
 
     busy.release.countDown();
     assertThat(held).allSatisfy(each -> assertThat(each.get()).endsWith("[200]"));
     until(() -> curl(busy.address).endsWith("[200]"));
+  }
+
+  @Test
+  void oneVisitorCannotTakeAllConnections() throws Exception {
+    Machine machine = new Machine(WALLET, "crowded", "", "own");
+    var held = Stream.generate(machine::hold).limit(CONNECTIONS - 1).toList();
+
+    assertThat(curl(machine.address)).contains("each address gets at most 1").endsWith("[429]");
+    machine.release.countDown();
+    assertThat(held).allSatisfy(each -> assertThat(each.get()).endsWith("[200]"));
+  }
+
+  @Test
+  void aBurstLeavesConnectionsForAnotherVisitor() throws Exception {
+    Machine machine = new Machine(WALLET, "burst", "", "own");
+    var burst =
+        CompletableFuture.supplyAsync(
+            () -> curl("--parallel", machine.address + "/wait?[1-20]"), Thread::startVirtualThread);
+    until(() -> machine.waiting.get() >= CONNECTIONS * 3 / 4);
+
+    assertThat(curl("--interface", "127.0.0.2", machine.address)).endsWith("[200]");
+    assertThat(machine.waiting).hasValueLessThan(CONNECTIONS);
+    machine.release.countDown();
+    assertThat(burst.get()).contains("[200]");
+  }
+
+  @Test
+  void anIpv6NetworkIsOneVisitor() {
+    assertThat(VisitorShares.visitorOf("2001:db8::1"))
+        .isEqualTo(VisitorShares.visitorOf("2001:db8::2"))
+        .isNotEqualTo(VisitorShares.visitorOf("2001:db8:0:1::1"));
+  }
+
+  @Test
+  void aVisitorWithCookiesStaysWithOneHealthyReplica() throws Exception {
+    Machine first = new Machine(WALLET, "sticky", "", "first");
+    Machine second = new Machine(WALLET, "sticky", "", "second");
+    String jar = folder.resolve("cookies").toString();
+    String[] visit = {"-b", jar, "-c", jar, first.address + "/[1-4]"};
+    Machine own = curl(visit).startsWith("first") ? first : second;
+    Machine other = own.equals(first) ? second : first;
+    assertThat(curl(visit)).contains(own.label).doesNotContain(other.label);
+
+    own.healthStatus = 503;
+    own.awaitHealth(false);
+    assertThat(curl(visit)).contains(other.label).doesNotContain(own.label);
+    own.healthStatus = 200;
+    own.awaitHealth(true);
+    assertThat(curl(visit)).contains(other.label).doesNotContain(own.label);
+  }
+
+  @Test
+  void onlyARedirectToTheAppItselfIsRewritten() throws Exception {
+    String address = new Machine(WALLET, "redirect", "", "own").address;
+    URI own = URI.create(address);
+    String rest = "/d/?a=%20{env.HOME}#b";
+
+    for (String app : List.of(own.getHost() + ":80", own.getHost(), own.getAuthority(), "localhost:80")) {
+      assertThat(curl("-i", "-H", "Redirect-To: http://" + app + rest, address))
+          .contains("location: " + address + rest + "\r\n", "set-cookie: app=1", "assay-replica")
+          .containsOnlyOnce("location:");
+    }
+    for (String other : List.of("http://localhost:81/", "http://" + own.getHost() + ".test/", "/d/")) {
+      assertThat(curl("-i", "-H", "Redirect-To: " + other, address))
+          .contains("location: " + other + "\r\n")
+          .endsWith("[301]");
+    }
+  }
+
+  @Test
+  void aPageOfAnotherSiteCanCallAPrivateServiceOnlyWithTheToken() throws Exception {
+    String address = new Machine(WALLET, "cors", TOKEN, "own").address;
+    String origin = "-HOrigin: https://chat.test";
+    String asks = "-HAccess-Control-Request-Method: POST";
+    String readable = "access-control-allow-origin: *";
+
+    assertThat(curl("-iXOPTIONS", origin, asks, "-HAccess-Control-Request-Headers: authorization", address))
+        .contains(readable, "access-control-allow-headers: authorization")
+        .doesNotContain("allow-credentials", "own ")
+        .endsWith("[204]");
+    assertThat(curl("-i", origin, "-HAuthorization: Bearer " + TOKEN, address))
+        .containsOnlyOnce(readable)
+        .endsWith("[200]");
+    assertThat(curl("-i", origin, asks, "-HAssay-Method: OPTIONS", address))
+        .contains(readable)
+        .endsWith("[401]");
+  }
+
+  @Test
+  void anotherHealthPathIsTriedWithoutAffectingTheReplica() throws Exception {
+    Machine machine = new Machine(WALLET, "tried", "", "own");
+    machine.healthStatus = 401;
+
+    assertThat(directory.tryHealthPath(machine.rental.jobId(), "/health"))
+        .contains(new HealthCheck(false, "GET /health answered 401."));
+    assertThat(directory.tryHealthPath(machine.rental.jobId(), "/other"))
+        .contains(new HealthCheck(true, "GET /other answered 200."));
   }
 
   @Test
@@ -416,6 +526,19 @@ class ServiceHostingTest {
       assertThat(curl("--cacert", file, other.addressOf(host))).endsWith("[401]");
       assertThat(curl("--cacert", file, "-H", "Assay-Token: " + TOKEN, other.addressOf(host)))
           .startsWith("own ");
+      assertThat(certificateHealthIn(other, 20).isUp()).isTrue();
+      assertThat(certificateHealthIn(other, 26).toString()).contains("Renew services.certificateFile");
+    }
+  }
+
+  /** openssl's certificate lasts 30 days. */
+  private static HealthReading certificateHealthIn(ServicesConfig settings, int days)
+      throws IOException {
+    try (RelayServer relay = new RelayServer(certificate, "127.0.0.1", 0);
+        ServiceDirectory empty = new ServiceDirectory(settings, relay, files)) {
+      var watch = new CertificateWatch(empty, () -> Instant.now().plus(Duration.ofDays(days)));
+      watch.refresh();
+      return watch.health();
     }
   }
 

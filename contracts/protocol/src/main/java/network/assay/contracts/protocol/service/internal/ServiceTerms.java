@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.internal.RentalTerms;
 
 /**
  * How a rental is served at an HTTPS address. The terms are variables of its signed specification,
@@ -80,6 +81,14 @@ public record ServiceTerms(
         env.getOrDefault(HEALTH_VARIABLE, ""),
         Optional.of(env.getOrDefault(ACCESS_VARIABLE, "")).filter(text -> !text.equals(PUBLIC)),
         domains.isEmpty() ? List.of() : List.of(domains.split(",", -1)));
+  }
+
+  public ServiceTerms withHealth(String path) {
+    return new ServiceTerms(name, port, path, tokenHash, domains);
+  }
+
+  public ServiceTerms withToken(String token) {
+    return new ServiceTerms(name, port, health, Optional.of(RentalTerms.hash(token)), domains);
   }
 
   public Map<String, String> toVariables() {
