@@ -7,13 +7,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +41,12 @@ public final class RootFs {
 
   private final Path root;
   private final int owner;
+
+  /** What the current layer has written, with the folders above it. Its whiteouts spare these. */
+  private final Set<Path> ofLayer = new HashSet<>();
+
+  /** Writing into a folder changes its time, so folders get theirs at the end. */
+  private final Map<Path, FileTime> folderTimes = new HashMap<>();
 
   private RootFs(Path root, int owner) {
     this.root = root;
@@ -60,6 +71,17 @@ public final class RootFs {
     }
     target.hosts();
     target.passwd();
+    target.restoreFolderTimes();
+  }
+
+  /** A later layer may have put a link on the way to a folder, which could lead out of the root. */
+  private void restoreFolderTimes() throws IOException {
+    for (Map.Entry<Path, FileTime> each : folderTimes.entrySet()) {
+      Path place = each.getKey();
+      if (Files.isDirectory(place) && place.toRealPath().equals(place)) {
+        Files.setLastModifiedTime(place, each.getValue());
+      }
+    }
   }
 
   /** Every engine mounts a file of its own there: a link must not lead it elsewhere. */
@@ -81,6 +103,7 @@ public final class RootFs {
   }
 
   private void layer(TarArchiveInputStream tar) throws IOException, ImageRefusedException {
+    ofLayer.clear();
     int entries = 0;
     for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
       entries++;
@@ -100,12 +123,15 @@ public final class RootFs {
     String name = Utf8Paths.text(place.getFileName());
     Path parent = above(place);
     if (name.equals(OPAQUE)) {
-      empty(parent);
+      removeLowerIn(parent);
     } else if (name.startsWith(WHITEOUT)) {
-      StateFiles.removeAll(whiteout(parent, name));
+      removeLower(whiteout(parent, name));
     } else {
       folder(parent);
       put(tar, entry, place);
+      for (Path at = place; !at.equals(root) && !ofLayer.contains(at); at = above(at)) {
+        ofLayer.add(at);
+      }
     }
   }
 
@@ -127,9 +153,11 @@ public final class RootFs {
     if (entry.isDirectory()) {
       folder(place);
       mode(place, entry.getMode());
+      folderTimes.put(place, entry.getLastModifiedTime());
     } else if (entry.isSymbolicLink()) {
       Path _ = Files.createSymbolicLink(place, Utf8Paths.of(entry.getLinkName()));
       give(place);
+      time(place, entry);
     } else if (entry.isLink()) {
       Path target = within(entry.getLinkName());
       if (!Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)) {
@@ -143,6 +171,7 @@ public final class RootFs {
       }
       give(place);
       mode(place, entry.getMode());
+      time(place, entry);
     }
     // Devices and pipes have no place in an image: what is needed is put in when it runs.
   }
@@ -165,12 +194,29 @@ public final class RootFs {
     }
   }
 
-  private void empty(Path folder) throws IOException {
+  /** Python compiles a module again unless its source has the time that the image gave it. */
+  private static void time(Path place, TarArchiveEntry entry) throws IOException {
+    Files.getFileAttributeView(place, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+        .setTimes(entry.getLastModifiedTime(), null, null);
+  }
+
+  /** A whiteout removes only what lower layers have written, wherever it is in its own layer. */
+  private void removeLower(Path place) throws IOException {
+    if (ofLayer.contains(place)) {
+      removeLowerIn(place);
+    } else {
+      StateFiles.removeAll(place);
+    }
+  }
+
+  private void removeLowerIn(Path folder) throws IOException {
     if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
-      try (var children = Files.list(folder)) {
-        for (Path child : children.toList()) {
-          StateFiles.removeAll(child);
-        }
+      List<Path> children;
+      try (var all = Files.list(folder)) {
+        children = all.toList();
+      }
+      for (Path child : children) {
+        removeLower(child);
       }
     }
   }

@@ -13,23 +13,28 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.runtime.container.host.ContainerHome;
+import network.assay.agent.runtime.image.Digests;
 import network.assay.agent.runtime.image.ImageCache;
 import network.assay.agent.runtime.image.ImageRefusedException;
 import network.assay.agent.runtime.image.OciImage;
 import network.assay.agent.runtime.image.RootFs;
+import network.assay.contracts.protocol.image.ImageManifest;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Images come from strangers: what is not its digest, or too much, is refused before it is used.
@@ -138,8 +143,6 @@ class ImagesTest {
       link(out, "up", "../../../../../../../../../../tmp");
       TestImage.file(out, "up/assay-escape", "x".getBytes(UTF_8), 0644);
       TestImage.file(out, "../../escape", "x".getBytes(UTF_8), 0644);
-      TestImage.file(out, "gone", "x".getBytes(UTF_8), 0644);
-      TestImage.file(out, ".wh.gone", new byte[0], 0644);
     }
     ImageDigest digest = TestImage.layout(folder.resolve("images/hostile"), bytes.toByteArray());
     OciImage image = shelf(MIB).fetch(spec(digest));
@@ -150,7 +153,6 @@ class ImagesTest {
     assertThat(root.resolve("escape")).exists();
     assertThat(root.resolve("tmp/assay-escape")).exists();
     assertThat(root.resolve(folder.resolve("outside/in").toString().substring(1))).exists();
-    assertThat(root.resolve("gone")).doesNotExist();
   }
 
   @Test
@@ -161,6 +163,55 @@ class ImagesTest {
     assertThatThrownBy(() -> RootFs.unpack(image, folder.resolve("parent/root"), owner()))
         .isInstanceOf(ImageRefusedException.class);
     assertThat(beside).exists();
+  }
+
+  private Path unpacked(byte[]... layers) throws Exception {
+    Path layout = folder.resolve("layers");
+    List<ImageManifest.Blob> blobs = new ArrayList<>();
+    for (byte[] layer : layers) {
+      String hex = Digests.hex(layer);
+      Files.write(Files.createDirectories(layout.resolve("blobs/sha256")).resolve(hex), layer);
+      blobs.add(
+          new ImageManifest.Blob(
+              "application/vnd.oci.image.layer.v1.tar", "sha256:" + hex, layer.length));
+    }
+    ImageDigest unused = new ImageDigest("sha256:" + "0".repeat(64));
+    Path root = folder.resolve("unpacked");
+    RootFs.unpack(
+        new OciImage(layout, unused, unused, blobs, MissingNode.getInstance(), 0), root, owner());
+    return root;
+  }
+
+  @Test
+  void aWhiteoutRemovesOnlyWhatLowerLayersHaveWritten() throws Exception {
+    Path root =
+        unpacked(
+            tar("app/old", "app/sub/old", "gone", "again"),
+            tar("app/new", "app/sub/new", "app/.wh..wh..opq", ".wh.gone", "again", ".wh.again"));
+
+    assertThat(Stream.of("app/new", "app/sub/new", "again").map(root::resolve))
+        .allMatch(Files::exists);
+    assertThat(Stream.of("app/old", "app/sub/old", "gone").map(root::resolve))
+        .noneMatch(Files::exists);
+  }
+
+  @Test
+  void filesAndFoldersKeepTheirTimes() throws Exception {
+    FileTime built = FileTime.fromMillis(1_000_000_000_000L);
+    ByteArrayOutputStream layer = new ByteArrayOutputStream();
+    try (TarArchiveOutputStream out = new TarArchiveOutputStream(layer)) {
+      for (String name : List.of("lib/", "lib/module.py")) {
+        TarArchiveEntry entry = new TarArchiveEntry(name);
+        entry.setLastModifiedTime(built);
+        out.putArchiveEntry(entry);
+        out.closeArchiveEntry();
+      }
+    }
+
+    Path root = unpacked(layer.toByteArray());
+
+    assertThat(Files.getLastModifiedTime(root.resolve("lib/module.py"))).isEqualTo(built);
+    assertThat(Files.getLastModifiedTime(root.resolve("lib"))).isEqualTo(built);
   }
 
   /** Whoever is not root can give nothing away. */
