@@ -44,7 +44,9 @@ public enum ContainerFeature {
   /** A rental with a port that the coordinator serves at an HTTPS address. */
   HTTP_SERVICE,
   /** A rental that reaches the other nodes of its cluster, over an encrypted network. */
-  CLUSTER;
+  CLUSTER,
+  /** The setup has folders that are writable, and that the input fills once. */
+  LOCAL_FOLDERS;
 
   /** Whether only some providers offer it. Replicas, programs and attested jobs never use it. */
   public boolean isOptIn() {

@@ -261,6 +261,12 @@ public record ContainerJob(
         "features",
         "cluster with rental and open-network",
         features);
+    require(
+        !features.contains(ContainerFeature.LOCAL_FOLDERS)
+            || features.contains(ContainerFeature.RENTAL),
+        "features",
+        "local-folders with rental",
+        features);
   }
 
   private static void requireOutputs(List<Output> outputs, Set<ContainerFeature> features) {

@@ -122,6 +122,9 @@ final class InitCommand implements Runnable {
     config.put("grpcPort", http.next().port());
     config.put("network", followed(checked.description()));
     config.put("receiptRetentionS", Duration.ofDays(30).toSeconds());
+    // One wallet has room for several volumes of the default size, beside its inputs.
+    config.put(
+        "objects", new TreeMap<>(Map.of("bytesMax", 1L << 40, "consumerBytesMax", 256L << 30)));
     // HTTP is reached only through a proxy on this machine or, in a cluster, at a private address.
     config.put(
         "limits",

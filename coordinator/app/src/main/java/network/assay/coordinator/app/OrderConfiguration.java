@@ -77,8 +77,12 @@ class OrderConfiguration {
   }
 
   @Bean
-  OrderIntake intake(OfferService offers, Runnable wakeOutbox, AcceptRequests accepts) {
-    return new OrderIntake(database, chain, offers, clockMs, wakeOutbox, accepts);
+  OrderIntake intake(
+      OfferService offers,
+      Runnable wakeOutbox,
+      AcceptRequests accepts,
+      OrderIntake.Storage storage) {
+    return new OrderIntake(database, chain, offers, clockMs, wakeOutbox, accepts, storage);
   }
 
   @Bean

@@ -10,6 +10,7 @@ import network.assay.coordinator.app.rentals.RentalServices;
 import network.assay.coordinator.app.rentals.Tunnels;
 import network.assay.coordinator.app.rentals.VolumeController;
 import network.assay.coordinator.app.rentals.VolumeOwnerController;
+import network.assay.coordinator.app.rentals.VolumeReservations;
 import network.assay.coordinator.app.rentals.VolumeSpace;
 import network.assay.coordinator.app.rentals.Volumes;
 import network.assay.coordinator.app.services.ServiceController;
@@ -23,6 +24,7 @@ import org.springframework.context.annotation.Import;
   Tunnels.class,
   RentalCover.class,
   VolumeSpace.class,
+  VolumeReservations.class,
   VolumeOwnerController.class,
   Volumes.class,
   RentalServices.class,

@@ -84,6 +84,7 @@ class OracleAddressesTest {
         .isZero();
     CoordinatorConfig written = CoordinatorConfig.read(home.resolve("coordinator.json"), Map.of());
     assertThat(written.oracles()).isEmpty();
+    assertThat(written.objects().consumerBytesMax()).isEqualTo(256L << 30);
     TestConfig config =
         new TestConfig(network.anvil.url(), written.dataFolder())
             .onSharedServer()

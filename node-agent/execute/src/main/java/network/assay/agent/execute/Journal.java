@@ -35,7 +35,9 @@ public interface Journal extends SignOnce {
     /**
      * Why a rental's machine ended. Its GPUs are free, although its volume may not be saved yet.
      */
-    RENTAL_END
+    RENTAL_END,
+    /** Exists once a rental that must evict others has paid its first minute. */
+    MAY_EVICT
   }
 
   /** A job as it was last noted. */

@@ -47,7 +47,21 @@ public interface RentalLink extends AutoCloseable {
    */
   Orders watch(Optional<String> hostKey, String warning, boolean ending) throws PortException;
 
-  /** The same for a machine that does not run. */
+  /** Sets the size of the volume's files, for the following reports. */
+  default void noteVolumeBytes(long bytes) {}
+
+  /**
+   * What the coordinator says of a rental that must evict others.
+   *
+   * @param end why the rental must end; empty while it goes on
+   * @param isPaid whether its first minute is paid
+   */
+  record Waiting(String end, boolean isPaid) {}
+
+  /** Reports that the rental waits for interruptible ones to end. */
+  Waiting waitForRoom() throws PortException;
+
+  /** Reports a machine that does not run. */
   default Orders watch(String warning) throws PortException {
     return watch(Optional.empty(), warning, false);
   }

@@ -38,7 +38,8 @@ public enum Resource {
       "Compose's options for services (health checks, users, restarts, sealed variables)"),
   INTERRUPTIBLE("interruptible", "room for an interruptible rental (--interruptible)"),
   HTTP_SERVICE("httpService", "services at an HTTPS address (assay serve)"),
-  CLUSTER("cluster", "clusters (--nodes)");
+  CLUSTER("cluster", "clusters (--nodes)"),
+  LOCAL_FOLDERS("localFolders", "writable local folders (or mount them with :ro)");
 
   private static final List<String> BYTE_UNITS = List.of("bytes", "KiB", "MiB", "GiB", "TiB");
 
@@ -88,7 +89,8 @@ public enum Resource {
           SERVICE_OPTIONS,
           INTERRUPTIBLE,
           HTTP_SERVICE,
-          CLUSTER ->
+          CLUSTER,
+          LOCAL_FOLDERS ->
           amount > 0 ? "yes" : "no";
     };
   }

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.FilePackage;
@@ -68,7 +69,9 @@ public record ContainerSetup(
     /** A file or folder of the input. It is always read-only. */
     INPUT,
     /** A folder of the result. */
-    OUTPUT
+    OUTPUT,
+    /** A volume that the input's folder of the same name fills, unless a snapshot has it. */
+    FOLDER
   }
 
   /** A folder or file at another path in a container. */
@@ -199,6 +202,20 @@ public record ContainerSetup(
     String ownVolumeKey = hasVolume ? volumeKey : "";
     return new ContainerSetup(
         name, mounts, services, sshKeys, ownVolumeKey, snapshotS, options, Optional.of(keys));
+  }
+
+  /** The same with each mount of every container changed. */
+  public ContainerSetup withEachMount(UnaryOperator<Mount> change) {
+    return with(
+        mounts.stream().map(change).toList(),
+        services.stream()
+            .map(each -> each.with(each.image(), each.mounts().stream().map(change).toList()))
+            .toList());
+  }
+
+  /** Whether it needs the feature {@code local-folders}. */
+  public boolean hasLocalFolders() {
+    return allMounts().anyMatch(mount -> mount.source() == Source.FOLDER);
   }
 
   /** The mounts of all containers. */

@@ -16,6 +16,9 @@ public final class RentalTerms {
   /** The variable with the hash of the token that controls its volume. */
   public static final String VOLUME = "ASSAY_VOLUME";
 
+  /** The variable with the bytes of files for which the coordinator must reserve space. */
+  public static final String VOLUME_SIZE = "ASSAY_VOLUME_SIZE";
+
   /** Each voucher pays for this much more time than the one before. */
   public static final int VOUCHER_S = 60;
 
@@ -38,6 +41,13 @@ public final class RentalTerms {
 
   /** What a device reports after a snapshot that worked. */
   public static final String SAVED = "The volume is saved.";
+
+  /** How a device's report of a failed snapshot begins. */
+  public static final String CANNOT_SAVE = "The volume cannot be saved: ";
+
+  /** What a device reports when it has given up the last snapshot. */
+  public static final String NOT_SAVED =
+      "The changes since the volume's last snapshot were not saved.";
 
   /** What a device reports when a rental's escrow has run out. */
   public static final String TIME_OVER = "Its paid time is over.";
@@ -68,6 +78,13 @@ public final class RentalTerms {
   /** What a device reports when a rental's command has ended by itself. */
   public static String exited(int code) {
     return "Its command exited with " + code + ".";
+  }
+
+  /** The warning for a volume whose files exceed its reserved size. */
+  public static String outgrown(long bytes, long sizeBytes) {
+    return ("The volume has %d MiB of files, but space is reserved for %d MiB, so its snapshots can fail. "
+            + "Delete files, or run: assay rent volume NAME --size SIZE")
+        .formatted(Math.ceilDiv(bytes, 1 << 20), sizeBytes >> 20);
   }
 
   /** What a specification says of a token. */

@@ -53,6 +53,12 @@ public final class DiskStore implements ObjectStore {
     Files.deleteIfExists(file(root));
   }
 
+  /** It leaves a tenth, because the database may share the disk. */
+  @Override
+  public long freeBytes() {
+    return folder.toFile().getUsableSpace() / 10 * 9;
+  }
+
   @Override
   public String describe() {
     return "folder " + folder;

@@ -52,6 +52,16 @@ final class Holdings {
         consumer);
   }
 
+  /** What is reserved for the volumes of all consumers, and not used yet. */
+  static long reserved(Transaction tx) {
+    return sum(tx, "SELECT sum(bytes)::bigint FROM reserved_space");
+  }
+
+  /** The same for one consumer. */
+  static long reserved(Transaction tx, Address consumer) {
+    return sum(tx, "SELECT sum(bytes)::bigint FROM reserved_space WHERE consumer=?", consumer);
+  }
+
   /** What was sent and not ordered with yet. */
   static long unordered(Transaction tx) {
     return sum(tx, "SELECT sum(bytes)::bigint FROM holdings WHERE holder LIKE 'consumer/%'");

@@ -27,6 +27,11 @@ public interface ObjectStore extends AutoCloseable {
   /** Effects: the object is gone; it may have been before. */
   void delete(Bytes32 root) throws IOException;
 
+  /** How many more bytes its medium can take. A bucket has no such limit. */
+  default long freeBytes() {
+    return Long.MAX_VALUE;
+  }
+
   /** One line for people. */
   String describe();
 

@@ -69,6 +69,21 @@ public final class StoredObjects implements AutoCloseable {
     return limits;
   }
 
+  /** The limits of a store that holds this many bytes, and whose disk may be below its limit. */
+  public Limits limitsOnDisk(long storedBytes) {
+    return new Limits(
+        storedBytes + Math.min(limits.bytesMax() - storedBytes, store.freeBytes()),
+        limits.consumerBytesMax(),
+        limits.objectBytesMax(),
+        limits.keepUnordered(),
+        limits.volumeBytesPerDollar());
+  }
+
+  /** Until the transaction ends, no other one admits an object or reserves space. */
+  public static void lock(Transaction tx) {
+    Holdings.lock(tx);
+  }
+
   /**
    * @param folder for what is still coming
    */
@@ -113,25 +128,36 @@ public final class StoredObjects implements AutoCloseable {
         && Holdings.counted(tx, claim.consumer(), claim.root()) == claim.bytes()) {
       return; // One more order of the same file needs no space.
     }
-    long own = Holdings.ofConsumer(tx, claim.consumer());
+    long reserved = Holdings.reserved(tx, claim.consumer());
+    long own = Holdings.ofConsumer(tx, claim.consumer()) + reserved;
     if (own + claim.bytes() > limits.consumerBytesMax()) {
       throw RefusedException.conflict(
           "QUOTA_EXCEEDED",
           "%s uses %d of its %d bytes, so %d more do not fit. Uploads that no order uses expire after %d s."
-              .formatted(
-                  claim.consumer(),
-                  own,
-                  limits.consumerBytesMax(),
-                  claim.bytes(),
-                  limits.keepUnordered().toSeconds()));
+                  .formatted(
+                      claim.consumer(),
+                      own,
+                      limits.consumerBytesMax(),
+                      claim.bytes(),
+                      limits.keepUnordered().toSeconds())
+              + describeReserved(reserved));
     }
+    long stored = Holdings.all(tx);
+    long capacity = limitsOnDisk(stored).bytesMax();
     boolean full =
-        Holdings.all(tx) + claim.bytes() > limits.bytesMax()
-            || (waits && Holdings.unordered(tx) + claim.bytes() > limits.bytesMax() / 2);
+        stored + Holdings.reserved(tx) + claim.bytes() > capacity
+            || (waits && Holdings.unordered(tx) + claim.bytes() > capacity / 2);
     if (full) {
       throw RefusedException.unavailable(
           "STORE_FULL", "The storage for large files is full. Try again later.");
     }
+  }
+
+  private static String describeReserved(long bytes) {
+    return bytes == 0
+        ? ""
+        : " Its volumes have reserved %d of them. To lower that, run: assay rent volume NAME --size SIZE"
+            .formatted(bytes);
   }
 
   /** How many bytes of it are here for good; all of them where it is whole. */
@@ -332,14 +358,13 @@ public final class StoredObjects implements AutoCloseable {
     }
   }
 
-  /** How full it is. */
+  /** How full it is, with the space that volumes have reserved. */
   public HealthReading health() {
-    long bytes = database.transaction(Holdings::all);
-    String text =
-        "objects: %d of %d bytes in %s".formatted(bytes, limits.bytesMax(), store.describe());
-    return bytes > limits.bytesMax() / 10 * 9
-        ? HealthReading.degraded(text)
-        : HealthReading.up(text);
+    long stored = database.transaction(Holdings::all);
+    long bytes = stored + database.transaction(tx -> Holdings.reserved(tx));
+    long capacity = limitsOnDisk(stored).bytesMax();
+    String text = "objects: %d of %d bytes in %s".formatted(bytes, capacity, store.describe());
+    return bytes > capacity / 10 * 9 ? HealthReading.degraded(text) : HealthReading.up(text);
   }
 
   @Override

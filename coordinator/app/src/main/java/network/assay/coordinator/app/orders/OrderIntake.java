@@ -11,6 +11,8 @@ import java.util.function.LongSupplier;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobSpec;
@@ -71,6 +73,19 @@ public final class OrderIntake {
   private final LongSupplier clockMs;
   private final Runnable wake;
   private final Agents agents;
+  private final Storage storage;
+
+  /** Reserves the space that an order asks for. */
+  public interface Storage {
+    /** Grants every order, and reserves nothing. */
+    Storage NONE = new Storage() {};
+
+    /** Throws {@link RefusedException} if there is no room. */
+    default void reserve(long jobId, Address consumer, ContainerJob job) {}
+
+    /** Gives the space back, unless the order has been taken. */
+    default void cancel(long jobId) {}
+  }
 
   public OrderIntake(
       Database database, Chain chain, OfferService desk, LongSupplier clockMs, Runnable wake) {
@@ -87,6 +102,18 @@ public final class OrderIntake {
       LongSupplier clockMs,
       Runnable wake,
       Agents agents) {
+    this(database, chain, desk, clockMs, wake, agents, Storage.NONE);
+  }
+
+  public OrderIntake(
+      Database database,
+      Chain chain,
+      OfferService desk,
+      LongSupplier clockMs,
+      Runnable wake,
+      Agents agents,
+      Storage storage) {
+    this.storage = storage;
     this.agents = agents;
     this.database = database;
     this.writer =
@@ -136,7 +163,7 @@ public final class OrderIntake {
     Taken taken =
         spec.replicas().isPresent()
             ? fund(s, orderHash, spec.replicas().get(), nowS)
-            : place(s, orderHash, spec, nowS, payable);
+            : placeWithStorage(s, orderHash, spec, nowS, payable);
     // A stop may have overtaken this order. Once refused, it gets no voucher and is refunded.
     requireNotEnded(s.order().consumer(), spec);
     return taken;
@@ -287,6 +314,21 @@ public final class OrderIntake {
       String why = String.valueOf(getMessage());
       int end = why.indexOf('(');
       return end < 0 ? why : why.substring(0, end);
+    }
+  }
+
+  private Taken placeWithStorage(
+      Submission s, Bytes32 orderHash, JobSpec spec, long nowS, BigInteger payable) {
+    if (!spec.has(ContainerFeature.RENTAL)) {
+      return place(s, orderHash, spec, nowS, payable);
+    }
+    long jobId = JobIds.of(s.unit(), orderHash, 1);
+    storage.reserve(jobId, s.order().consumer(), spec.container().orElseThrow());
+    try {
+      return place(s, orderHash, spec, nowS, payable);
+    } catch (RuntimeException e) {
+      storage.cancel(jobId);
+      throw e;
     }
   }
 

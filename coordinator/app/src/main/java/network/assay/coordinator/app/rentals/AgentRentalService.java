@@ -43,6 +43,7 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
   private final RentalBilling billing;
   private final Tunnels tunnels;
   private final Volumes volumes;
+  private final VolumeReservations reservations;
   private final RentalServices services;
   private final RentalClusters clusters;
   private final LongSupplier clockMs;
@@ -55,6 +56,7 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
       RentalBilling billing,
       Tunnels tunnels,
       Volumes volumes,
+      VolumeReservations reservations,
       RentalServices services,
       RentalClusters clusters,
       Eip712Domain marketDomain,
@@ -67,6 +69,7 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
     this.billing = billing;
     this.tunnels = tunnels;
     this.volumes = volumes;
+    this.reservations = reservations;
     this.services = services;
     this.clusters = clusters;
     this.clockMs = clockMs;
@@ -92,6 +95,7 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
             state.getHello().getSignature().toByteArray());
     long jobId = agents.own(state.getJobId(), device).jobId();
     Rental rental = take(jobId, device, state);
+    reservations.follow(rental, billing.meter(rental).releasedS() > 0);
     RentalOrders.Builder orders = RentalOrders.newBuilder().setEnd(reasonToEnd(rental));
     if (!orders.getEnd().isEmpty() || rental.row().isGone()) {
       services.retire(rental);
@@ -105,6 +109,10 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
       if (rental.volume().isPresent() && rental.row().volume().isEmpty()) {
         return waitForVolume(rental);
       }
+    }
+    if (state.getEvicts() && orders.getEnd().isEmpty()) {
+      // Its first minute is paid in advance, so that an unpaid order evicts nobody.
+      orders.setUnpaid(!billing.hasPaid(rental));
     }
     if (state.getHostKey().isEmpty()) {
       orders
@@ -139,6 +147,9 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
           Rentals.Row _ = Rentals.open(tx, jobId);
           Rentals.contact(tx, jobId, clockMs.getAsLong());
           Rentals.report(tx, jobId, stage, note);
+          if (state.hasVolumeBytes()) {
+            Rentals.setVolumeBytes(tx, jobId, Math.max(0, state.getVolumeBytes()));
+          }
           return Rental.load(tx, jobId);
         });
     if (rental.row().isGone() && database.transaction(tx -> Jobs.vacate(tx, jobId))) {
@@ -179,10 +190,9 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
     if (rental.row().unanswered() || rental.row().hostKey().isEmpty() || meter.minute() > minute) {
       tunnels.probe(rental.jobId());
     }
-    cover
-        .of(rental, RentalCover.FOR_DEVICES_MS)
-        .map(RentalCover.Cover::warning)
-        .ifPresent(orders::setWarning);
+    String shortfall =
+        cover.of(rental, RentalCover.FOR_DEVICES_MS).map(RentalCover.Cover::warning).orElse("");
+    orders.setWarning((reservations.warning(rental).orElse("") + " " + shortfall).strip());
     orders.addAllTunnels(tunnels.await(rental.jobId(), WAIT));
   }
 

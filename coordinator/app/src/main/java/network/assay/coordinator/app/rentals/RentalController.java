@@ -43,6 +43,7 @@ public class RentalController {
   private final RentalBilling billing;
   private final RentalCover cover;
   private final RentalServices services;
+  private final VolumeReservations reservations;
   private final LongSupplier clockMs;
 
   public RentalController(
@@ -52,10 +53,12 @@ public class RentalController {
       RentalBilling billing,
       RentalCover cover,
       RentalServices services,
+      VolumeReservations reservations,
       LongSupplier clockMs) {
     this.billing = billing;
     this.cover = cover;
     this.services = services;
+    this.reservations = reservations;
     this.database = database;
     this.queries = queries;
     this.tunnels = tunnels;
@@ -89,7 +92,11 @@ public class RentalController {
       @Schema(description = "The end of the time that wallet, stake and offer cover; 0 if unknown")
           long coveredUntilS,
       @Schema(description = "Why that is less than the signed time; empty if it is not")
-          String shortfall) {}
+          String shortfall,
+      @Schema(description = "The size of its volume's files, if its device reports that")
+          @Nullable Long volumeBytes,
+      @Schema(description = "The size of files for which space is reserved")
+          @Nullable Long volumeSizeBytes) {}
 
   public record RentalVoucher(int minute, Signature signature) {}
 
@@ -145,7 +152,9 @@ public class RentalController {
         rental.holdsVolume(clockMs.getAsLong()),
         row.note(),
         covered.map(RentalCover.Cover::untilS).orElse(0L),
-        covered.map(RentalCover.Cover::cause).orElse(""));
+        covered.map(RentalCover.Cover::cause).orElse(""),
+        row.volumeBytes().orElse(null),
+        reservations.sizeOf(rental).orElse(null));
   }
 
   @Operation(summary = "Deposits vouchers and top-ups, which are released as the rental runs")

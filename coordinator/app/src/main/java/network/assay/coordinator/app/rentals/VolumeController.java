@@ -200,7 +200,8 @@ public class VolumeController {
                 new Volumes.Writer(
                     rental.row().volume().orElseThrow(),
                     rental.job().order().consumer(),
-                    rental.row().volumeOrder())));
+                    rental.row().volumeOrder(),
+                    rental.row().volumeBytes().isPresent())));
   }
 
   /** Only a rental creates a volume. */
@@ -208,7 +209,7 @@ public class VolumeController {
     Bytes32 volume = Backups.volumeId(consumer, RentalTerms.hash(token));
     return volumes
         .find(new Volumes.Name(volume, "config", "config"))
-        .map(_ -> new Volumes.Writer(volume, consumer, 0));
+        .map(_ -> new Volumes.Writer(volume, consumer, 0, false));
   }
 
   private static RefusedException missing() {

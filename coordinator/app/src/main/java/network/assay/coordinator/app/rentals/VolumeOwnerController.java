@@ -14,6 +14,7 @@ import network.assay.coordinator.app.store.Backups;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Rentals;
 import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -24,8 +25,17 @@ public class VolumeOwnerController {
   private final Database database;
   private final Volumes volumes;
   private final VolumeSpace space;
+  private final VolumeReservations reservations;
+  private final RentalBilling billing;
 
-  public VolumeOwnerController(Database database, Volumes volumes, VolumeSpace space) {
+  public VolumeOwnerController(
+      Database database,
+      Volumes volumes,
+      VolumeSpace space,
+      VolumeReservations reservations,
+      RentalBilling billing) {
+    this.reservations = reservations;
+    this.billing = billing;
     this.database = database;
     this.volumes = volumes;
     this.space = space;
@@ -60,6 +70,40 @@ public class VolumeOwnerController {
             .filter(VolumeOwnerController::runs)
             .map(rental -> rental.job().orderHash())
             .orElse(null));
+  }
+
+  record VolumeOffer(
+      @Schema(description = "The largest size that an order can reserve now") long sizeMaxBytes,
+      @Schema(description = "The size that is reserved for it now, or 0") long sizeBytes) {}
+
+  @Operation(summary = "The size that a volume's next rental can reserve")
+  @GetMapping("/v1/volumes/room/{consumer}/{tokenHash}")
+  VolumeOffer volumeRoom(
+      @PathVariable("consumer") String consumer, @PathVariable("tokenHash") String tokenHash) {
+    Address owner = Address.fromHex(consumer);
+    Bytes32 volume = Backups.volumeId(owner, Bytes32.fromHex(tokenHash).hex());
+    return database.transaction(tx ->
+        new VolumeOffer(
+            space.room(tx, owner, volume).sizeMax(), VolumeReservations.reservedSize(tx, volume)));
+  }
+
+  @Operation(summary = "Changes the size that is reserved for the rental that has a volume")
+  @PostMapping("/v1/volumes/resize/{sizeBytes}")
+  VolumeView resizeVolume(
+      @PathVariable("sizeBytes") String sizeBytes, @JsonBody(bytesMax = 1_024) VolumeLogin login) {
+    if (!sizeBytes.matches("[0-9]{1,18}")) {
+      throw RefusedException.malformed("OUT_OF_RANGE", "The size must be a number of bytes.");
+    }
+    Rental rental =
+        volumes
+            .writer(login.volume())
+            .filter(writer -> billing.meter(writer).releasedS() > 0)
+            .orElseThrow(() ->
+                RefusedException.conflict(
+                    "NOT_RUNNING",
+                    "No rental runs with this volume. Give the next one --volume-size."));
+    reservations.resize(rental, Long.parseLong(sizeBytes));
+    return volumeState(login);
   }
 
   private static boolean runs(Rental rental) {

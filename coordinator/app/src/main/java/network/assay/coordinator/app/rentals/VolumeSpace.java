@@ -15,9 +15,11 @@ public final class VolumeSpace {
   /** A row costs the store something too, so a tiny file counts as this many bytes. */
   static final long FILE_BYTES_MIN = 16 << 10;
 
+  private final StoredObjects objects;
   private final StoredObjects.Limits limits;
 
   public VolumeSpace(StoredObjects objects) {
+    this.objects = objects;
     this.limits = objects.limits();
   }
 
@@ -61,28 +63,50 @@ public final class VolumeSpace {
   }
 
   VolumeRoom room(Transaction tx, Address consumer, Bytes32 volume) {
-    long paid =
-        tx.sql("SELECT paid_bytes FROM volumes WHERE volume=?", volume)
-            .query(Long.class)
-            .optional()
-            .orElse(0L);
+    long used = usedBytes(tx, volume);
+    long paid = number(tx, "SELECT paid_bytes FROM volumes WHERE volume=?", volume);
+    long limit = number(tx, "SELECT limit_bytes FROM reserved_space WHERE volume=?", volume);
+    Taken taken = taken(tx, consumer, volume);
+    return new VolumeRoom(
+        objects.limitsOnDisk(taken.storedBytes()),
+        taken.usage(),
+        paid - used,
+        Math.max(0, limit - used));
+  }
+
+  /** Includes the files that are being stored. */
+  static long usedBytes(Transaction tx, Bytes32 volume) {
+    return number(
+        tx,
+        "SELECT sum(bytes)::bigint FROM holdings WHERE holder LIKE ?",
+        "volume/" + volume.hex() + "/%");
+  }
+
+  private static long number(Transaction tx, String sql, Object argument) {
+    return tx.sql(sql, argument).query(Long.class).optional().orElse(0L);
+  }
+
+  private record Taken(long storedBytes, VolumeRoom.Usage usage) {}
+
+  private static Taken taken(Transaction tx, Address consumer, Bytes32 volume) {
     return tx.sql(
             """
-            SELECT sum(bytes), sum(bytes) FILTER (WHERE holder LIKE 'volume/%'),
-              sum(bytes) FILTER (WHERE consumer=?), sum(bytes) FILTER (WHERE consumer=? AND holder LIKE 'volume/%'),
-              sum(bytes) FILTER (WHERE holder LIKE ?)
-            FROM
+            SELECT sum(bytes) FILTER (WHERE holder<>'volume/'), sum(bytes),
+              sum(bytes) FILTER (WHERE holder LIKE 'volume/%'), sum(bytes) FILTER (WHERE consumer=?),
+              sum(bytes) FILTER (WHERE consumer=? AND holder LIKE 'volume/%')
+            FROM (SELECT consumer, 'volume/' AS holder, bytes FROM reserved_space WHERE volume<>?
+              UNION ALL SELECT * FROM
             """
-                + StoredObjects.COUNTED,
+                + StoredObjects.COUNTED
+                + ") AS taken",
             consumer,
             consumer,
-            "volume/" + volume.hex() + "/%")
+            volume)
         .query((row, _) ->
-            new VolumeRoom(
-                limits,
+            new Taken(
+                row.getLong(1),
                 new VolumeRoom.Usage(
-                    row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4)),
-                paid - row.getLong(5)))
+                    row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5))))
         .single();
   }
 
@@ -93,9 +117,12 @@ public final class VolumeSpace {
   void require(Transaction tx, Volumes.Writer writer, String kind, long bytes) {
     VolumeRoom room = room(tx, writer.consumer(), writer.volume());
     if (bytes > room.bytes() && !(kind.equals("index") && bytes <= indexRoom(tx, writer))) {
-      throw RefusedException.conflict(
-          "QUOTA_EXCEEDED",
-          "%d more bytes would take the volume beyond %s.".formatted(bytes, room.limit()));
+      String detail =
+          "%d more bytes would take the volume beyond %s.".formatted(bytes, room.limit());
+      // Since version 0.17, restic retries 409 for 15 minutes, and gives up at once on 403.
+      throw writer.expectsForbidden()
+          ? RefusedException.forbidden("QUOTA_EXCEEDED", detail)
+          : RefusedException.conflict("QUOTA_EXCEEDED", detail);
     }
   }
 

@@ -52,8 +52,9 @@ public final class Volumes {
    * Who uses a volume.
    *
    * @param order the rental's place among those of the volume; 0 for the volume's owner
+   * @param expectsForbidden whether it reads the status 403 as a full store, instead of 409
    */
-  record Writer(Bytes32 volume, Address consumer, long order) {
+  record Writer(Bytes32 volume, Address consumer, long order, boolean expectsForbidden) {
     boolean isOwner() {
       return order == 0;
     }

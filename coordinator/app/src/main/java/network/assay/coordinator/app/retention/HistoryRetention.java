@@ -64,6 +64,7 @@ public final class HistoryRetention {
     delete("notes", OLD_JOB, beforeS);
     delete("job_vouchers", OLD_JOB, beforeS);
     delete("rentals", OLD_JOB, beforeS);
+    delete("volume_reservations", OLD_JOB, beforeS);
     delete("rental_vouchers", OLD_JOB, beforeS);
     delete("rental_tranches", OLD_JOB, beforeS);
     delete("deliveries", "state <> 'DUE' AND " + OLD_ORDER, beforeS);

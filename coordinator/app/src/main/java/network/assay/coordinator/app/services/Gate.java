@@ -52,7 +52,8 @@ public final class Gate implements AutoCloseable {
     this.directory = directory;
     this.server =
         HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), BACKLOG);
-    server.createContext("/certificate", closing(call -> certificate(call.getRequestURI()).send(call)));
+    server.createContext(
+        "/certificate", closing(call -> certificate(call.getRequestURI()).send(call)));
     server.createContext("/request", closing(this::request));
     server.setExecutor(threads);
     server.start();

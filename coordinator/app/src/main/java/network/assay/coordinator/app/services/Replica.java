@@ -36,7 +36,11 @@ final class Replica implements AutoCloseable {
   private volatile boolean ending;
   private volatile long closesAtNs = System.nanoTime() + UNBILLED_MAX.toNanos();
 
-  Replica(ServiceRental rental, ServiceNames names, AgentLink link, Map<ReplicaSocket.Use, ReplicaSocket> sockets) {
+  Replica(
+      ServiceRental rental,
+      ServiceNames names,
+      AgentLink link,
+      Map<ReplicaSocket.Use, ReplicaSocket> sockets) {
     this.rental = rental;
     this.names = names;
     this.link = link;

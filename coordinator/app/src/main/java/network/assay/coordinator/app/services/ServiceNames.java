@@ -69,7 +69,8 @@ final class ServiceNames {
     return certificates
         .getOrDefault(name, Optional.empty())
         .filter(served -> served.expiresSoon(now))
-        .map(served -> "The certificate of %s is valid only until %s.".formatted(name, served.until()));
+        .map(served ->
+            "The certificate of %s is valid only until %s.".formatted(name, served.until()));
   }
 
   /** False until the name has been checked. */

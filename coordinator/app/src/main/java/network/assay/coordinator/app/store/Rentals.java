@@ -20,7 +20,7 @@ public final class Rentals {
       "SELECT job_id, volume, volume_token, host_key, host_key_signature, reachable_ms, seen_ms,"
           + " stopped, volume_order < (SELECT max(volume_order) FROM rentals n"
           + " WHERE n.volume=r.volume), contact_ms, stage, note, unanswered, discarded,"
-          + " volume_order FROM rentals r WHERE ";
+          + " volume_order, volume_bytes FROM rentals r WHERE ";
 
   private Rentals() {}
 
@@ -35,6 +35,7 @@ public final class Rentals {
    * @param unanswered whether its device did not open the last tunnel
    * @param discarded whether its consumer has given up the last snapshot
    * @param volumeOrder its place among the volume's rentals
+   * @param volumeBytes the size of the volume's files, if its device reports that
    */
   public record Row(
       long jobId,
@@ -50,7 +51,8 @@ public final class Rentals {
       String note,
       boolean unanswered,
       boolean discarded,
-      long volumeOrder) {
+      long volumeOrder,
+      Optional<Long> volumeBytes) {
     public boolean isGone() {
       return stage == RentalStage.RENTAL_STAGE_SAVING || stage == RentalStage.RENTAL_STAGE_DONE;
     }
@@ -115,7 +117,8 @@ public final class Rentals {
         row.getString(12),
         row.getBoolean(13),
         row.getBoolean(14),
-        row.getLong(15));
+        row.getLong(15),
+        Optional.ofNullable(row.getObject(16, Long.class)));
   }
 
   /** Gives the volume to this rental, once. Earlier rentals lose it. */
@@ -167,6 +170,10 @@ public final class Rentals {
             stage.getNumber(),
             RentalStage.RENTAL_STAGE_DONE_VALUE)
         .update();
+  }
+
+  public static void setVolumeBytes(Transaction tx, long jobId, long bytes) {
+    tx.sql("UPDATE rentals SET volume_bytes=? WHERE job_id=?", bytes, jobId).update();
   }
 
   public static void setUnanswered(Transaction tx, long jobId, boolean unanswered) {

@@ -15,7 +15,7 @@ class VolumeLimitsTest {
       new StoredObjects.Limits(20 * GIB, 10 * GIB, GIB, Duration.ZERO, 1L << 40);
 
   private static VolumeRoom room(long ofOthers, long paid) {
-    return new VolumeRoom(LIMITS, new VolumeRoom.Usage(ofOthers, ofOthers, 0, 0), paid);
+    return new VolumeRoom(LIMITS, new VolumeRoom.Usage(ofOthers, ofOthers, 0, 0), paid, 0);
   }
 
   @Test

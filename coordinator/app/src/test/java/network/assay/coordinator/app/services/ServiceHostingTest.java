@@ -196,7 +196,9 @@ class ServiceHostingTest {
     CompletableFuture<String> holdFrom(int visitor) {
       int before = waiting.get();
       var held =
-          CompletableFuture.supplyAsync(() -> curl("--interface", "127.0.0." + visitor, address + "/wait"), Thread::startVirtualThread);
+          CompletableFuture.supplyAsync(
+              () -> curl("--interface", "127.0.0." + visitor, address + "/wait"),
+              Thread::startVirtualThread);
       until(() -> waiting.get() > before);
       return held;
     }
@@ -401,12 +403,14 @@ class ServiceHostingTest {
     URI own = URI.create(address);
     String rest = "/d/?a=%20{env.HOME}#b";
 
-    for (String app : List.of(own.getHost() + ":80", own.getHost(), own.getAuthority(), "localhost:80")) {
+    for (String app :
+        List.of(own.getHost() + ":80", own.getHost(), own.getAuthority(), "localhost:80")) {
       assertThat(curl("-i", "-H", "Redirect-To: http://" + app + rest, address))
           .contains("location: " + address + rest + "\r\n", "set-cookie: app=1", "assay-replica")
           .containsOnlyOnce("location:");
     }
-    for (String other : List.of("http://localhost:81/", "http://" + own.getHost() + ".test/", "/d/")) {
+    for (String other :
+        List.of("http://localhost:81/", "http://" + own.getHost() + ".test/", "/d/")) {
       assertThat(curl("-i", "-H", "Redirect-To: " + other, address))
           .contains("location: " + other + "\r\n")
           .endsWith("[301]");
@@ -420,7 +424,13 @@ class ServiceHostingTest {
     String asks = "-HAccess-Control-Request-Method: POST";
     String readable = "access-control-allow-origin: *";
 
-    assertThat(curl("-iXOPTIONS", origin, asks, "-HAccess-Control-Request-Headers: authorization", address))
+    assertThat(
+            curl(
+                "-iXOPTIONS",
+                origin,
+                asks,
+                "-HAccess-Control-Request-Headers: authorization",
+                address))
         .contains(readable, "access-control-allow-headers: authorization")
         .doesNotContain("allow-credentials", "own ")
         .endsWith("[204]");
@@ -527,7 +537,8 @@ class ServiceHostingTest {
       assertThat(curl("--cacert", file, "-H", "Assay-Token: " + TOKEN, other.addressOf(host)))
           .startsWith("own ");
       assertThat(certificateHealthIn(other, 20).isUp()).isTrue();
-      assertThat(certificateHealthIn(other, 26).toString()).contains("Renew services.certificateFile");
+      assertThat(certificateHealthIn(other, 26).toString())
+          .contains("Renew services.certificateFile");
     }
   }
 

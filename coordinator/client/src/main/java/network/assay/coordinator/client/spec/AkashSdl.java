@@ -94,7 +94,7 @@ final class AkashSdl {
     for (JsonNode volume : storage.isArray() ? storage : List.of(storage)) {
       if (volume.at("/attributes/persistent").asBoolean(false)) {
         job.note(
-            "Persistent storage outlives a machine only with assay rent --volume NAME, or the same option of assay serve.");
+            "Persistent storage outlives a machine only in a volume: see assay rent --volume NAME, and assay serve.");
       }
       if (!volume.at("/attributes/class").asString("").equals("ram")) {
         disk = Math.min(Quantities.BYTES_MAX, disk + bytes(volume.path("size")));

@@ -42,7 +42,10 @@ public enum Offering {
       return WRITABLE_ROOT;
     }
     if (Set.of(
-            ContainerFeature.INTERRUPTIBLE, ContainerFeature.HTTP_SERVICE, ContainerFeature.CLUSTER)
+            ContainerFeature.INTERRUPTIBLE,
+            ContainerFeature.HTTP_SERVICE,
+            ContainerFeature.CLUSTER,
+            ContainerFeature.LOCAL_FOLDERS)
         .contains(feature)) {
       return RENTALS;
     }

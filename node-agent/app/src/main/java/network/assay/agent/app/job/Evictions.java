@@ -44,7 +44,12 @@ public record Evictions(Journal journal, Containers containers, int slots, Durat
 
   /** Present while this rental must yield. */
   public Optional<Duration> noticeFor(long jobId) {
-    return Optional.of(notice).filter(_ -> occupancy().victims().contains(jobId));
+    return Optional.of(notice)
+        .filter(_ -> occupancy().withoutWaiting(this::isUnpaid).victims().contains(jobId));
+  }
+
+  private boolean isUnpaid(long jobId) {
+    return journal.artifact(jobId, Journal.Artifact.MAY_EVICT).isEmpty();
   }
 
   public boolean mustWait(long jobId) {

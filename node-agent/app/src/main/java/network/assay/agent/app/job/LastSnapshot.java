@@ -64,7 +64,7 @@ final class LastSnapshot {
       Optional<RentalLink.Orders> orders = report();
       boolean overstays = System.nanoTime() - startNs > earned.toNanos() && storage.blocksHost(run);
       if (overstays || orders.filter(RentalLink.Orders::volumeLost).isPresent()) {
-        state = "The changes since the volume's last snapshot were not saved.";
+        state = RentalTerms.NOT_SAVED;
         return;
       }
       if (orders.isPresent()) {

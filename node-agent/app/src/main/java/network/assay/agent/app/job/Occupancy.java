@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongPredicate;
 
 /**
  * Decides which jobs have room on a machine, and which interruptible rentals must yield. No I/O.
@@ -34,6 +35,14 @@ record Occupancy(int slots, int cards, List<Tenant> tenants) {
   boolean lacksRoom(long jobId) {
     List<Tenant> earlier = tenants.stream().takeWhile(each -> each.jobId() != jobId).toList();
     return earlier.size() < tenants.size() && !fits(tenants.get(earlier.size()).cards(), earlier);
+  }
+
+  /** The same without those of the ordinary jobs that wait for room. */
+  Occupancy withoutWaiting(LongPredicate which) {
+    List<Tenant> others = new ArrayList<>(tenants);
+    others.removeIf(
+        each -> !each.interruptible() && lacksRoom(each.jobId()) && which.test(each.jobId()));
+    return new Occupancy(slots, cards, others);
   }
 
   /**

@@ -120,6 +120,9 @@ final class RentalAttendant implements AutoCloseable {
         return pauseMs;
       }
       Optional<Sandbox.Shell> shell = sandbox.shell(run);
+      if (shell.isPresent()) {
+        link.noteVolumeBytes(shell.get().volumeBytes());
+      }
       String warning = warning(drain);
       RentalLink.Orders orders =
           link.watch(

@@ -34,6 +34,9 @@ final class RentalWork extends ContainerWork {
 
   private static final Duration WAITING_PAUSE = Duration.ofSeconds(1);
 
+  /** A waiting order keeps others out, so its first voucher must arrive in this time. */
+  private static final Duration UNPAID_MAX = Duration.ofMinutes(1);
+
   private final Ticket ticket;
   private final Ports ports;
   private final RunId run;
@@ -56,8 +59,8 @@ final class RentalWork extends ContainerWork {
   }
 
   /**
-   * Waits while interruptible rentals make room. Its reports have no host key, so nothing is
-   * billed.
+   * Waits while interruptible rentals make room. Its first minute is paid in advance, and the wait
+   * is not billed.
    *
    * @return false if the rental has ended instead
    */
@@ -71,8 +74,10 @@ final class RentalWork extends ContainerWork {
       return false;
     }
     try (RentalLink link = link()) {
+      long startNs = System.nanoTime();
       while (ports.acceptance().mustWait(jobId)) {
-        String end = outOfTime ? RentalTerms.TIME_OVER : reportWait(link);
+        Duration waited = Duration.ofNanos(System.nanoTime() - startNs);
+        String end = outOfTime ? RentalTerms.TIME_OVER : reportWait(link, waited);
         if (!end.isEmpty()) {
           WorkOutcome _ = ended(end);
           return false;
@@ -91,14 +96,22 @@ final class RentalWork extends ContainerWork {
     }
   }
 
-  /** Returns why the coordinator ends the rental; empty if it does not. */
-  private String reportWait(RentalLink link) throws PortException {
-    String end = link.watch(RentalTerms.WAITING).end();
+  /** Returns why the rental must end; empty if it waits on. */
+  private String reportWait(RentalLink link, Duration waited) throws PortException {
+    RentalLink.Waiting answer = link.waitForRoom();
+    if (!answer.end().isEmpty()) {
+      return answer.end();
+    }
+    if (answer.isPaid()) {
+      byte[] _ = ports.journal().putOnce(ticket.jobId(), Journal.Artifact.MAY_EVICT, new byte[1]);
+    } else if (waited.compareTo(UNPAID_MAX) > 0) {
+      return "It did not start: its first minute was not paid.";
+    }
     if (!waitReported) {
       ports.coordinator().progress(ticket.jobId(), "EXECUTING", RentalTerms.WAITING);
       waitReported = true;
     }
-    return end;
+    return "";
   }
 
   @Override

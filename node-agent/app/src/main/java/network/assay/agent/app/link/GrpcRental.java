@@ -18,6 +18,7 @@ import network.assay.agent.execute.container.VolumeAccess;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.cluster.internal.RelayRoute;
+import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.wire.AgentRentalsGrpc;
 import network.assay.contracts.wire.RentalOrders;
 import network.assay.contracts.wire.RentalStage;
@@ -35,6 +36,7 @@ final class GrpcRental implements RentalLink {
   private final long jobId;
   private final Supplier<SignedStruct> hello;
   private final Function<String, Signature> signHostKey;
+  private volatile long volumeBytes;
 
   GrpcRental(
       ManagedChannel channel,
@@ -61,6 +63,18 @@ final class GrpcRental implements RentalLink {
   }
 
   @Override
+  public void noteVolumeBytes(long bytes) {
+    volumeBytes = bytes;
+  }
+
+  @Override
+  public Waiting waitForRoom() throws PortException {
+    RentalOrders orders =
+        call(state(RentalStage.RENTAL_STAGE_ACTIVE, RentalTerms.WAITING).setEvicts(true));
+    return new Waiting(orders.getEnd(), !orders.getUnpaid());
+  }
+
+  @Override
   public Orders saving(String note) throws PortException {
     return report(state(RentalStage.RENTAL_STAGE_SAVING, note));
   }
@@ -75,15 +89,25 @@ final class GrpcRental implements RentalLink {
         .setHello(hello.get())
         .setJobId(jobId)
         .setStage(stage)
+        .setVolumeBytes(volumeBytes)
         .setNote(note);
   }
 
-  private Orders report(RentalState.Builder state) throws PortException {
+  private RentalOrders call(RentalState.Builder state) throws PortException {
     try {
-      RentalOrders orders =
-          AgentRentalsGrpc.newBlockingV2Stub(channel)
-              .withDeadlineAfter(WATCH_S, TimeUnit.SECONDS)
-              .watchRental(state.build());
+      return AgentRentalsGrpc.newBlockingV2Stub(channel)
+          .withDeadlineAfter(WATCH_S, TimeUnit.SECONDS)
+          .watchRental(state.build());
+    } catch (StatusException e) {
+      // gRPC would wait up to two minutes before it connects again.
+      channel.resetConnectBackoff();
+      throw Wire.failed("coordinator", e);
+    }
+  }
+
+  private Orders report(RentalState.Builder state) throws PortException {
+    RentalOrders orders = call(state);
+    try {
       return new Orders(
           orders.getEnd(),
           orders.getTunnelsList(),
@@ -98,10 +122,6 @@ final class GrpcRental implements RentalLink {
               .map(given ->
                   new RelayRoute(
                       given.getEndpoint(), given.getGeneration(), given.getRevokedList())));
-    } catch (StatusException e) {
-      // gRPC would wait up to two minutes before it connects again.
-      channel.resetConnectBackoff();
-      throw Wire.failed("coordinator", e);
     } catch (IllegalArgumentException | ProtocolException e) {
       throw new PortException("coordinator: " + e.getMessage(), e);
     }

@@ -98,10 +98,16 @@ class EvictionsTest {
     return job(gpus, ContainerFeature.RENTAL, ContainerFeature.INTERRUPTIBLE);
   }
 
-  private long accept(String name, JobSpec spec) {
+  private long acceptUnpaid(String name, JobSpec spec) {
     long jobId = JobIds.metered(Keccak.hashUtf8(name), 1);
     journal.open(new Assignment(jobId, net.order, net.offer, spec.toBytes()));
     journal.phase(jobId, Phase.EXECUTING, "");
+    return jobId;
+  }
+
+  private long accept(String name, JobSpec spec) {
+    long jobId = acceptUnpaid(name, spec);
+    byte[] _ = journal.putOnce(jobId, Journal.Artifact.MAY_EVICT, new byte[1]);
     return jobId;
   }
 
@@ -137,6 +143,15 @@ class EvictionsTest {
     assertThat(evictions().decline(job(1))).isEmpty();
     assertThat(evictions().decline(job(2))).isPresent();
     assertThat(evictions().decline(ordinary(2))).isEmpty();
+  }
+
+  @Test
+  void anUnpaidOrderEvictsNobody() {
+    long cheap = accept("cheap", interruptible(1));
+    long unpaid = acceptUnpaid("unpaid", ordinary(2));
+
+    assertThat(evictions().mustWait(unpaid)).isTrue();
+    assertThat(evictions().noticeFor(cheap)).isEmpty();
   }
 
   @Test

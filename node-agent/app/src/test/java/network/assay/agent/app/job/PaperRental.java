@@ -122,6 +122,11 @@ final class PaperRental extends PaperSandbox implements RentalLink, RentalStorag
   }
 
   @Override
+  public Waiting waitForRoom() {
+    return new Waiting("", true);
+  }
+
+  @Override
   public Orders saving(String note) {
     return new Orders(
         "", List.of(), VolumeAccess.NONE, false, "", Optional.empty(), Optional.empty());

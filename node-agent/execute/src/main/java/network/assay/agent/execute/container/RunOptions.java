@@ -31,6 +31,10 @@ public record RunOptions(
       throw new ProtocolException(
           "INVALID_SPEC", "the feature service-options for a setup with options", features);
     }
+    if (setup.hasLocalFolders() && !features.contains(ContainerFeature.LOCAL_FOLDERS)) {
+      throw new ProtocolException(
+          "INVALID_SPEC", "the feature local-folders for a setup with such folders", features);
+    }
     // Engines read them from a file of lines, so a line break would add a variable.
     secrets.forEach((name, value) -> {
       String _ = ContainerSecrets.path(name);

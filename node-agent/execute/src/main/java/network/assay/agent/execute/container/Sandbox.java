@@ -118,6 +118,11 @@ public interface Sandbox {
     /** What became of the volume's last snapshot, in a sentence; empty before the first. */
     String snapshots() throws IOException;
 
+    /** The size of the volume's files, as it was a few seconds ago. */
+    default long volumeBytes() throws IOException {
+      return 0;
+    }
+
     /** Sets the text that each login with a terminal prints. */
     void setNotice(String text) throws IOException;
   }

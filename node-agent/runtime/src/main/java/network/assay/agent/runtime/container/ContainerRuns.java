@@ -397,7 +397,7 @@ public final class ContainerRuns implements Sandbox {
     Optional.ofNullable(staging.get(run)).ifPresent(StagingProgress::cancel);
     try {
       if (Begun.read(folder).isPresent() && StateFiles.read(folder.stopped()).isEmpty()) {
-        AtomicWriter.STATE.write(folder.stopped(), reason.name());
+        noteStop(folder, reason);
         kill(folder, reason);
       }
       if (engine.disks().isPresent() && !Files.exists(folder.unsaved())) {
@@ -408,6 +408,20 @@ public final class ContainerRuns implements Sandbox {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new SandboxException("interrupted while stopping run " + run, e);
+    }
+  }
+
+  /** A full disk must not keep a container running. */
+  private void noteStop(RunFolder folder, EndReason reason)
+      throws SandboxException, IOException, InterruptedException {
+    try {
+      AtomicWriter.STATE.write(folder.stopped(), reason.name());
+    } catch (IOException e) {
+      if (Files.exists(folder.access())) {
+        Termination.request(engine.commandPid(folder));
+      }
+      engine.kill(folder);
+      throw e;
     }
   }
 

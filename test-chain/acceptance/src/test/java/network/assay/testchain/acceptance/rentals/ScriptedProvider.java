@@ -24,6 +24,9 @@ final class ScriptedProvider {
 
   volatile boolean opensNoTunnel;
 
+  /** While it is set, the provider's acceptances of orders are lost. */
+  volatile boolean acceptsNothing;
+
   /** The password that the provider was last given for a volume's store. */
   volatile String volumeToken = "";
 
@@ -41,6 +44,9 @@ final class ScriptedProvider {
 
   private Object call(Object real, Method method, Object[] arguments) throws Throwable {
     if (method.getName().equals("tunnel") && opensNoTunnel) {
+      return null;
+    }
+    if (method.getName().equals("accept") && acceptsNothing) {
       return null;
     }
     Process server = flood;

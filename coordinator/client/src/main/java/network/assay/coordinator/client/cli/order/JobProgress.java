@@ -132,7 +132,7 @@ public final class JobProgress implements Consumer<JobStatus> {
       return PHASES.getOrDefault(parts[0], "");
     }
     // A device's Accept that arrives after the job has opened is refused, and harms nobody.
-    if (parts[1].contains("OrderConsumed")) {
+    if (parts[1].contains("OrderConsumed") || parts[1].contains("TOO_LATE: expected an Accept")) {
       return "";
     }
     return PRICE

@@ -46,8 +46,15 @@ public final class MachineOptions {
       names = "--volume",
       paramLabel = "NAME",
       description =
-          "Keep /workspace and the file's volumes under this name, and restore them if it exists.")
+          "Keep /workspace and the file's volumes and writable folders under this name, and restore them if it exists.")
   private String volume = "";
+
+  @Option(
+      names = "--volume-size",
+      paramLabel = "SIZE",
+      description =
+          "Reserve space for a volume of this size, or fail before payment. Default: the disk's size, or half of what fits.")
+  private @Nullable String volumeSize;
 
   @Option(
       names = "--snapshot-every",
@@ -141,6 +148,10 @@ public final class MachineOptions {
   /** Empty for none. */
   public String volume() {
     return volume;
+  }
+
+  Optional<Long> volumeSizeBytes() {
+    return Optional.ofNullable(volumeSize).map(RunnableSpec::size);
   }
 
   ContainerOptions container() {

@@ -14,11 +14,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.admission.Resource;
 import network.assay.contracts.protocol.cluster.internal.NodeKeys;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.HardwareWish;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.SealWish;
@@ -44,7 +46,7 @@ public final class MachineRequest {
   /** In the path of an input, it stands for the number of a cluster's node. */
   private static final String RANK = "{rank}";
 
-  private static final Mount WORKSPACE =
+  static final Mount WORKSPACE =
       new Mount(ContainerSetup.Source.VOLUME, "workspace", "/workspace", false);
 
   /**
@@ -55,7 +57,7 @@ public final class MachineRequest {
   private record Machine(
       ContainerJob job,
       ImageChoice image,
-      ServiceFiles services,
+      LastingData data,
       HardwareWish hardware,
       List<Integer> ports) {}
 
@@ -65,7 +67,10 @@ public final class MachineRequest {
   private final Consumer<String> say;
   private final BigInteger perSecond;
   private final Machine machine;
+  private String volume;
+  private boolean requiresLocalFolders;
   private RentalStore.@Nullable VolumeKeys volumeKeys;
+  private @Nullable ServiceFiles services;
 
   MachineRequest(
       MachineOptions given,
@@ -77,6 +82,7 @@ public final class MachineRequest {
     this.options = options;
     this.say = say;
     this.perSecond = given.offeredMax();
+    this.volume = given.volume();
     this.machine =
         target.file().isPresent()
             ? fromFile(Path.of(target.file().get()))
@@ -86,6 +92,26 @@ public final class MachineRequest {
   /** The ports that its file publishes. */
   public List<Integer> publishedPorts() {
     return machine.ports();
+  }
+
+  /** Whether its file has named volumes or writable local folders. */
+  public boolean declaresLastingData() {
+    return machine.data().isDeclared();
+  }
+
+  /** Sets the volume of a machine whose options name none. Call it before {@link #forms}. */
+  public void useVolume(String name) {
+    volume = name;
+  }
+
+  /** For a service whose volume already has its local folders, whatever agents are online now. */
+  public void requireLocalFolders() {
+    requiresLocalFolders = true;
+  }
+
+  /** Empty for none. */
+  public String volume() {
+    return volume;
   }
 
   /** A GPU that the oracles have confirmed goes before a cheaper one that is only claimed. */
@@ -111,8 +137,7 @@ public final class MachineRequest {
     HardwareWish wish = given.hardware().toRentalWish();
     ContainerJob job = ContainerOptions.defaultJob(image, command);
     ContainerJob sized = withDefaultSize(job, wish.cards());
-    return new Machine(
-        sized, image, new ServiceFiles(ContainerSetup.NONE, Map.of()), wish, List.of());
+    return new Machine(sized, image, LastingData.NONE, wish, List.of());
   }
 
   private Machine fromFile(Path path) {
@@ -157,7 +182,7 @@ public final class MachineRequest {
                 : Math.max(limits.memoryBytes(), usual.memoryBytes()),
             resources.path("disk").asLong(usual.diskBytes())),
         image,
-        ServiceFiles.of(group, path, images, say),
+        new LastingData(ServiceFiles.of(group, path, images, say), group.localPaths()),
         wish,
         runnable.container().orElseThrow().serve());
   }
@@ -221,7 +246,12 @@ public final class MachineRequest {
     }
     Map<String, String> hashes = new HashMap<>(variables);
     String volumeKey = "";
-    if (!given.volume().isEmpty()) {
+    Optional<Long> size = given.volumeSizeBytes();
+    if (size.isPresent() && volume.isEmpty()) {
+      throw new ConsumerException("MISSING_OPTION", "--volume-size needs --volume NAME.");
+    }
+    size.ifPresent(bytes -> hashes.put(RentalTerms.VOLUME_SIZE, bytes.toString()));
+    if (!volume.isEmpty()) {
       RentalStore.VolumeKeys keys = volumeKeys();
       hashes.put(RentalTerms.VOLUME, RentalTerms.hash(keys.token()));
       volumeKey = keys.password();
@@ -240,9 +270,9 @@ public final class MachineRequest {
       job = job.with(ContainerFeature.INTERRUPTIBLE);
       say.accept("An interruptible rental pays half, so offers up to twice your --max-price fit.");
     }
-    Map<String, Path> files = new LinkedHashMap<>(machine.services().inputs());
+    Map<String, Path> files = new LinkedHashMap<>(services().inputs());
     files.putAll(inputs);
-    ContainerSetup setup = change.apply(setup(machine.services().setup(), sshKey, volumeKey));
+    ContainerSetup setup = change.apply(setup(services().setup(), sshKey, volumeKey));
     JobRequest request =
         new ContainerRequest(container, options::isPrivate, say)
             .pack(job, machine.image(), files, Optional.of(SealWish.TO_DEVICE), setup, perSecond)
@@ -255,11 +285,54 @@ public final class MachineRequest {
             .toList());
   }
 
+  /** The first call says what will be saved, and what will not. */
+  private ServiceFiles services() {
+    if (services == null) {
+      LastingData data = machine.data();
+      if (volume.isEmpty()) {
+        data.describeWithoutVolume(say);
+        services = data.files();
+      } else {
+        boolean canSeed = requiresLocalFolders || !data.needsSeeding() || !hasOnlyEarlierAgents();
+        data.describe(volume, canSeed, say);
+        services = data.inVolume(canSeed);
+      }
+    }
+    return services;
+  }
+
+  /**
+   * Up to release 0.5.0, agents mount local files only read-only, and coordinators know no other
+   * way.
+   */
+  private boolean hasOnlyEarlierAgents() {
+    try (CoordinatorApi api = new CoordinatorApi(options.coordinator())) {
+      List<JsonNode> fitting =
+          api.get("/v1/network")
+              .path("offers")
+              .valueStream()
+              .filter(offer -> amount(offer, Resource.RENTAL) > 0)
+              .filter(offer -> amount(offer, Resource.GPUS) >= machine.hardware().cards())
+              .toList();
+      return !fitting.isEmpty()
+          && fitting.stream().allMatch(offer -> amount(offer, Resource.LOCAL_FOLDERS) == 0);
+    }
+  }
+
+  private static long amount(JsonNode offer, Resource resource) {
+    return offer.findPath(resource.key()).asLong(0);
+  }
+
   /** They are looked up once, also for a cluster whose nodes have different orders. */
   private RentalStore.VolumeKeys volumeKeys() throws IOException {
     if (volumeKeys == null) {
       try (VolumeKeyring keyring = VolumeCommand.keyring(options)) {
-        volumeKeys = keyring.forRental(given.volume(), say);
+        if (RentalStore.isDefaultVolume(given.volume()) && keyring.find(volume).isEmpty()) {
+          throw new ConsumerException(
+              "MISSING_OPTION",
+              "Only a service's default volume has a name with @. Choose another --volume.");
+        }
+        volumeKeys = keyring.forRental(volume, say);
       }
     }
     return volumeKeys;

@@ -40,8 +40,7 @@ record NewCluster(
       say.accept(ContainerOptions.describeLimits(job).replace("The machine", "Each node"));
       if (!plan.volume().isEmpty()) {
         VolumeChecks.requireNoService(options.orders(), plan.volume(), "");
-        new VolumeChecks(client, options.coordinator(), plan.volume(), say)
-            .before(job.limits().diskBytes());
+        new VolumeChecks(client, options.coordinator(), plan.volume(), say).before(job);
       }
       say.accept(
           ("Nothing on the nodes is verified, and each provider can log in to all of them, and read or spoil everything. Nodes that "

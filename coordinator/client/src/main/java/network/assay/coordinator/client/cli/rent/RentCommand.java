@@ -80,22 +80,26 @@ public final class RentCommand implements Callable<Integer> {
               client.store().publicKey(), Map.of(RentalTerms.ACCESS, RentalTerms.hash(token)));
       ContainerJob job = forms.getFirst().container().orElseThrow();
       say(ContainerOptions.describeLimits(job));
-      long diskBytes = job.limits().diskBytes();
       if (!volume.isEmpty()) {
         VolumeChecks.requireNoService(options.orders(), volume, "");
-        new VolumeChecks(client, options.coordinator(), volume, this::say).before(diskBytes);
+        new VolumeChecks(client, options.coordinator(), volume, this::say).before(job);
       }
-      RentalFile rental = client.order(forms, token, volume, this::say);
-      say(
-          "Ordered %s as %s (%s, disk: %s). Its computation is not verified, and its provider can read its data."
-              .formatted(
-                  rental.name(),
-                  rental.orderHash(),
-                  rental.unseen(),
-                  Resource.DISK.format(diskBytes)));
-      say("If this command is interrupted, run: assay rent resume " + rental.name());
+      RentalFile rental =
+          client.order(
+              forms, token, volume, RentalTerms.TRANCHE_S, this::say, sent -> announce(sent, job));
       return RentalCommands.start(spec, options, client, rental);
     }
+  }
+
+  private void announce(RentalFile rental, ContainerJob job) {
+    say(
+        "Ordered %s as %s (%s, disk: %s). Its computation is not verified, and its provider can read its data."
+            .formatted(
+                rental.name(),
+                rental.orderHash(),
+                rental.unseen(),
+                Resource.DISK.format(job.limits().diskBytes())));
+    say("If this command is interrupted, run: assay rent resume " + rental.name());
   }
 
   private void say(String sentence) {

@@ -122,7 +122,7 @@ public final class RentalCommands {
     if (status.state() != RentalState.RUNNING) {
       return line(status)
           + "\n"
-          + JobProgress.rentalNote(status.note())
+          + reason(status)
           + receipt(client, status).map(file -> "\nreceipt " + file).orElse("");
     }
     return """
@@ -140,6 +140,13 @@ public final class RentalCommands {
             status.volume().isEmpty()
                 ? "Its files go when it ends."
                 : "Only its volumes are kept.");
+  }
+
+  private static String reason(RentalClient.Status status) {
+    String note = JobProgress.rentalNote(status.note());
+    return note.isEmpty() && status.isOver() && status.reachableS() == 0
+        ? "Its time ran out before it started."
+        : note;
   }
 
   /** A path for a shell's command line. */
@@ -171,7 +178,7 @@ public final class RentalCommands {
             try {
               RentalClient.Status status = new RentalStart(client, rental).step();
               fields.add(fields(client, status));
-              lines.add(line(status) + "\n  " + JobProgress.rentalNote(status.note()));
+              lines.add(line(status) + "\n  " + reason(status));
             } catch (ConsumerException e) {
               // The others may still cost money, so they are listed all the same.
               spec.commandLine().getErr().println(rental.name() + ": " + e.getMessage());
@@ -358,6 +365,10 @@ public final class RentalCommands {
       PrintWriter err = spec.commandLine().getErr();
       try (RentalClient client = open(options)) {
         RentalFile rental = client.store().find(name);
+        LastChanges changes = new LastChanges(client, err::println);
+        if (!discards) {
+          changes.confirmStop(rental);
+        }
         client.stop(rental, discards);
         err.println("Billing has stopped. Waiting for the device to end the rental.");
         if (!discards && !rental.volume().isEmpty()) {
@@ -376,7 +387,7 @@ public final class RentalCommands {
                   .formatted(rental.orderHash()));
         }
         print(spec, options, client, status);
-        return 0;
+        return discards ? 0 : changes.report(status);
       }
     }
   }

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import network.assay.contracts.protocol.admission.Resource;
+import network.assay.contracts.protocol.ContainerJob;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.rental.internal.RentalClient;
 import network.assay.coordinator.client.rental.internal.RentalFile;
@@ -29,20 +29,19 @@ public record VolumeChecks(
     }
   }
 
-  public void before(long diskBytes) throws IOException {
+  public void before(ContainerJob job) throws IOException {
+    awaitFree();
+    client.volumeSizes().requireGranted(job);
+  }
+
+  /** Waits for a rental that still saves the volume, and refuses one that runs with it. */
+  public void awaitFree() throws IOException {
     for (RentalFile other : client.store().all()) {
       if (other.volume().equals(volume)
           && !Files.exists(client.store().receiptFile(other))
           && other.coordinator().equals(coordinator)) {
         awaitRelease(other);
       }
-    }
-    long freeBytes = client.volume(volume).freeBytes().orElse(Long.MAX_VALUE);
-    // A snapshot is stored before the one that it replaces is pruned.
-    if (diskBytes > freeBytes / 2) {
-      say.accept(
-          "Warning: the disk has %s, but only %d MiB of your storage quota are free. The volume is saved only while it changes by less than half of that. 'assay rent volume NAME --prune' frees older snapshots."
-              .formatted(Resource.DISK.format(diskBytes), freeBytes >> 20));
     }
   }
 

@@ -15,6 +15,7 @@ import network.assay.coordinator.client.cli.options.Output;
 import network.assay.coordinator.client.rental.internal.RentalStore;
 import network.assay.coordinator.client.rental.internal.VolumeClient;
 import network.assay.coordinator.client.rental.internal.VolumeKeyring;
+import network.assay.coordinator.client.spec.RunnableSpec;
 import network.assay.coordinator.client.wallet.internal.WalletIndex;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -48,9 +49,15 @@ final class VolumeCommand implements Callable<Integer> {
           "Delete all that the volume's last rental saved instead. Give its name or order hash.")
   private Optional<String> undone = Optional.empty();
 
+  @Option(
+      names = "--size",
+      paramLabel = "SIZE",
+      description = "Reserve space for this size instead, for the rental or service that has it.")
+  private Optional<String> size = Optional.empty();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
-    boolean changes = prunes || undone.isPresent();
+    boolean changes = prunes || undone.isPresent() || size.isPresent();
     if (name.isEmpty() && changes) {
       throw new CommandLine.ParameterException(spec.commandLine(), "Give the volume's NAME.");
     }
@@ -123,12 +130,14 @@ final class VolumeCommand implements Callable<Integer> {
     if (prunes) {
       volume.prune(spec.commandLine().getErr()::println);
     }
+    size.map(RunnableSpec::size).ifPresent(volume::resize);
     long freeBytes = volume.freeBytes().orElse(0);
     Output.print(
         spec,
         options.json(),
         Map.of("freeBytes", freeBytes),
-        "%d MiB of your storage quota are free.".formatted(freeBytes >> 20));
+        size.map(given -> "Space is reserved for a volume of " + given + ".")
+            .orElse("%d MiB of your storage quota are free.".formatted(freeBytes >> 20)));
   }
 
   private void printVariables(VolumeClient volume) {

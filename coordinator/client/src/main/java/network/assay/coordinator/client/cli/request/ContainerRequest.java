@@ -47,7 +47,7 @@ public record ContainerRequest(
     SortedMap<String, Path> files = Inputs.expand(named, isPrivate, say);
     Inputs.list(files, reader.isPresent(), say);
     Set<String> variables = new TreeSet<>(job.env().keySet());
-    variables.removeAll(Set.of(RentalTerms.ACCESS, RentalTerms.VOLUME));
+    variables.removeAll(Set.of(RentalTerms.ACCESS, RentalTerms.VOLUME, RentalTerms.VOLUME_SIZE));
     if (reader.isEmpty()) {
       setup.services().forEach(service -> variables.addAll(service.env().keySet()));
     }
@@ -69,6 +69,7 @@ public record ContainerRequest(
     ContainerJob needs = with(job, ContainerFeature.SECRETS, !secrets.isEmpty());
     needs = with(needs, ContainerFeature.WRITABLE_ROOT, hasSetup);
     needs = with(needs, ContainerFeature.SERVICE_OPTIONS, !setup.options().isEmpty());
+    needs = with(needs, ContainerFeature.LOCAL_FOLDERS, setup.hasLocalFolders());
     needs = with(needs, ContainerFeature.IMAGE_FORMATS, image.needsFormats());
     needs = with(needs, ContainerFeature.FILE_NAMES, FilePackage.needsFileNames(input.input()));
     JobRequest request = JobRequest.ofContainer(needs, input, price);

@@ -368,7 +368,7 @@ public final class RequestOptions {
         ImageChoice.of(
             images.getOrDefault(group.setup().name(), file.spec().path("image").asString()),
             this::say);
-    ServiceFiles services = ServiceFiles.of(group, Path.of(words.getFirst()), images, this::say);
+    ServiceFiles services = ServiceFiles.ofJob(group, Path.of(words.getFirst()), images, this::say);
     RunnableSpec spec =
         RunnableSpec.of(file.spec().deepCopy().put("image", image.reference()), this::content);
     boolean declares = !file.spec().path("outputs").isEmpty();

@@ -11,7 +11,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
@@ -27,9 +26,25 @@ import network.assay.coordinator.client.spec.internal.ServiceGroup;
  */
 public record ServiceFiles(ContainerSetup setup, Map<String, Path> inputs) {
 
+  /** Those of a job, which returns a missing or empty folder in its result. */
+  static ServiceFiles ofJob(
+      ServiceGroup group, Path file, Map<String, String> images, Consumer<String> say) {
+    ServiceFiles files = of(group, file, images, say);
+    group
+        .localPaths()
+        .forEach((name, relative) ->
+            say.accept(
+                files.inputs().containsKey(name)
+                    ? relative
+                        + " is sent, and is read-only in the job. For output, mount an empty folder."
+                    : "What the job writes to %s is in its result, as %s."
+                        .formatted(relative, name)));
+    return files;
+  }
+
   /**
    * Pins the images, and looks at the local paths. One that has files is sent and is read-only. One
-   * that is missing or empty comes back in the result.
+   * that is missing or empty starts empty and is writable.
    *
    * @param images replace those of the file, by the service's name
    */
@@ -37,23 +52,9 @@ public record ServiceFiles(ContainerSetup setup, Map<String, Path> inputs) {
       ServiceGroup group, Path file, Map<String, String> images, Consumer<String> say) {
     Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
     Map<String, Path> inputs = new LinkedHashMap<>();
-    group
-        .localPaths()
-        .forEach((name, relative) -> {
-          Path path = folder.resolve(relative);
-          if (hasFiles(path)) {
-            inputs.put(name, path);
-            say.accept(
-                "%s is sent, and is read-only in the job. For output, mount an empty folder."
-                    .formatted(relative));
-          } else {
-            say.accept(
-                "What the job writes to %s is in its result, as %s.".formatted(relative, name));
-          }
-        });
-    UnaryOperator<List<Mount>> placed =
-        mounts -> mounts.stream().map(mount -> placed(mount, inputs.keySet())).toList();
-    ContainerSetup given = group.setup();
+    group.localPaths().forEach((name, relative) -> inputs.put(name, folder.resolve(relative)));
+    inputs.values().removeIf(path -> !hasFiles(path));
+    ContainerSetup given = group.setup().withEachMount(mount -> placed(mount, inputs.keySet()));
     List<Service> services = new ArrayList<>();
     for (Service service : given.services()) {
       ImageChoice image = ImageChoice.of(images.getOrDefault(service.name(), service.image()), say);
@@ -62,9 +63,9 @@ public record ServiceFiles(ContainerSetup setup, Map<String, Path> inputs) {
             "NO_IMAGE",
             "Only the main service can have a private image, but not " + service.name() + ".");
       }
-      services.add(service.with(image.reference(), placed.apply(service.mounts())));
+      services.add(service.with(image.reference(), service.mounts()));
     }
-    return new ServiceFiles(given.with(placed.apply(given.mounts()), services), inputs);
+    return new ServiceFiles(given.with(given.mounts(), services), inputs);
   }
 
   /** Reads values of {@code --with-image}. One without a service's name is for the main service. */

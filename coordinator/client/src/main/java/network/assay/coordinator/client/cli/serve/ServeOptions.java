@@ -89,6 +89,11 @@ class ServeOptions {
           "How long a machine may fail its health check before it is replaced. Default: 1m.")
   private String unhealthyAfter = "1m";
 
+  @Option(
+      names = "--no-volume",
+      description = "Save nothing, although the file has volumes or writable local folders.")
+  private boolean noVolume;
+
   @Mixin private MachineOptions machine = new MachineOptions();
 
   /** A service has no end, so {@code --time} means something else than for a rental. */
@@ -132,6 +137,13 @@ class ServeOptions {
 
   boolean isPublic() {
     return isPublic;
+  }
+
+  boolean wantsNoVolume() {
+    if (noVolume && !machine.volume().isEmpty()) {
+      throw new ConsumerException("INVALID_SERVICE", "Give either --volume or --no-volume.");
+    }
+    return noVolume;
   }
 
   BigInteger budget() {

@@ -5,6 +5,7 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.admission.Resource;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
@@ -44,21 +45,30 @@ final class ServiceChange {
       throws IOException, InterruptedException {
     boolean isNew = replaces || !folder.exists();
     ServiceCommandLine line =
-        isNew ? given : given.over(folder.definition(), folder.target().arguments(), newToken);
+        isNew ? given : given.over(folder.definition(), folder.target().arguments());
     ServeOptions options = ServeOptions.parse(line.options());
     Definition settings = settings(line, options);
     session.requireNotRunningElsewhere();
     ServiceApi.View view = session.api.view();
     view.requireNotBlocked();
     Revision revision =
-        isNew || newToken || given.changesMachines()
+        isNew || given.changesMachines()
             ? build(line, options, newToken)
-            : folder.target();
+            : stored(options, newToken);
+    if (!revision.volume().isEmpty() && settings.replicas() > 1) {
+      throw new ConsumerException(
+          "INVALID_SERVICE",
+          "Only one machine can write the volume %s. Add --no-volume, or leave out --replicas."
+              .formatted(revision.volume()));
+    }
     if (runs && revision.runsSameAs(folder.target())) {
       revision = folder.target();
     } else {
       view.requireRoom();
       check(revision, settings);
+      if (runs) {
+        new UpdateChecks(session, folder.target(), revision).run(view);
+      }
       revision = revision.renewed();
       folder.save(revision);
       session.say(view.limits());
@@ -82,21 +92,52 @@ final class ServiceChange {
         line.settings());
   }
 
+  private Revision stored(ServeOptions options, boolean newToken) throws IOException {
+    return newToken ? folder.target().withToken(token(options, true)) : folder.target();
+  }
+
   private Revision build(ServiceCommandLine line, ServeOptions options, boolean newToken)
       throws IOException, InterruptedException {
     String token = token(options, newToken);
     MachineRequest machine =
         options.machine().request(session.options, line.target(), session::say);
+    if (!options.wantsNoVolume() && machine.volume().isEmpty()) {
+      machine.useVolume(defaultVolume(machine, options));
+    }
+    if (folder.exists() && folder.target().job().has(ContainerFeature.LOCAL_FOLDERS)) {
+      machine.requireLocalFolders();
+    }
     ServiceTerms terms = options.terms(folder.name(), token, machine.publishedPorts());
     List<JobRequest> forms = machine.forms(session.client.store().publicKey(), Map.of());
-    Revision revision =
-        Revision.of(token, options.machine().volume(), terms, forms, line.toArguments());
+    Revision revision = Revision.of(token, machine.volume(), terms, forms, line.toArguments());
     session.say(size(forms.getFirst().container().orElseThrow().limits()));
     if (revision.aheadS() < AHEAD_MIN_S) {
       throw new ConsumerException(
           "INVALID_SERVICE", "--time must be at least " + AHEAD_MIN_S + "s.");
     }
     return revision;
+  }
+
+  /**
+   * Empty for none. A running service keeps what it has, because a volume makes its moves slower.
+   */
+  private String defaultVolume(MachineRequest machine, ServeOptions options) throws IOException {
+    String name = RentalStore.defaultVolume(folder.name());
+    if (folder.exists() && folder.target().volume().equals(name)) {
+      return name;
+    }
+    if (runs || !machine.declaresLastingData()) {
+      return "";
+    }
+    if (options.replicas() > 1) {
+      session.say("Warning: replicas cannot share a volume, so this service gets none.");
+      return "";
+    }
+    if (!session.client.volumeSizes().hasRoomForAnother()) {
+      session.say("Warning: the coordinator has no room for a volume, so this service gets none.");
+      return "";
+    }
+    return name;
   }
 
   private static String size(ContainerJob.Limits limits) {
@@ -125,7 +166,11 @@ final class ServiceChange {
       VolumeChecks.requireNoService(session.options.orders(), revision.volume(), folder.name());
       try (RentalClient rentals = RentalCommands.open(session.options)) {
         new VolumeChecks(rentals, settings.coordinator(), revision.volume(), session::say)
-            .before(revision.diskBytes());
+            .awaitFree();
+      }
+      // UpdateChecks changes the size of a volume that is in use.
+      if (!runs || !revision.volume().equals(folder.target().volume())) {
+        session.client.volumeSizes().requireGranted(revision.job());
       }
     }
     BigInteger perSecond = price(revision, settings);

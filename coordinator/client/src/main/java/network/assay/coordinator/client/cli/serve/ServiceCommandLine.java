@@ -23,6 +23,8 @@ record ServiceCommandLine(Map<String, List<String>> options, MachineOptions.Targ
   private static final Set<String> OF_FILES =
       Set.of("--override", "--env-file", "--profile", "--with-image");
   private static final String IMAGE = "--image";
+  private static final String VOLUME = "--volume";
+  private static final String NO_VOLUME = "--no-volume";
 
   static ServiceCommandLine of(CommandSpec spec, ServeOptions options, List<String> words) {
     MachineOptions.Target target = options.machine().target(words, spec, List.of());
@@ -66,7 +68,7 @@ record ServiceCommandLine(Map<String, List<String>> options, MachineOptions.Targ
   }
 
   /** Takes everything that it does not say from the earlier command line. */
-  ServiceCommandLine over(Definition settings, Revision.Arguments earlier, boolean newToken) {
+  ServiceCommandLine over(Definition settings, Revision.Arguments earlier) {
     Map<String, List<String>> merged = new TreeMap<>(earlier.options());
     merged.putAll(settings.options());
     Optional<String> file = earlier.file();
@@ -83,10 +85,15 @@ record ServiceCommandLine(Map<String, List<String>> options, MachineOptions.Targ
           "INVALID_SERVICE", "This service has its command in " + file.get() + ".");
     }
     merged.keySet().removeAll(options.keySet());
+    if (options.containsKey(NO_VOLUME)) {
+      merged.keySet().removeAll(Set.of(VOLUME, "--volume-size"));
+    } else if (options.containsKey(VOLUME)) {
+      merged.remove(NO_VOLUME);
+    }
     boolean inheritsPaths =
         merged.keySet().stream().anyMatch(PATHS::contains)
             || (file.isPresent() && target.file().isEmpty());
-    if ((newToken || changesMachines()) && inheritsPaths) {
+    if (changesMachines() && inheritsPaths) {
       requireFolder(earlier.folder());
     }
     merged.putAll(options);

@@ -9,6 +9,7 @@ import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.InterruptNotice;
 import network.assay.coordinator.client.cli.options.Output;
+import network.assay.coordinator.client.cli.rent.LastChanges;
 import network.assay.coordinator.client.cli.rent.RemoteRentals;
 import network.assay.coordinator.client.cli.rent.RentalCommands;
 import network.assay.coordinator.client.rental.internal.RemoteRental;
@@ -174,29 +175,45 @@ final class ServiceCommands {
 
     private int stopWithFiles(RemoteRentals remote) throws IOException, InterruptedException {
       try (ServiceSession session = ServiceSession.open(spec, options, name)) {
-        session.folder.markStopped();
-        // The running command may be suspended, and billing must not wait for it.
-        for (RentalFile rental : openRentals(session)) {
-          session.client.stop(rental, discards);
+        LastChanges changes = new LastChanges(session.client, session::say);
+        List<RentalFile> running = new ArrayList<>();
+        for (Ledger.Entry entry : session.folder.ledger().running()) {
+          running.add(session.client.store().find(entry.name()));
         }
-        remote.endBilling(remote.toStop(name::equals, _ -> true));
-        remote.requireAllRead();
-        Ledger.Outcome _ = new ServiceWatch(session).await();
-        session.say(
-            "Billing has stopped. The rest of each escrow returns when its job closes on chain.");
+        if (!discards) {
+          running.forEach(changes::confirmStop);
+        }
+        stopBilling(session, remote);
+        int exitCode = 0;
         for (RentalFile rental : openRentals(session)) {
-          RentalClient.Status _ =
-              session.client.awaitWhile(
-                  rental,
-                  now ->
-                      waitsRefund
-                          ? !now.isOver()
-                          : now.state() == RentalState.STOPPING && !discards,
-                  RentalCommands.progress(note -> session.say(rental.name() + ": " + note)));
+          RentalClient.Status status = awaitEnd(session, rental);
+          exitCode |= discards || !running.contains(rental) ? 0 : changes.report(status);
         }
         session.print(session.report(false, false));
-        return 0;
+        return exitCode;
       }
+    }
+
+    private void stopBilling(ServiceSession session, RemoteRentals remote)
+        throws IOException, InterruptedException {
+      session.folder.markStopped();
+      // The running command may be suspended, and billing must not wait for it.
+      for (RentalFile rental : openRentals(session)) {
+        session.client.stop(rental, discards);
+      }
+      remote.endBilling(remote.toStop(name::equals, _ -> true));
+      remote.requireAllRead();
+      Ledger.Outcome _ = new ServiceWatch(session).await();
+      session.say(
+          "Billing has stopped. The rest of each escrow returns when its job closes on chain.");
+    }
+
+    private RentalClient.Status awaitEnd(ServiceSession session, RentalFile rental)
+        throws IOException {
+      return session.client.awaitWhile(
+          rental,
+          now -> waitsRefund ? !now.isOver() : now.state() == RentalState.STOPPING && !discards,
+          RentalCommands.progress(note -> session.say(rental.name() + ": " + note)));
     }
 
     private static List<RentalFile> openRentals(ServiceSession session) throws IOException {

@@ -32,7 +32,7 @@ record ServiceReport(ServiceStatus status, String token) {
         "%s  %s  %s  spent %s of %s%s"
             .formatted(
                 status.name(),
-                status.state(),
+                isDown() ? "DOWN" : status.state(),
                 status.isPublic() ? "public" : "private",
                 dollars(status.spent()),
                 dollars(status.budget()),
@@ -55,6 +55,12 @@ record ServiceReport(ServiceStatus status, String token) {
               + status.name());
     }
     return String.join("\n", lines);
+  }
+
+  /** The JSON output keeps the released state for this. */
+  private boolean isDown() {
+    return status.state() == ServiceStatus.State.DEGRADED
+        && status.machines().stream().noneMatch(ServiceStatus.Machine::healthy);
   }
 
   private List<String> access() {

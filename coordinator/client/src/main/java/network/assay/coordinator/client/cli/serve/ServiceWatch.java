@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -86,11 +87,23 @@ record ServiceWatch(ServiceSession session) {
       if (ledger.stageOf(session.folder.definition()) != Ledger.Stage.WORKING) {
         return ledger.outcome();
       }
-      Stream.of(
-              "The running assay serve carries this out. See assay serve list.",
-              ledger.outcome().problem())
+      Stream.concat(
+              Stream.of("The running assay serve carries this out.", ledger.outcome().problem()),
+              machineNotes().stream())
           .filter(said::add)
           .forEach(session::say);
+    }
+  }
+
+  /** What the other command's machines are doing. That command outlasts an outage, so this does. */
+  private List<String> machineNotes() throws IOException {
+    try {
+      return session.report(true, false).status().machines().stream()
+          .filter(machine -> machine.healthy() || !machine.note().isEmpty())
+          .map(machine -> machine.name() + ": " + (machine.healthy() ? "healthy" : machine.note()))
+          .toList();
+    } catch (ConsumerException e) {
+      return List.of(String.valueOf(e.getMessage()));
     }
   }
 

@@ -32,6 +32,9 @@ public final class ClusterKeeper {
   /** One failed start of a node may be its provider's fault. */
   private static final int STARTS_MAX = 2;
 
+  /** How often a rank is ordered again after orders that never opened, and so cost nothing. */
+  private static final int UNPAID_MAX = 3;
+
   private static final String EXITED = "Its command exited";
 
   private final ClusterFolder folder;
@@ -119,6 +122,10 @@ public final class ClusterKeeper {
     }
     RentalClient.Status status = seen.get().status();
     String note = JobProgress.rentalNote(status.note());
+    if (status.isOver() && status.endsAtS() == 0) {
+      loseUnpaid(roster, member, note);
+      return;
+    }
     if (status.isStopped()) {
       ended(roster, member, seen.get(), note);
       return;
@@ -208,6 +215,19 @@ public final class ClusterKeeper {
     return nodes.chainTimeS() >= seen.startedAtS() + seen.signedS() - RentalTerms.VOUCHER_S;
   }
 
+  private void loseUnpaid(Roster roster, Member member, String reason) throws IOException {
+    long earlier =
+        roster.ledger().in(Phase.UNCONFIRMED).stream()
+            .filter(each -> each.rank() == member.rank())
+            .count();
+    if (earlier >= UNPAID_MAX) {
+      lose(roster, member, reason);
+      return;
+    }
+    roster.save(member.in(Phase.UNCONFIRMED));
+    news.say("%s (%s) is ordered again. %s".formatted(member.node(), member.rental(), reason));
+  }
+
   private void lose(Roster roster, Member member, String reason) throws IOException {
     roster.save(member.in(Phase.LOST));
     String why = "%s (%s) is lost. %s".formatted(member.node(), member.rental(), reason);
@@ -244,7 +264,7 @@ public final class ClusterKeeper {
     } catch (ConsumerException e) {
       if (roster.ledger().lost().size() > lostBefore) {
         // Another consumer may have taken the reserved device first.
-        lose(roster, roster.ledger().lost().getLast(), "Its order was refused. " + e.getMessage());
+        loseUnpaid(roster, roster.ledger().lost().getLast(), "The chosen machine was just taken.");
       } else if (roster.ledger().members().isEmpty()
           || RentalClient.isTemporary(e)
           || e.reason().equals("INTERRUPTED")) {

@@ -34,7 +34,10 @@ public record Member(
     FAILED,
     /** It has ended or failed, and its rank needs another rental. */
     LOST,
-    /** Its order got no clear answer. It is replaced, but its provider is not at fault. */
+    /**
+     * Its order never opened, or got no clear answer. It is replaced, and its provider is not
+     * blamed.
+     */
     UNCONFIRMED
   }
 

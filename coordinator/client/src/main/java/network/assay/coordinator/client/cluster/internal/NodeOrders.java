@@ -191,7 +191,8 @@ final class NodeOrders {
       ClusterLedger before, Member member, ConsumerException refusal) {
     Member unpaid = member.costing(BigInteger.ZERO, true);
     return switch (refusal.reason()) {
-      case "NO_OFFER", "UNKNOWN_INPUT_KEY" -> before.with(unpaid.in(Member.Phase.LOST));
+      case "NO_OFFER", "UNKNOWN_INPUT_KEY", "QUOTA_EXCEEDED" ->
+          before.with(unpaid.in(Member.Phase.LOST));
       case "BALANCE_TOO_SMALL", "NEW_JOBS_PAUSED", "COORDINATOR_OUT_OF_GAS", "TOO_BUSY" -> before;
       default -> before.with(unpaid.in(Member.Phase.UNCONFIRMED));
     };

@@ -110,7 +110,7 @@ public record MachineTemplate(List<Form> forms, byte[] input, List<LargeFile> la
     return new OwnerWish(given.only().isZero() ? more.only() : given.only(), excluded);
   }
 
-  private static ContainerJob changed(ContainerJob job, Map<String, String> env, long seconds) {
+  static ContainerJob changed(ContainerJob job, Map<String, String> env, long seconds) {
     ContainerJob.Limits size = job.limits();
     return new ContainerJob(
         job.image(),

@@ -120,6 +120,11 @@ public final class RentalClient implements AutoCloseable {
     public boolean isStopped() {
       return state.isStopped();
     }
+
+    /** Whether its device has reported that the last snapshot failed. */
+    public boolean hasLostChanges() {
+      return note.contains(RentalTerms.CANNOT_SAVE) || note.contains(RentalTerms.NOT_SAVED);
+    }
   }
 
   /** What a consumer keeps of a rental that has ended. The chain's events prove the amounts. */
@@ -143,6 +148,10 @@ public final class RentalClient implements AutoCloseable {
     return new VolumeClient(coordinator, api, payments.signer().address(), store.volume(name));
   }
 
+  public VolumeSizes volumeSizes() {
+    return new VolumeSizes(api, payments.signer().address());
+  }
+
   Address provider(RentalFile rental) {
     return Address.fromHex(view(rental).path("provider").asString(""));
   }
@@ -150,6 +159,15 @@ public final class RentalClient implements AutoCloseable {
   /** The coordinator's record of a rental that is open on chain. */
   public JsonNode view(RentalFile rental) {
     return api.get(rental.route());
+  }
+
+  /** Why the last snapshot of a running rental may fail; empty if nothing points to that. */
+  public Optional<String> snapshotRisk(RentalFile rental) {
+    try {
+      return RentalReport.snapshotRisk(view(rental));
+    } catch (ConsumerException _) {
+      return Optional.empty(); // It has not started, and a stop must not depend on this.
+    }
   }
 
   /** The tokens in the wallet, as the coordinator reports them. */
@@ -175,20 +193,19 @@ public final class RentalClient implements AutoCloseable {
    *
    * @param forms each with the highest price of a second as its price
    * @param volume empty for none
+   * @param escrowS the most time in its first escrow
+   * @param onSent is told of each order, also of one that is then lost and ordered again
    */
-  public RentalFile order(List<JobRequest> forms, String token, String volume, Consumer<String> say)
-      throws IOException {
-    return order(forms, token, volume, RentalTerms.TRANCHE_S, say);
-  }
-
-  /** The same with at most this much time in its first escrow. */
   public RentalFile order(
-      List<JobRequest> forms, String token, String volume, long escrowS, Consumer<String> say)
+      List<JobRequest> forms,
+      String token,
+      String volume,
+      long escrowS,
+      Consumer<String> say,
+      Consumer<RentalFile> onSent)
       throws IOException {
-    client.sendFiles(forms.getFirst());
-    Reservation reserved = reserve(forms, token, volume, escrowS, say);
-    send(reserved);
-    return reserved.rental();
+    return new RentalOrdering(this, say)
+        .order(forms, some -> reserve(some, token, volume, escrowS, say), onSent);
   }
 
   /** A signed order that has not left this machine. Its device is reserved for a minute. */
@@ -202,7 +219,8 @@ public final class RentalClient implements AutoCloseable {
   /** The first half of {@link #order}, which costs nothing. The files must have been sent. */
   public Reservation reserve(
       List<JobRequest> forms, String token, String volume, long escrowS, Consumer<String> say) {
-    ConsumerClient.Quote quote = quote(forms, Math.min(escrowS, RentalTerms.TRANCHE_S));
+    List<JobRequest> sized = volume.isEmpty() ? forms : volumeSizes().reserving(forms, say);
+    ConsumerClient.Quote quote = quote(sized, Math.min(escrowS, RentalTerms.TRANCHE_S));
     ContainerJob job = quote.request().container().orElseThrow();
     if (job.gpus() > 0 && !quote.request().hardware().confirmed()) {
       say.accept(

@@ -49,6 +49,9 @@ record RentalReport(RentalFile rental, JobStatus job, JsonNode view, Optional<St
     if (state() == RentalState.STOPPING && !is("gone")) {
       return "EXECUTING Its programs are ending.";
     }
+    if (job.state().equals("UNPLACED")) {
+      return "UNPLACED No provider took the order, and nothing was paid.";
+    }
     if (waitsForRoom()) {
       return "EXECUTING " + RentalTerms.WAITING;
     }
@@ -80,10 +83,29 @@ record RentalReport(RentalFile rental, JobStatus job, JsonNode view, Optional<St
       warnings.add(
           "It ends early, at %s: %s".formatted(Instant.ofEpochSecond(endsAtS()), shortfall()));
     }
+    outgrown(view).ifPresent(warnings::add);
     if (!text("note").isEmpty() && !waitsForRoom()) {
       warnings.add(text("note"));
     }
     return warnings;
+  }
+
+  /** Why the last snapshot of a rental that still runs may fail. */
+  static Optional<String> snapshotRisk(JsonNode view) {
+    if (view.path("stopped").asBoolean(false) || view.path("gone").asBoolean(false)) {
+      return Optional.empty();
+    }
+    String note = PrintableText.of(view.path("note").asString(""), " ");
+    return Optional.of(note)
+        .filter(text -> text.contains(RentalTerms.CANNOT_SAVE))
+        .or(() -> outgrown(view));
+  }
+
+  private static Optional<String> outgrown(JsonNode view) {
+    long bytes = view.path("volumeBytes").asLong(0);
+    long sizeBytes = view.path("volumeSizeBytes").asLong(0);
+    return Optional.of(RentalTerms.outgrown(bytes, sizeBytes))
+        .filter(_ -> view.hasNonNull("volumeSizeBytes") && bytes > sizeBytes);
   }
 
   /** An agent of release 0.4.0 mentions only a failure, in its note. */

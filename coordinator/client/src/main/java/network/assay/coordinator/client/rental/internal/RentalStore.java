@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -23,6 +26,10 @@ import network.assay.coordinator.client.CoordinatorApi;
 /** The folder with a consumer's rentals, SSH key and volume keys. Only its owner can read it. */
 public final class RentalStore {
   private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,62}";
+
+  /** Marks the volume that a service gets by default. A name that a user chooses has no @. */
+  private static final String OF_SERVICE = "@service";
+
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final Path folder;
@@ -61,8 +68,17 @@ public final class RentalStore {
     return "rentals/" + checked(name) + ".rental";
   }
 
+  public static String defaultVolume(String service) {
+    return service + OF_SERVICE;
+  }
+
+  public static boolean isDefaultVolume(String name) {
+    return name.contains(OF_SERVICE);
+  }
+
   public Path volumeFile(String name) {
-    return folder.resolve(checked(name) + ".volume");
+    String _ = checked(name.replace(OF_SERVICE, ""));
+    return folder.resolve(name + ".volume");
   }
 
   /** The volume's keys, which are created at its first use. */
@@ -78,16 +94,28 @@ public final class RentalStore {
   /** The public half of the key with which ssh logs in, which is created at its first use. */
   public String publicKey() throws IOException, InterruptedException {
     Path key = folder.resolve("id_ed25519");
-    if (!Files.exists(key)) {
-      List<String> words =
-          List.of("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "", "-f", key.toString());
-      try {
-        int _ = new ProcessBuilder(words).inheritIO().start().waitFor();
-      } catch (IOException e) {
-        throw new ConsumerException("CANNOT_STORE", "Install OpenSSH: ssh-keygen is missing.", e);
+    // Two first commands may start at once.
+    synchronized (RentalStore.class) {
+      Path lock = folder.resolve("key.lock");
+      try (FileChannel file =
+              FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+          FileLock _ = file.lock()) {
+        if (!Files.exists(key)) {
+          generate(key);
+        }
       }
     }
     return Files.readString(folder.resolve("id_ed25519.pub")).strip();
+  }
+
+  private static void generate(Path key) throws InterruptedException {
+    List<String> words =
+        List.of("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "", "-f", key.toString());
+    try {
+      int _ = new ProcessBuilder(words).inheritIO().start().waitFor();
+    } catch (IOException e) {
+      throw new ConsumerException("CANNOT_STORE", "Install OpenSSH: ssh-keygen is missing.", e);
+    }
   }
 
   /** The file of the key whose public half is {@link #publicKey}. */

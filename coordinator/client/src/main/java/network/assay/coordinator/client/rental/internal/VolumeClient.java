@@ -56,6 +56,11 @@ public record VolumeClient(
     }
   }
 
+  /** Changes the size that is reserved for the rental that has the volume. */
+  public void resize(long sizeBytes) {
+    JsonNode _ = post("resize/" + sizeBytes);
+  }
+
   /** Returns the volume to its state before this rental. */
   public void undo(Bytes32 orderHash) {
     JsonNode _ = post("undo/" + orderHash.hex());

@@ -167,7 +167,8 @@ final class RentedReplicas implements Machines {
     String access = RentalStore.newToken();
     BigInteger offeredMax = RentalTerms.offeredMax(order.priceMax(), revision.isInterruptible());
     List<JobRequest> forms = revision.requests(offeredMax, order.seconds(), order.owners(), access);
-    RentalFile rental = client.order(forms, access, revision.volume(), order.escrowS(), say);
+    RentalFile rental =
+        client.order(forms, access, revision.volume(), order.escrowS(), say, _ -> {});
     return new Ordered(rental.name(), ownerOf(rental.device()), rental.paidPerSecond());
   }
 

@@ -1,5 +1,7 @@
 package network.assay.coordinator.client.service.internal;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Optional;
 
 /** Follows one rental over time, and judges it. No I/O and no clock. */
@@ -16,6 +18,10 @@ final class Replica {
   /** A machine that is unhealthy for more than a fifth of the time is replaced in the end. */
   private static final int RECOVERY_DIVISOR = 4;
 
+  /** This many outages in an hour are forgotten once they end, such as an agent's restarts. */
+  private static final int FORGIVEN_MAX = 3;
+
+  private static final long FORGIVEN_FOR_MS = 3_600_000;
   private static final long LEAD_MIN_S = 300;
   private static final long SNAPSHOT_MIN_S = 600;
 
@@ -43,6 +49,7 @@ final class Replica {
   private long silentMs;
   private long unhealthyMs;
   private long savingMs;
+  private final Deque<Long> recoveriesMs = new ArrayDeque<>();
   private Optional<Departure> departure = Optional.empty();
 
   Replica(String name, Machines.Observation first, long nowMs) {
@@ -57,6 +64,10 @@ final class Replica {
 
   void take(Machines.Observation next, boolean wasHealthy, long nowMs) {
     long stepMs = Math.clamp(nowMs - seenAtMs, 0, STEP_MAX_MS);
+    boolean hasRecovered = wasHealthy && !seen.healthy() && next.healthy();
+    if (hasRecovered && forgives(nowMs)) {
+      unhealthyMs = 0;
+    }
     seen = next;
     seenAtMs = nowMs;
     silentMs = next.answers() ? 0 : silentMs + stepMs;
@@ -69,6 +80,12 @@ final class Replica {
     } else {
       unhealthyMs += stepMs;
     }
+  }
+
+  private boolean forgives(long nowMs) {
+    recoveriesMs.removeIf(atMs -> nowMs - atMs > FORGIVEN_FOR_MS);
+    recoveriesMs.add(nowMs);
+    return recoveriesMs.size() <= FORGIVEN_MAX;
   }
 
   /** Why it must be stopped now, without waiting for a successor. */

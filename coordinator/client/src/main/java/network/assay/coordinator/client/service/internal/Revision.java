@@ -7,8 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.OwnerWish;
@@ -79,6 +81,11 @@ public record Revision(
     return new Revision(newId(), token, volume, terms, forms, input, large, arguments);
   }
 
+  /** The same with another token. It needs none of the owner's files. */
+  public Revision withToken(String other) {
+    return new Revision(id, other, volume, terms.withToken(other), forms, input, large, arguments);
+  }
+
   Revision withLarge(List<LargeFile> copies) {
     return new Revision(id, token, volume, terms, forms, input, copies, arguments);
   }
@@ -97,8 +104,9 @@ public record Revision(
     return forms.getFirst().job().limits().timeS();
   }
 
-  public long diskBytes() {
-    return forms.getFirst().job().limits().diskBytes();
+  /** The preferred form's container. */
+  public ContainerJob job() {
+    return forms.getFirst().job();
   }
 
   boolean isInterruptible() {
@@ -112,6 +120,20 @@ public record Revision(
     return terms.equals(other.terms)
         && forms.equals(other.forms)
         && contents().equals(other.contents());
+  }
+
+  /** Whether both have the same images, commands, variables and files, on machines of any size. */
+  public boolean hasProgramOf(Revision other) {
+    return job().image().equals(other.job().image())
+        && job().argv().equals(other.job().argv())
+        && variables().equals(other.variables())
+        && contents().equals(other.contents());
+  }
+
+  private Map<String, String> variables() {
+    Map<String, String> env = new HashMap<>(job().env());
+    env.remove(RentalTerms.VOLUME_SIZE);
+    return env;
   }
 
   private Map<String, Bytes32> contents() {

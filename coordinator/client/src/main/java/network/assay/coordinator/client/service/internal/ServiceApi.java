@@ -1,10 +1,13 @@
 package network.assay.coordinator.client.service.internal;
 
+import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
+import network.assay.coordinator.client.backup.internal.WalletCipher;
+import network.assay.coordinator.client.rental.internal.RentalFile;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
@@ -91,6 +94,26 @@ public record ServiceApi(CoordinatorApi api, Address wallet, String name) {
           BLOCKED, "The coordinator's operator has blocked " + domain + ".");
     }
     return proof;
+  }
+
+  /** Why a running machine fails this health path. Empty if it passes, or cannot be asked. */
+  public Optional<String> healthFailure(RentalFile rental, String path) {
+    try {
+      JsonNode result =
+          api.post(
+              "/v1/rentals/" + rental.orderHash() + "/health",
+              CoordinatorApi.JSON
+                  .createObjectNode()
+                  .put("token", rental.token())
+                  .put("path", path));
+      return Optional.of(printable(result.path("detail")))
+          .filter(_ -> !result.path("passed").asBoolean(false));
+    } catch (ConsumerException e) {
+      if (e.reason().equals("NOT_RUNNING") || WalletCipher.isUnsupported(e.reason())) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   private String route() {

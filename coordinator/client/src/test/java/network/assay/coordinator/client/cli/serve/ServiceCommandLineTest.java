@@ -42,7 +42,7 @@ class ServiceCommandLineTest {
     var first =
         line("--image=a --public --volume=v --env=A=1,2 --env=B=@x --gpu=h100,a100 --max=1/h", "");
 
-    var merged = line("--image=b", "").over(SETTINGS, first.toArguments(), false);
+    var merged = line("--image=b", "").over(SETTINGS, first.toArguments());
 
     assertThat(merged.options())
         .containsEntry("--image", List.of("b"))
@@ -51,7 +51,7 @@ class ServiceCommandLineTest {
         .containsEntry("--budget", List.of("10"));
     assertThat(ServeOptions.parse(merged.options()).isPublic()).isTrue();
     assertThat(ServeOptions.parse(merged.options()).machine().volume()).isEqualTo("v");
-    var closed = line("--public=false", "").over(SETTINGS, merged.toArguments(), false);
+    var closed = line("--public=false", "").over(SETTINGS, merged.toArguments());
     assertThat(ServeOptions.parse(closed.options()).isPublic()).isFalse();
   }
 
@@ -60,11 +60,10 @@ class ServiceCommandLineTest {
     var earlier =
         new Revision.Arguments("/elsewhere", Map.of(), Optional.of("compose.yaml"), List.of());
 
-    assertThat(line("--budget=20 --replicas=2", "").over(SETTINGS, earlier, false).settings())
-        .hasSize(2);
-    assertThat(line("--cpu=2", "other.yaml").over(SETTINGS, earlier, false).target().file())
+    assertThat(line("--budget=20 --replicas=2", "").over(SETTINGS, earlier).settings()).hasSize(2);
+    assertThat(line("--cpu=2", "other.yaml").over(SETTINGS, earlier).target().file())
         .contains("other.yaml");
-    assertThatThrownBy(() -> line("--cpu=2", "").over(SETTINGS, earlier, false))
+    assertThatThrownBy(() -> line("--cpu=2", "").over(SETTINGS, earlier))
         .hasMessageContaining("/elsewhere");
   }
 
@@ -75,6 +74,17 @@ class ServiceCommandLineTest {
     line("--image=b --volume=w --budget=1", "").requireAllOf(SETTINGS, earlier);
     assertThatThrownBy(() -> line("--image=b --budget=1", "").requireAllOf(SETTINGS, earlier))
         .hasMessageContaining("also has --volume");
+  }
+
+  @Test
+  void aVolumeAndNoVolumeReplaceEachOther() {
+    var with = line("--image=a --volume=v --volume-size=1Gi", "").toArguments();
+    var without = line("--no-volume", "").over(SETTINGS, with);
+
+    assertThat(ServeOptions.parse(without.options()).wantsNoVolume()).isTrue();
+    assertThat(without.options()).doesNotContainKey("--volume-size");
+    assertThat(line("--volume=w", "").over(SETTINGS, without.toArguments()).options())
+        .doesNotContainKey("--no-volume");
   }
 
   @Test

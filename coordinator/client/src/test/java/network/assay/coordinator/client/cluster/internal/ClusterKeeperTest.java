@@ -176,10 +176,10 @@ class ClusterKeeperTest {
 
   @Test
   void anOrderThatLosesItsReservedDeviceIsRepeated() throws IOException {
-    market.refusedOrders = 1;
+    market.refusedOrders = 3;
     order(3, Program.NONE, true, 3 * NODE_HOUR);
 
-    assertThat(run(60)).isEqualTo(Stage.RUNNING);
+    assertThat(run(120)).isEqualTo(Stage.RUNNING);
     assertThat(market.running()).hasSize(3);
   }
 

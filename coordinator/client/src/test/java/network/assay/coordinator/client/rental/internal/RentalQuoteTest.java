@@ -72,7 +72,7 @@ class RentalQuoteTest {
       coordinator.ignoresPriceMax = true;
       coordinator.offer(DEVICE, price);
 
-      assertThatThrownBy(() -> client.order(List.of(FORM), "token", "", _ -> {}))
+      assertThatThrownBy(() -> client.order(List.of(FORM), "token", "", 3_600, _ -> {}, _ -> {}))
           .hasMessageContaining(message)
           .isInstanceOfSatisfying(
               ConsumerException.class, e -> assertThat(e.reason()).isEqualTo("QUOTE_DIFFERS"));

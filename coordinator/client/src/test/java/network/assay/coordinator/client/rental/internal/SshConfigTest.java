@@ -9,8 +9,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +93,18 @@ class SshConfigTest {
 
     assertThat(folder.resolve("java-arguments")).content().contains(SshPipe.class.getName());
     assertThatTheProxyCommandReachesTheCoordinator();
+  }
+
+  @Test
+  void firstCommandsThatStartTogetherShareOneKey() throws Exception {
+    try (ExecutorService commands = Executors.newFixedThreadPool(4)) {
+      Set<String> keys = new HashSet<>();
+      for (Future<String> key :
+          commands.<String>invokeAll(Collections.nCopies(4, store::publicKey))) {
+        keys.add(key.get());
+      }
+      assertThat(keys).containsExactly(store.publicKey());
+    }
   }
 
   private void assertThatTheProxyCommandReachesTheCoordinator() throws Exception {

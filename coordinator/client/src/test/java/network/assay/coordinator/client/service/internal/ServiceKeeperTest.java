@@ -152,6 +152,21 @@ class ServiceKeeperTest {
   }
 
   @Test
+  void aMachineThatHasRecoveredIsNotReplaced() throws IOException {
+    market.providers.subList(1, 3).clear();
+    start("data");
+    for (int restart = 0; restart < 2; restart++) {
+      market.providers.getFirst().dead = true;
+      run(90);
+      market.providers.getFirst().dead = false;
+      run(30);
+    }
+
+    assertThat(run(600)).isZero();
+    assertThat(market.rentals).hasSize(1);
+  }
+
+  @Test
   void anAnnouncedEndAndAnUpdateStartTheSuccessorFirst() throws IOException {
     start("");
     market.providers.getFirst().draining = true;

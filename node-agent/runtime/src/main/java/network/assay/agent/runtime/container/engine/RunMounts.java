@@ -21,10 +21,14 @@ import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
+import network.assay.contracts.protocol.internal.ServiceOptions;
 
 /** The volumes and the files in {@code /etc} of a run with a writable root or an open network. */
 public final class RunMounts {
   private static final String HOSTNAME = "assay";
+
+  /** Owns the local files of a Compose project on most Linux desktops, so images expect it. */
+  private static final int DESKTOP_USER = 1000;
 
   /** The files in the run's {@code etc} folder, by their path in a container. */
   private static final List<String> FILES =
@@ -64,6 +68,12 @@ public final class RunMounts {
       if (mount.source() != ContainerSetup.Source.INPUT
           && !Files.exists(source, LinkOption.NOFOLLOW_LINKS)) {
         Disk.share(source, ContainerUser.OWNER);
+        if (mount.source() == ContainerSetup.Source.FOLDER
+            && !seed(folder, mount, userOf(mount, spec.options().setup()))) {
+          return Optional.of(
+              "the local files for %s do not fit the disk; raise --disk or --files"
+                  .formatted(mount.target()));
+        }
       }
       // A restored snapshot could hold a link to any of the host's files.
       if (Files.isSymbolicLink(source) || !Files.exists(source)) {
@@ -71,6 +81,37 @@ public final class RunMounts {
       }
     }
     return Optional.empty();
+  }
+
+  /** The numeric {@code user} of a service that has the mount, or else the usual one. */
+  private static int userOf(Mount mount, ContainerSetup setup) {
+    Stream<String> others =
+        setup.services().stream()
+            .filter(each -> each.mounts().contains(mount))
+            .map(ContainerSetup.Service::name);
+    return Stream.concat(
+            Stream.of(setup.name()).filter(_ -> setup.mounts().contains(mount)), others)
+        .map(name ->
+            setup.options().getOrDefault(name, ServiceOptions.NONE).user().split(":", -1)[0])
+        .filter(user -> user.matches("[1-9][0-9]{0,4}"))
+        .map(Integer::parseInt)
+        .findFirst()
+        .orElse(DESKTOP_USER);
+  }
+
+  /** Copies a local folder's files. MySQL, for example, ignores a file that anybody may change. */
+  private static boolean seed(RunFolder folder, Mount mount, int user) {
+    Path given = folder.inputs().resolve(mount.name());
+    try (Stream<Path> all = Files.isDirectory(given) ? Files.walk(given).skip(1) : Stream.empty()) {
+      for (Path each : all.toList()) {
+        Path copy = Files.copy(each, source(folder, mount).resolve(given.relativize(each)));
+        Disk.own(
+            copy, ContainerUser.OWNER + user, Files.isDirectory(copy) ? "rwxrwxrwx" : "rwxr-xr-x");
+      }
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   public static String hostname(ContainerSpec spec) {
@@ -104,7 +145,7 @@ public final class RunMounts {
   private static Path source(RunFolder folder, Mount mount) {
     Path parent =
         switch (mount.source()) {
-          case VOLUME -> folder.volumes();
+          case VOLUME, FOLDER -> folder.volumes();
           case INPUT -> folder.inputs();
           // A service can replace a folder below /assay/out with a link, but not this one.
           case OUTPUT -> folder.disk().resolve("results");

@@ -89,7 +89,8 @@ public record OptIns(
       features.add(ContainerFeature.WRITABLE_ROOT);
     }
     network.ifPresent(_ -> features.add(ContainerFeature.OPEN_NETWORK));
-    store.ifPresent(_ -> features.add(ContainerFeature.RENTAL));
+    store.ifPresent(
+        _ -> features.addAll(Set.of(ContainerFeature.RENTAL, ContainerFeature.LOCAL_FOLDERS)));
     if (store.isPresent() && interruptible) {
       features.add(ContainerFeature.INTERRUPTIBLE);
     }

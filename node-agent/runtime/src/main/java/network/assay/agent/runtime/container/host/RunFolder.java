@@ -106,6 +106,11 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("snapshots");
   }
 
+  /** The size of the volume's files. */
+  public Path volumeBytes() {
+    return path.resolve("volume-bytes");
+  }
+
   /** Exists from a rental's start until its volume's last snapshot. */
   public Path unsaved() {
     return path.resolve("unsaved");

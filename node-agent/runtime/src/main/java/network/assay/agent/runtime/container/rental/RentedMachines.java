@@ -48,6 +48,8 @@ public final class RentedMachines {
       PrintMotd no
       PrintLastLog no
       LoginGraceTime 30
+      # ssh first offers every key that the user's own configuration names and its agent holds.
+      MaxAuthTries 1000
       Subsystem sftp internal-sftp -d /workspace
       """
           .formatted(ACCESS);
@@ -241,6 +243,11 @@ public final class RentedMachines {
     public String snapshots() throws IOException {
       String restored = StateFiles.read(folder.restored()).orElse("");
       return (StateFiles.read(folder.snapshots()).orElse("") + " " + restored).strip();
+    }
+
+    @Override
+    public long volumeBytes() throws IOException {
+      return StateFiles.read(folder.volumeBytes()).map(Long::parseLong).orElse(0L);
     }
 
     @Override

@@ -23,6 +23,7 @@ import network.assay.agent.runtime.container.host.RunFolder;
 import network.assay.agent.runtime.container.podman.store.PodmanSetup;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.support.AtomicWriter;
 
 /** The volumes of rentals, from their restore to their last snapshot, and their stored inputs. */
@@ -66,8 +67,7 @@ public record RentalDisks(ContainerHome home, PodmanSetup setup, URI store)
       // An empty or damaged snapshot would hide the last good one.
       if (!Disk.remount(folder)) {
         Files.delete(folder.unsaved());
-        return Optional.of(
-            "The provider's host crashed. The volume has its last earlier snapshot.");
+        return Optional.of("The provider's host crashed. " + RentalTerms.NOT_SAVED);
       }
       Optional<String> failure =
           new Volume(new Restic(setup, store, folder, password, access, timeout)).snapshot(1);
@@ -76,7 +76,7 @@ public record RentalDisks(ContainerHome home, PodmanSetup setup, URI store)
       }
       return failure;
     } catch (SandboxException | IOException e) {
-      return Optional.of("The volume cannot be saved: the provider's disk failed.");
+      return Optional.of(RentalTerms.CANNOT_SAVE + "the provider's disk failed.");
     }
   }
 

@@ -104,7 +104,9 @@ public record Restic(
     long startNs = System.nanoTime();
     Commands.Answer answer = Commands.run(environment(), timeout.plus(SHORT), setup.command(words));
     if (!answer.ok() && System.nanoTime() - startNs >= timeout.toNanos()) {
-      return new Commands.Answer(1, "", "it took longer than " + timeout.toSeconds() + " s");
+      // Its own errors may say why, such as a full store that it has kept retrying.
+      String late = "it took longer than " + timeout.toSeconds() + " s\n";
+      return new Commands.Answer(1, "", late + answer.err());
     }
     if (NOT_STARTED.contains(answer.exitCode())) {
       throw new SandboxException(

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.container.host.Commands;
 import network.assay.agent.runtime.container.host.RunFolder;
@@ -20,8 +21,8 @@ final class Volume {
   /** restic's exit code for a snapshot from which files vanished while it ran. */
   private static final int INCOMPLETE = 3;
 
-  /** The store's answer to a file that does not fit. */
-  private static final String NO_ROOM = "409";
+  /** The store's answer to a file that does not fit. Up to release 0.5.0, it is 409. */
+  private static final Pattern NO_ROOM = Pattern.compile("\\((403|409)\\)");
 
   /** A snapshot of a running machine may hold a half-written file, so the one before it stays. */
   private static final int KEPT_WHILE_RUNNING = 2;
@@ -40,6 +41,7 @@ final class Volume {
   }
 
   private void repeat(Duration interval) {
+    Thread gauge = Thread.ofVirtual().name("volume-size").start(new VolumeGauge(folder)::repeat);
     try {
       long nextNs = System.nanoTime() + interval.toNanos();
       while (!Thread.interrupted()) {
@@ -49,6 +51,8 @@ final class Volume {
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
+    } finally {
+      gauge.interrupt();
     }
   }
 
@@ -77,7 +81,7 @@ final class Volume {
       return failure;
     } catch (SandboxException | IOException e) {
       LOG.warn("The volume of run {} was not saved: {}", folder.run(), e.getMessage());
-      return Optional.of("The volume cannot be saved: the provider's sandbox failed.");
+      return Optional.of(RentalTerms.CANNOT_SAVE + "the provider's sandbox failed.");
     }
   }
 
@@ -91,12 +95,13 @@ final class Volume {
     }
     return Optional.of(
         lacksRoom(answer)
-            ? "The volume cannot be saved: it exceeds the storage quota. See assay rent volume --prune."
-            : "The volume cannot be saved: " + restic.cause(answer));
+            ? RentalTerms.CANNOT_SAVE
+                + "it exceeds the storage quota. See assay rent volume --help."
+            : RentalTerms.CANNOT_SAVE + restic.cause(answer));
   }
 
   private static boolean lacksRoom(Commands.Answer answer) {
-    return answer.err().contains("(" + NO_ROOM + ")");
+    return NO_ROOM.matcher(answer.err()).find();
   }
 
   /** Removes the failed upload and all but one snapshot. Repacking would need room itself. */

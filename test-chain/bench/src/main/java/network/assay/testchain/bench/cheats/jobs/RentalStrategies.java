@@ -98,7 +98,7 @@ public final class RentalStrategies {
 
   /** The rent that would have paid for the free bytes. */
   private static double freeStorageS() {
-    long bytes = new VolumeRoom(STORE, new VolumeRoom.Usage(0, 0, 0, 0), 0).bytes();
+    long bytes = new VolumeRoom(STORE, new VolumeRoom.Usage(0, 0, 0, 0), 0, 0).bytes();
     return RentalTerms.VOUCHER_S * bytes / (MINUTE_DOLLARS * STORE.volumeBytesPerDollar());
   }
 
