@@ -270,6 +270,11 @@ final class ContainerMarket implements AutoCloseable {
   }
 
   void send(Function<String, TxIntent> call) throws Exception {
+    send("call", call);
+  }
+
+  /** A transaction is sent only once for each id. */
+  void send(String id, Function<String, TxIntent> call) throws Exception {
     var key = devnet.layout().key("sender");
     devnet.sendGasMoney(key.address());
     try (SqliteStore store = SqliteStore.open(folder.resolve("sender.db"));
@@ -281,7 +286,7 @@ final class ContainerMarket implements AutoCloseable {
                 SenderConfig.standard(),
                 AssayErrors.reasons())) {
       sender.start();
-      var _ = sender.submit(call.apply("call")).get().requireIncluded();
+      var _ = sender.submit(call.apply(id)).get().requireIncluded();
     }
   }
 

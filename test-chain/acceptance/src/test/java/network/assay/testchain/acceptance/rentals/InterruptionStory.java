@@ -55,6 +55,7 @@ record InterruptionStory(ContainerMarket market, String provider, String image) 
     assertThat(JsonMapper.shared().readTree(job).findValue("paidPerSecond").asString())
         .isEqualTo("50");
 
+    anUnpaidOrderEvictsNobody(cheap);
     var ordinary =
         CompletableFuture.supplyAsync(() -> rent("--max-price=0.36/h"), Thread::startVirtualThread);
 
@@ -70,6 +71,23 @@ record InterruptionStory(ContainerMarket market, String provider, String image) 
     assertThat(market.restic("spot", "dump latest /workspace/on-term")).isEqualTo("saved\n");
     halfWasPaid(market.receipt(cheap));
     thePagesCountIt(cheap.rented().path("device").asString());
+  }
+
+  private void anUnpaidOrderEvictsNobody(Machine cheap) {
+    Machine unpaid =
+        market.interruptedRent(
+            "--time=10m",
+            "--gpus=1",
+            "--cpu=1",
+            "--memory=256Mi",
+            "--disk=64Mi",
+            "--image=" + image);
+    soon().until(() -> market.status(unpaid).path("note").asString().contains("Waiting for"));
+    soon()
+        .during(Duration.ofSeconds(8))
+        .until(() -> market.status(cheap).path("warnings").isEmpty());
+    market.stop(unpaid);
+    soon().until(() -> offer().path("jobsLeft").asInt(0) == SLOTS);
   }
 
   private Path settings() {

@@ -2,6 +2,7 @@ package network.assay.testchain.acceptance.rentals;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 import static org.awaitility.Awaitility.await;
 
 import java.io.PrintWriter;
@@ -24,8 +25,11 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -35,6 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("integration")
 @Tag("deep")
 @Timeout(420)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RentalCasesTest {
   private static final Path TRAP = TestInputs.path("rentals/trap-term.sh");
   private static final ScriptedProvider PROVIDER = new ScriptedProvider();
@@ -68,7 +73,7 @@ class RentalCasesTest {
             new ContainerMarket.Provider("host", 1 << 20, PROVIDER::wrap));
     RoleSettings.set(
         market.devnet.layout().coordinatorConfig(),
-        Map.of("objects", Map.of("consumerBytesMax", QUOTA_BYTES)));
+        Map.of("objects", Map.of("consumerBytesMax", QUOTA_BYTES, "bytesMax", 3 * QUOTA_BYTES)));
     market.devnet.startRoles(true);
     market.awaitRentals(1);
     market.stop(rent()); // It waits for the agent's key, and loads the image.
@@ -84,6 +89,7 @@ class RentalCasesTest {
   @AfterEach
   void reset() {
     PROVIDER.opensNoTunnel = false;
+    PROVIDER.acceptsNothing = false;
     market.wallet = "consumer";
     market
         .assay("rent list --json")
@@ -141,6 +147,10 @@ class RentalCasesTest {
     String sixKeys =
         "cd $0; for n in 1 2 3 4 5 6; do ssh-keygen -q -t ed25519 -N '' -f k$n; ssh-add -q k$n; done; ssh -F \"$1\" $2 true";
     Shell.run("ssh-agent", "sh", "-c", sixKeys, data.toString(), machine.config(), machine.name());
+    String namedKeys =
+        "cd $0; ssh-add -q k?; { echo \"Include \\\"$1\\\"\"; echo 'Host *'; printf 'IdentityFile %s\\n' k?; } >config; ssh -F config $2 true";
+    Shell.run(
+        "ssh-agent", "sh", "-c", namedKeys, data.toString(), machine.config(), machine.name());
   }
 
   @Test
@@ -202,7 +212,7 @@ class RentalCasesTest {
     market.awaitState(machine, "RUNNING");
     assertThat(Shell.tryRun("ssh", "-F", machine.config(), machine.name(), "true").exitCode())
         .isNotZero();
-    assertThat(PROVIDER.addJunk(market, "data", 2 << 20)).isEqualTo(409);
+    assertThat(PROVIDER.addJunk(market, "data", 2 << 20)).isEqualTo(403);
     JsonNode before = market.status(machine);
     assertThat(before.path("warnings").toString()).contains("assay rent resume");
 
@@ -256,7 +266,7 @@ class RentalCasesTest {
     market.assay("rent volume old", "--undo", first.name()).succeeded();
 
     assertThat(third.get().notes())
-        .contains("Waiting until " + second.name(), "of your storage quota are free");
+        .contains("Waiting until " + second.name(), "only while your storage quota has room");
     assertThat(stopped.get()).contains("The volume is saved.");
     var next = ContainerMarket.machine(third.get().succeeded().json());
     assertThat(next.ssh("wc -c <f; rm f")).isEqualTo("14000000\n");
@@ -297,6 +307,104 @@ class RentalCasesTest {
     assertThat(market.restic("junk", "dump latest /workspace/f")).isEqualTo("good\n");
     assertThat(market.assay("rent volume junk", "--undo", third.name()).notes())
         .contains("none from before a prune");
+  }
+
+  @Test
+  void anOrderThatItsDeviceDoesNotTakeIsOrderedAgain() throws Exception {
+    PROVIDER.acceptsNothing = true;
+    Path log = folder.resolve("again.log");
+    Process command = market.spawn(log, "rent --max-price=1/h", terms());
+
+    soon().until(() -> Files.readString(log).contains("The provider did not take the order."));
+    PROVIDER.acceptsNothing = false;
+
+    assertThat(command.waitFor()).as(() -> contentOf(log.toFile())).isZero();
+    assertThat(log).content().contains("RUNNING").doesNotContain("OPEN refused", "INPUT_KEY");
+    assertThat(market.assay("rent list --json").json().findValuesAsString("state"))
+        .containsOnlyOnce("RUNNING");
+  }
+
+  @Test
+  void aSizeIsGrantedOrRefusedAndAnOutgrownVolumeIsNotLostSilently() {
+    BigInteger before = market.wealth();
+    assertThat(
+            market
+                .assay("rent --max-price=1/h", terms("--volume=big", "--volume-size=1Gi"))
+                .notes())
+        .contains("--volume-size of at most", "Nothing was paid.");
+    assertThat(market.wealth()).isGreaterThanOrEqualTo(before);
+
+    var machine = rent("--volume=big", "--volume-size=1Mi", "--time=2m");
+    machine.ssh("head -c 1500000 /dev/urandom >f");
+    soon()
+        .until(() ->
+            market.status(machine).path("warnings").toString().contains("reserved for 1 MiB"));
+    market.assay("rent volume big --size=2Mi").succeeded();
+    assertThat(market.status(machine).path("warnings")).isEmpty();
+    machine.ssh("head -c %d /dev/urandom >f".formatted(QUOTA_BYTES));
+    soon()
+        .until(() ->
+            market.status(machine).path("warnings").toString().contains("reserved for 2 MiB"));
+
+    var stopped = market.assay("rent stop", machine.name());
+    assertThat(stopped.notes()).contains("may lose its last changes", "are lost");
+    assertThat(stopped.exitCode()).isOne();
+  }
+
+  /** It runs last, because it leaves the store full. */
+  @Test
+  @Order(Integer.MAX_VALUE)
+  @Timeout(1_200)
+  void aCheckpointIsRewrittenThirtyTimesWhileOtherWalletsFillTheStore() throws Exception {
+    market.wallet = funded("trainer");
+    var first = rent("--volume=run", "--volume-size=4Mi", "--snapshot-every=10s", "--time=20m");
+    String checksum = "";
+    for (int round = 0; round < 30; round++) {
+      if (round < 4) {
+        fillStoreAs(funded("other-" + round));
+        market.wallet = "trainer";
+      }
+      checksum =
+          first.ssh(
+              "head -c 2097152 /dev/urandom >next; mv next checkpoint; sha256sum <checkpoint");
+      String wanted = checksum;
+      soon()
+          .ignoreExceptions()
+          .until(() ->
+              market
+                  .restic("run", "dump --no-lock latest /workspace/checkpoint | sha256sum")
+                  .equals(wanted));
+      assertThat(market.status(first).path("warnings")).isEmpty();
+    }
+    market.wallet = "other-0";
+    assertThat(
+            market
+                .assay("rent --max-price=1/h", terms("--volume=more", "--volume-size=1Mi"))
+                .notes())
+        .contains("at most 0MiB");
+    market.wallet = "trainer";
+    assertThat(market.stop(first)).contains("The volume is saved.");
+
+    var second = rent("--volume=run");
+    assertThat(second.ssh("sha256sum <checkpoint")).isEqualTo(checksum);
+    market.assay("rent stop --discard", second.name()).succeeded();
+  }
+
+  private static String funded(String wallet) throws Exception {
+    Address address = market.devnet.layout().key(wallet).address();
+    market.send(
+        wallet,
+        id -> market.devnet.contracts().money().faucet(id, address, BigInteger.valueOf(1_000_000)));
+    return wallet;
+  }
+
+  private static void fillStoreAs(String wallet) throws Exception {
+    market.wallet = wallet;
+    var machine = rent("--volume=" + wallet);
+    for (int bytes = 4 << 20; bytes >= 64 << 10; ) {
+      bytes /= PROVIDER.addJunk(market, "data", bytes) == 200 ? 1 : 2;
+    }
+    market.assay("rent stop --discard", machine.name()).succeeded();
   }
 
   @Test

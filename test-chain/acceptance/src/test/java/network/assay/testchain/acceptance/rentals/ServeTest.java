@@ -9,37 +9,21 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
-import network.assay.agent.app.AgentCommand;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.oracle.models.gguf.ByteModel;
 import network.assay.oracle.models.llama.LlamaInstallation;
-import network.assay.testchain.acceptance.Role;
-import network.assay.testchain.devnet.DevnetServices;
 import network.assay.testchain.fixtures.TestInputs;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Services behind stock Caddy, with certificates from pebble. The agents and the consumer's command
@@ -48,67 +32,12 @@ import tools.jackson.databind.node.ObjectNode;
 @Tag("integration")
 @Tag("deep")
 @Timeout(900)
-class ServeTest {
+class ServeTest extends ServiceNetwork {
   private static final Path SDL = TestInputs.path("consumer/sdl.yaml");
-  private static final List<String> HOSTS = List.of("first", "second");
-  private static final Deque<AutoCloseable> OPENED = new ArrayDeque<>();
-  private static final List<Role> AGENTS = new ArrayList<>();
 
   /** It notes each start in its volume, and serves that folder too. */
   private static final String LLAMA =
       "echo start >>/workspace/starts; exec $0 -m $1 --port 8080 --path /workspace -c 512 -b 16 -t 1 --chat-template chatml";
-
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  private static Path folder;
-
-  private static ContainerMarket market;
-  private static TestAuthority authority;
-
-  @BeforeAll
-  static void start() throws Exception {
-    assumeTrue(DevnetServices.unfit().isEmpty(), "SKIPPED: " + DevnetServices.unfit());
-    ObjectNode settings = DevnetServices.settings();
-    authority = closing(new TestAuthority(folder.resolve("pebble"), settings));
-    Path images = Files.createDirectories(folder.resolve("images"));
-    var providers =
-        HOSTS.stream()
-            .map(name -> new ContainerMarket.Provider(name, 100 << 20, ports -> ports))
-            .toArray(ContainerMarket.Provider[]::new);
-    market =
-        closing(new ContainerMarket(folder, images, images, UnaryOperator.identity(), providers));
-    DevnetServices.enable(market.devnet, settings);
-    market.devnet.startServices(true);
-    for (String host : HOSTS) {
-      Path config = market.devnet.layout().agentConfig(host);
-      AGENTS.add(closing(new Role(AgentCommand.class.getName(), "agent", config, Map.of())));
-    }
-  }
-
-  private static <T extends AutoCloseable> T closing(T resource) {
-    OPENED.push(resource);
-    return resource;
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    for (AutoCloseable resource : OPENED) {
-      resource.close();
-    }
-  }
-
-  @BeforeEach
-  void awaitProviders() {
-    market.wallet = "consumer";
-    await("two providers of services", 4)
-        .until(() ->
-            JsonMapper.shared()
-                    .readTree(market.get("/v1/network"))
-                    .findValuesAsString("httpService")
-                    .stream()
-                    .filter("1"::equals)
-                    .count()
-                >= HOSTS.size());
-  }
 
   @Test
   void aModelServerKeepsItsAddressAndItsVolumeWhenItsProviderIsKilled() throws Exception {
@@ -208,6 +137,28 @@ class ServeTest {
   }
 
   @Test
+  void aComposeFilesFoldersAndVolumesLast() throws Exception {
+    LastingDataStories.ofARental();
+    LastingDataStories.ofAService();
+  }
+
+  @Test
+  void postgresKeepsEveryCommittedRowThroughAnUpdateAndAPlannedMove() throws Exception {
+    LastingDataStories.ofPostgres();
+  }
+
+  @Test
+  void nginxWorksInABrowserAndSurvivesAMistypedUpdate() throws Exception {
+    WebAppStories.ofNginx();
+  }
+
+  @Test
+  @Timeout(1_500)
+  void gradioWorksInABrowserWithTwoReplicas() throws Exception {
+    WebAppStories.ofGradio();
+  }
+
+  @Test
   void aCrashingProgramSpendsItsBudgetFromAWalletWithOneEscrowMoreAndNoEth() throws Exception {
     long minute = 60 * ContainerMarket.PER_SECOND.longValue();
     long budget = 6 * minute;
@@ -236,23 +187,6 @@ class ServeTest {
     assertThat(spent).isBetween(budget - 2 * minute, budget);
     await("all change, with no command running", 3)
         .untilAsserted(() -> assertThat(money.tokenBalance(wallet)).isEqualTo(funds - spent));
-  }
-
-  private static String pythonLibrary() {
-    return Shell.run("/usr/bin/python3", "-c", "import sysconfig as s; print(s.get_path('stdlib'))")
-        .strip();
-  }
-
-  private static JsonNode listed(String name) {
-    return market
-        .assay("serve list --json")
-        .succeeded()
-        .json()
-        .path("services")
-        .valueStream()
-        .filter(service -> service.path("name").asString().equals(name))
-        .findFirst()
-        .orElseThrow();
   }
 
   private static void assertCarriesEveryKindOfTraffic(String address, String token)
@@ -330,70 +264,6 @@ class ServeTest {
     assertThat(market.assay("serve", name).succeeded().notes()).contains("The service has ended");
   }
 
-  private static String image(String name, String command, String... paths) {
-    String script = Path.of("../../docs/examples/image.sh").toAbsolutePath().toString();
-    Stream<String> fixed =
-        Stream.of(
-            "env",
-            "IMAGE_CMD=" + command,
-            script,
-            folder.resolve("images").resolve(name).toString());
-    return Shell.run(Stream.concat(fixed, Stream.of(paths)).toArray(String[]::new)).strip();
-  }
-
-  /** An agent that has just started publishes its offer a moment before its key. */
-  private static JsonNode serve(String name, String... words) {
-    String command =
-        "serve "
-            + name
-            + " --json --exit-when-ready --max-price=0.50/h --budget=5 --start-timeout=2m";
-    var ran =
-        await("an offer", 6)
-            .until(() -> market.assay(command, words), each -> !each.out().contains("NO_OFFER"));
-    System.out.println(ran.notes());
-    assertThat(ran.exitCode())
-        .as(() -> ran.out() + market.assay("serve logs", name).out())
-        .isZero();
-    return ran.json();
-  }
-
-  /** Starts the command as systemd's unit does, and waits until it has taken over. */
-  private static Process keep(String name) throws IOException {
-    Path log = folder.resolve(name + ".log");
-    Process keeper = market.spawn(log, "serve", name);
-    OPENED.push(keeper::destroyForcibly);
-    await("the command", 2)
-        .until(() -> Files.readString(log).contains("Keep this command running"));
-    return keeper;
-  }
-
-  /** A power cut. Returns the provider's number. */
-  private static int kill(String provider) throws Exception {
-    int number =
-        HOSTS.stream()
-            .map(host -> market.devnet.providerAddress(host).hex())
-            .toList()
-            .indexOf(provider);
-    AGENTS.get(number).kill();
-    market.removeContainers(number);
-    return number;
-  }
-
-  private static Shell.Ran curl(String... words) {
-    Stream<String> fixed =
-        Stream.of(
-            "curl",
-            "-sS",
-            "-m60",
-            "--noproxy",
-            "*",
-            "--connect-to",
-            "::127.0.0.1:",
-            "--cacert",
-            authority.root());
-    return Shell.tryRun(Stream.concat(fixed, Stream.of(words)).toArray(String[]::new));
-  }
-
   private static JsonNode client(String kind, String address, String token) {
     return JsonMapper.shared()
         .readTree(
@@ -405,12 +275,5 @@ class ServeTest {
                 kind,
                 address,
                 token));
-  }
-
-  private static ConditionFactory await(String what, int minutes) {
-    return Awaitility.await(what)
-        .pollInSameThread()
-        .pollInterval(Duration.ofMillis(500))
-        .atMost(Duration.ofMinutes(minutes));
   }
 }
