@@ -184,6 +184,16 @@ class ClusterKeeperTest {
   }
 
   @Test
+  void anOrderThatNeverOpensIsRepeatedWithoutBlame() throws IOException {
+    market.ordersThatNeverOpen = 6;
+    order(3, Program.NONE, true, 3 * NODE_HOUR);
+
+    assertThat(run(180)).isEqualTo(Stage.RUNNING);
+    assertThat(market.running()).hasSize(3);
+    assertThat(folder.ledger().lost()).isEmpty();
+  }
+
+  @Test
   void aLostWorkerIsRevokedAndReplacedForTheRestOfTheTime() throws IOException {
     startThree(Program.RAY, 4 * NODE_HOUR);
     run(1_200);

@@ -28,6 +28,7 @@ final class SimulatedNodes implements Nodes {
   long timeMaxS = 86_400;
   long balance = Long.MAX_VALUE;
   int refusedOrders;
+  int ordersThatNeverOpen;
   String refusal = "NO_OFFER";
   private boolean hasUpload;
   boolean isDown;
@@ -44,6 +45,7 @@ final class SimulatedNodes implements Nodes {
     long signedS;
     long billedS;
     boolean silent;
+    boolean opens = true;
     String end = "";
 
     Machine(Address provider, long signedS) {
@@ -111,7 +113,7 @@ final class SimulatedNodes implements Nodes {
             Long.toString(3_600 * PRICE),
             Long.toString(machine.spent()),
             machine.billedS,
-            machine.startedAtS + machine.signedS,
+            machine.opens ? machine.startedAtS + machine.signedS : 0,
             "FAILED " + machine.end,
             List.of(),
             false);
@@ -185,7 +187,12 @@ final class SimulatedNodes implements Nodes {
           throw new ConsumerException("OBJECT_MISSING", "Another order has taken the upload.");
         }
         hasUpload = false;
-        machines.put(rental, new Machine(provider, signedS));
+        Machine machine = new Machine(provider, signedS);
+        if (ordersThatNeverOpen-- > 0) {
+          machine.opens = false;
+          machine.end = "The device was taken.";
+        }
+        machines.put(rental, machine);
       }
     };
   }
