@@ -5,8 +5,11 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.client.ConsumerException;
@@ -22,6 +25,9 @@ record RentalOrdering(RentalClient client, Consumer<String> say) {
   private static final int TRIES_MAX = 4;
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(45);
 
+  /** The coordinator drops a silent device's offer, and its agent repeats it every 15 seconds. */
+  private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(30);
+
   /** An order's device and its volume's space were free a moment before these refusals. */
   private static final Set<String> JUST_TAKEN =
       Set.of("NO_OFFER", "UNKNOWN_INPUT_KEY", "QUOTA_EXCEEDED");
@@ -35,7 +41,9 @@ record RentalOrdering(RentalClient client, Consumer<String> say) {
     Set<Address> silent = new HashSet<>();
     for (int tries = 1; ; tries++) {
       client.orders().sendFiles(forms.getFirst());
-      Reservation reserved = reserve.apply(othersFirst(forms, silent));
+      List<JobRequest> wanted = othersFirst(forms, silent);
+      Reservation reserved =
+          silent.isEmpty() ? reserve.apply(wanted) : awaitOffer(() -> reserve.apply(wanted));
       String problem = "The chosen machine was just taken.";
       if (send(reserved)) {
         onSent.accept(reserved.rental());
@@ -51,6 +59,20 @@ record RentalOrdering(RentalClient client, Consumer<String> say) {
             "NO_OFFER", "%s Nothing was paid for any of %d orders.".formatted(problem, TRIES_MAX));
       }
       say.accept(problem + " Nothing was paid. Ordering again.");
+    }
+  }
+
+  private static Reservation awaitOffer(Supplier<Reservation> reserve) {
+    long endNs = System.nanoTime() + OFFER_TIMEOUT.toNanos();
+    while (true) {
+      try {
+        return reserve.get();
+      } catch (ConsumerException e) {
+        if (!e.reason().equals("NO_OFFER") || System.nanoTime() - endNs > 0) {
+          throw e;
+        }
+        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(3));
+      }
     }
   }
 
