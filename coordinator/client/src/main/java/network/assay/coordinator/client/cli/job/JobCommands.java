@@ -166,7 +166,9 @@ public final class JobCommands implements Runnable {
       JobStatus status = client.awaitResult(id, Duration.ofDays(365), new JobProgress(err));
       print(options.json(), status, JobProgress.line(status));
       return status.newest().isPaid()
-              && client.result(status.orderHash()).flatMap(DecryptedResult::failure).isEmpty()
+              && Delivery.await(client, status.orderHash(), err)
+                  .flatMap(DecryptedResult::failure)
+                  .isEmpty()
           ? 0
           : 1;
     }

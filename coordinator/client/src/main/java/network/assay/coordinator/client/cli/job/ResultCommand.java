@@ -56,8 +56,7 @@ final class ResultCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     try (ConsumerClient client = options.openFor(id)) {
       DecryptedResult result =
-          client
-              .result(id)
+          Delivery.await(client, id, spec.commandLine().getErr())
               .orElseThrow(() ->
                   new ConsumerException(
                       "NO_RESULT_YET",
