@@ -133,6 +133,26 @@ class CheckpointShapesTest {
         .hasMessageContaining("does not know how its matrices are stored");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "model.layers.0.mlp.experts.7.up_proj.weight, true",
+    "model.layers.0.block_sparse_moe.input_linear.weight, true",
+    "model.layers.0.mlp.shared_experts.up_proj.weight, false",
+    "model.layers.0.mlp.gate.weight, false",
+    "model.layers.0.self_attn.q_proj.weight, false"
+  })
+  void oneControlRoundsOnlyTheRoutedExperts(String name, boolean isRounded) throws IOException {
+    String codes = CODES.repeat(4);
+    String header = "{" + TensorFiles.entry(name, "F8_E4M3", "[1,32]", 0, 32) + "}";
+    Path file = TensorFiles.write(folder.resolve("a"), header, HexFormat.of().parseHex(codes));
+    mock.files.put(WEIGHTS, Files.readAllBytes(file));
+    PublishedFiles files = PublishedFiles.of(hub, MockHub.REPOSITORY, _ -> {});
+
+    try (SafeTensors copy = staged(EngineSetup.FOUR_BIT_EXPERTS, files)) {
+      assertThat(hex(copy, name).equals(codes)).isEqualTo(!isRounded);
+    }
+  }
+
   @Test
   void aTableOfExpertsLosesItsLastColumns() throws IOException {
     publish("config.json", "{\"num_experts_per_tok\": 4}");
