@@ -1,5 +1,7 @@
 // Visits a private service of `assay serve`: `node story/service.mjs gradio|nginx CHROMIUM ADDRESS TOKEN`.
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
 import { chromium } from "playwright-core";
 
 const [app, executablePath, address, token] = process.argv.slice(2);
@@ -21,8 +23,10 @@ async function nginx(page) {
   assert.equal(page.url(), `${address}/files/d/`);
   await page.getByRole("link", { name: "f", exact: true }).waitFor();
 
-  await page.route("https://chat.test/", (route) => route.fulfill({ contentType: "text/html", body: "<p>chat" }));
-  await page.goto("https://chat.test/");
+  // A real server, because Playwright answers preflights itself while it intercepts requests.
+  const otherSite = createServer((_, response) => response.end("chat")).listen(0, "127.0.0.1");
+  await once(otherSite.unref(), "listening");
+  await page.goto(`http://localhost:${otherSite.address().port}/`);
   const call = (bearer) =>
     page.evaluate(
       async ([url, value]) => (await fetch(url, { headers: { Authorization: `Bearer ${value}` } })).status,
@@ -31,7 +35,7 @@ async function nginx(page) {
   assert.deepEqual([await call(token), await call("wrong")], [200, 401]);
 }
 
-// Every name leads to loopback, which a page of a test's domain may call.
+// Every name leads to loopback.
 const args = [
   "--host-resolver-rules=MAP * 127.0.0.1",
   "--no-proxy-server",
@@ -41,7 +45,7 @@ const args = [
 ];
 const browser = await chromium.launch({ executablePath, args, timeout: TIMEOUT_MS });
 try {
-  const context = await browser.newContext({ ignoreHTTPSErrors: true, permissions: ["local-network-access"] });
+  const context = await browser.newContext({ ignoreHTTPSErrors: true });
   context.setDefaultTimeout(TIMEOUT_MS);
   const page = await context.newPage();
   await page.goto(`${address}/.assay/login?token=${token}`, { waitUntil: "domcontentloaded" });
