@@ -1,9 +1,11 @@
 package network.assay.testchain.acceptance.guides;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,9 +16,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import network.assay.agent.runtime.container.Sandboxes;
+import network.assay.contracts.protocol.program.ProgramJob;
 import network.assay.testchain.devnet.AssayHome;
+import network.assay.testchain.devnet.DevnetPrograms;
 import network.assay.testchain.devnet.DevnetServices;
 import network.assay.testchain.devnet.HubModels;
+import network.assay.testchain.devnet.Progress;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,9 +36,13 @@ import tools.jackson.databind.json.JsonMapper;
 /** A wallet without ETH buys one of everything, loses all but its key, and recovers the rest. */
 @Tag("integration")
 @Tag("deep")
-@Timeout(2_400)
+@Timeout(3_600)
 class LostLaptopTest {
   private static final long FUNDS = 20_000_000;
+
+  /** A fine-tuning pays each of the four oracles one cent, outside its escrow. */
+  private static final long ORACLES_FEES = 40_000;
+
   private static final String CHAT =
       """
       {"model": "%s", "max_tokens": 4, "messages": [{"role": "user", "content": "Hello!"}]}\
@@ -54,10 +63,13 @@ class LostLaptopTest {
     assumeFalse(unfit.isPresent(), "SKIPPED: " + unfit);
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
     launcher = Launcher.write(folder);
+    // The first run measures the model, which can take longer than a terminal's command may.
+    DevnetPrograms.lora(HubModels.CHAT, new Progress(new PrintWriter(System.out, true, UTF_8)));
     team = new Terminal(folder.resolve("team"), launcher);
     team.run("'%s' images/busybox".formatted(AssayHome.find().resolve("docs/examples/image.sh")));
     String hint =
-        team.run("./assay devnet up --folder ../net --images images --services --clusters");
+        team.run(
+            "./assay devnet up --folder ../net --images images --services --clusters --fine-tuning");
     assumeFalse(hint.contains("No open-weight model"), "SKIPPED: no model hub or llama.cpp");
     exports = first("(export .*)", hint);
     team.run(exports);
@@ -76,6 +88,9 @@ class LostLaptopTest {
   void theKeyAloneRecoversEverything() throws Exception {
     try (Terminal lost = laptop("lost");
         Terminal fresh = laptop("new")) {
+      // The network has six slots, which the other purchases need.
+      String tuning = abandonFineTuning();
+      fresh.run("./assay job wait " + tuning);
       long answers = buyAnswers(lost);
       rentMachines(lost);
       String metered =
@@ -88,13 +103,15 @@ class LostLaptopTest {
       lost.kill();
       FileSystemUtils.deleteRecursively(lost.file(""));
 
-      assertThat(fresh.json("job ls").propertyNames()).hasSize(6).contains(metered, fixed);
+      assertThat(fresh.json("job ls").propertyNames()).hasSize(7).contains(tuning, metered, fixed);
       fresh.run("./assay job wait " + fixed);
       fresh.run("./assay job result " + fixed + " --out result");
       assertThat(fresh.file("result/word")).hasContent("kept");
       assertThat(fresh.json("job stop " + metered).required("billing").asBoolean()).isFalse();
       fresh.run("./assay job wait " + metered);
       stopMachines(fresh);
+      fresh.run("./assay job result " + tuning + " --out tuned");
+      assertThat(fresh.file("tuned/" + ProgramJob.path(0))).isNotEmptyFile();
       assertThat(
               fresh.run(
                   "eval \"$(./assay rent volume data 2>notes)\"; restic --no-cache -q dump latest /workspace/word"))
@@ -108,7 +125,7 @@ class LostLaptopTest {
       assertThat(balance.required("gasWei").asLong()).isZero();
       assertThat(balance.required("wallet").asLong())
           .isEqualTo(balance.required("total").asLong())
-          .isEqualTo(FUNDS - answers - paidForJobs());
+          .isEqualTo(FUNDS - answers - paidForJobs() - ORACLES_FEES);
     }
   }
 
@@ -145,6 +162,20 @@ class LostLaptopTest {
     laptop.start("./assay rent --nodes 2 --max-price 0.50/h --time 1h", "ssh -F");
   }
 
+  private String abandonFineTuning() throws Exception {
+    try (Terminal laptop = laptop("lost-earlier")) {
+      Files.writeString(laptop.file("data.csv"), "prompt,completion\nNext?,red\nAnd then?,blue\n");
+      String said =
+          laptop.start(
+              "./assay finetune %s data.csv --epochs 1 --batch-size 2 --max-tokens 16 --max-price 1 --no-publish"
+                  .formatted(HubModels.CHAT),
+              "has a device");
+      laptop.kill();
+      FileSystemUtils.deleteRecursively(laptop.file(""));
+      return first("is (0x[0-9a-f]{64})", said);
+    }
+  }
+
   private static String startJob(Terminal laptop, String words) throws IOException {
     return first("order (0x[0-9a-f]{64})", laptop.start("./assay run " + words, ": running"));
   }
@@ -170,8 +201,8 @@ class LostLaptopTest {
     // The description, which comes earlier, may contain commas.
     int fromEnd = rows.getFirst().reversed().indexOf("paid");
     List<Long> paid = rows.stream().skip(1).map(row -> units(row.reversed().get(fromEnd))).toList();
-    // Four machines, two jobs and the voucher session.
-    assertThat(paid).hasSize(7).allMatch(amount -> amount > 0);
+    // Four machines, three jobs and the voucher session.
+    assertThat(paid).hasSize(8).allMatch(amount -> amount > 0);
     return paid.stream().mapToLong(Long::longValue).sum();
   }
 
