@@ -12,6 +12,8 @@ import network.assay.coordinator.client.OwnerWish;
 
 /** What follows from a service's failed rentals for its next order. */
 record Failures(Ledger ledger, long nowMs) {
+  static final String EXITED = "Its command exited";
+
   private static final Duration MEMORY = Duration.ofHours(1);
 
   /** A provider could otherwise take turns with a few wallets, and be paid for every start. */
@@ -78,10 +80,13 @@ record Failures(Ledger ledger, long nowMs) {
     return entry.failure().filter(failure -> nowMs - failure.atMs() < time.toMillis()).isPresent();
   }
 
-  /** A program that keeps crashing would otherwise order as fast as machines start. */
-  long nextOrderAtMs(int replicas) {
+  /**
+   * A program that keeps crashing would otherwise order as fast as machines start. Neither an
+   * update nor a rollback waits for the other revision's failures.
+   */
+  long nextOrderAtMs(Revision revision, int replicas) {
     LongSummaryStatistics recent =
-        ledger.rentals().stream()
+        of(revision).stream()
             .filter(entry -> failedWithin(entry, MEMORY))
             .mapToLong(entry -> entry.failure().orElseThrow().atMs())
             .summaryStatistics();
@@ -96,6 +101,12 @@ record Failures(Ledger ledger, long nowMs) {
     return ledger.rentals().stream()
         .filter(entry -> entry.revision().equals(revision.id()) && entry.failure().isPresent())
         .toList();
+  }
+
+  boolean hasExitedAtProvenProvider(Revision revision) {
+    return of(revision).stream()
+        .filter(entry -> entry.failure().orElseThrow().reason().contains(EXITED))
+        .anyMatch(entry -> provenProviders().anyMatch(entry.provider()::equals));
   }
 
   /** Whether a revision that has never been healthy has had all its tries. */

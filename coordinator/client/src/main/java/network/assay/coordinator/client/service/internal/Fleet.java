@@ -118,7 +118,7 @@ final class Fleet {
 
   private Ledger.Failure failure(Replica replica, String reason) {
     Machines.Observation seen = replica.seen();
-    boolean hadRun = seen.spent().signum() > 0 || seen.note().contains("Its command exited");
+    boolean hadRun = seen.spent().signum() > 0 || seen.note().contains(Failures.EXITED);
     return new Ledger.Failure(clockMs.getAsLong(), hadRun, reason);
   }
 

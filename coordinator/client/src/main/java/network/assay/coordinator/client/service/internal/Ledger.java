@@ -111,6 +111,12 @@ public record Ledger(List<Entry> rentals, String goodRevision, Outcome outcome) 
     return new Ledger(rentals, revision, outcome);
   }
 
+  /** Whether this revision was first ordered after the last good one. */
+  boolean isNewerThanGood(String revision) {
+    List<String> ordered = rentals.stream().map(Entry::revision).toList();
+    return ordered.indexOf(revision) > ordered.indexOf(goodRevision);
+  }
+
   public Stage stageOf(Definition wanted) {
     return outcome.change() == wanted.change() ? outcome.stage() : Stage.WORKING;
   }

@@ -85,10 +85,7 @@ final class MachineOrders {
       }
     }
     long nowMs = clockMs.getAsLong();
-    // An update may be what repairs a crashing program.
-    boolean isUntried =
-        fleet.ledger().rentals().stream().noneMatch(entry -> entry.revision().equals(target.id()));
-    long pausedUntilMs = isUntried ? 0 : fleet.failures().nextOrderAtMs(wanted.replicas());
+    long pausedUntilMs = fleet.failures().nextOrderAtMs(target, wanted.replicas());
     if (nowMs < pausedUntilMs) {
       warnings.say(
           "Several machines have failed. The next is ordered at "

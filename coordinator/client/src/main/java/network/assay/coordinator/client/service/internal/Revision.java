@@ -5,11 +5,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.internal.ContainerSetup;
+import network.assay.contracts.protocol.internal.ContainerSetup.Source;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.coordinator.client.JobRequest;
@@ -128,6 +132,39 @@ public record Revision(
         && job().argv().equals(other.job().argv())
         && variables().equals(other.variables())
         && contents().equals(other.contents());
+  }
+
+  /**
+   * The named volumes and local folders that its volume saves, with a path at which each is
+   * mounted.
+   */
+  public Map<String, String> savedMounts() {
+    Map<String, String> targets = new TreeMap<>();
+    mounts()
+        .filter(mount -> mount.source() == Source.VOLUME || mount.source() == Source.FOLDER)
+        .forEach(mount -> targets.put(mount.name(), mount.target()));
+    return targets;
+  }
+
+  /** The paths of its writable local folders that have other files than in an earlier revision. */
+  public List<String> changedFolders(Revision earlier) {
+    return mounts()
+        .filter(mount -> mount.source() == Source.FOLDER)
+        .filter(mount -> earlier.savedMounts().containsKey(mount.name()))
+        .filter(mount -> !contentsOf(mount).equals(earlier.contentsOf(mount)))
+        .map(ContainerSetup.Mount::target)
+        .distinct()
+        .toList();
+  }
+
+  private Stream<ContainerSetup.Mount> mounts() {
+    return ContainerSetup.of(FilePackage.readInput(input)).allMounts();
+  }
+
+  private Map<String, Bytes32> contentsOf(ContainerSetup.Mount mount) {
+    Map<String, Bytes32> hashes = contents();
+    hashes.keySet().removeIf(path -> !path.startsWith(mount.name() + "/"));
+    return hashes;
   }
 
   private Map<String, String> variables() {

@@ -107,8 +107,9 @@ public final class ServiceKeeper {
       return;
     }
     boolean isOutdated = !entry.revision().equals(target.id());
-    if (!isOutdated && replica.isHealthy()) {
-      fleet.save(fleet.ledger().withGood(target.id()));
+    // A version that was replaced while it started has served too, perhaps with a new token.
+    if (replica.isHealthy() && (!isOutdated || fleet.ledger().isNewerThanGood(entry.revision()))) {
+      fleet.save(fleet.ledger().withGood(entry.revision()));
     }
     extend(replica, wanted, target);
     Optional<Replica.Departure> departure = replica.judge(isOutdated, wanted, target.aheadS());
@@ -160,7 +161,8 @@ public final class ServiceKeeper {
   /**
    * Why this revision cannot run. One that has been healthy is tried as long as the budget lasts.
    */
-  private Optional<ConsumerException> failure(Revision target, Placement placement) {
+  private Optional<ConsumerException> failure(Revision target, Placement placement)
+      throws IOException {
     if (target.id().equals(fleet.ledger().goodRevision())) {
       return orders
           .firmRefusal()
@@ -172,7 +174,7 @@ public final class ServiceKeeper {
     Optional<ConsumerException> lasting =
         orders.firmRefusal().filter(why -> !RentalClient.isTemporary(why));
     List<Ledger.Entry> failed = fleet.failures().of(target);
-    if (failed.isEmpty() || (lasting.isEmpty() && !fleet.failures().rulesOut(target))) {
+    if (failed.isEmpty() || (lasting.isEmpty() && !hasHadItsTries(target))) {
       return lasting;
     }
     Ledger.Entry last = failed.getLast();
@@ -181,6 +183,19 @@ public final class ServiceKeeper {
             "START_FAILED",
             "No machine became healthy. The last one: %s See: assay serve logs %s --rental %s"
                 .formatted(last.failure().orElseThrow().reason(), folder.name(), last.name())));
+  }
+
+  /**
+   * A service with a volume is down during an update, so it believes the first exit that a provider
+   * reports at which it has run. One provider's word never brings an old token back.
+   */
+  private boolean hasHadItsTries(Revision target) throws IOException {
+    String good = fleet.ledger().goodRevision();
+    return fleet.failures().rulesOut(target)
+        || (!target.volume().isEmpty()
+            && !good.isEmpty()
+            && folder.revision(good).token().equals(target.token())
+            && fleet.failures().hasExitedAtProvenProvider(target));
   }
 
   private void giveUp(Definition wanted, Revision target, ConsumerException why)

@@ -431,4 +431,33 @@ class ServiceKeeperTest {
     run(100);
     assertThat(market.healthy()).hasSize(1);
   }
+
+  @Test
+  void aRollbackReturnsToAVersionThatWasReplacedWhileItStarted() throws IOException {
+    start("");
+    define(revision("/new", ""));
+    while (market.healthy().size() < 2) {
+      run(STEP_S);
+    }
+    define(revision("/broken", ""));
+
+    run(HOUR_S);
+
+    assertThat(outcome.stage()).isEqualTo(Ledger.Stage.ROLLED_BACK);
+    assertThat(market.healthy())
+        .map(rental -> rental.revision.terms().health())
+        .containsExactly("/new");
+  }
+
+  @Test
+  void aMistypedCommandOfAServiceWithAVolumeGetsOneTry() throws IOException {
+    start("data");
+    define(revision("/exits", "data"));
+
+    long downS = run(HOUR_S);
+
+    assertThat(outcome.stage()).isEqualTo(Ledger.Stage.ROLLED_BACK);
+    assertThat(market.rentals).filteredOn(SimulatedMarket.Rental::hasExited).hasSize(1);
+    assertThat(downS).isLessThanOrEqualTo(3 * SimulatedMarket.START_S);
+  }
 }

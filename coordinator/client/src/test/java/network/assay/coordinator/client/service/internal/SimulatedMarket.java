@@ -71,6 +71,10 @@ final class SimulatedMarket implements Machines {
           && !revision.terms().health().equals("/broken");
     }
 
+    boolean hasExited() {
+      return revision.terms().health().equals("/exits") && nowS - startedS >= START_S;
+    }
+
     boolean holdsVolume() {
       return provider.neverSaves && !discarded && !revision.volume().isEmpty();
     }
@@ -101,7 +105,7 @@ final class SimulatedMarket implements Machines {
   void advance(long seconds) {
     nowS += seconds;
     for (Rental rental : rentals) {
-      if (nowS - rental.startedS >= rental.signedS) {
+      if (nowS - rental.startedS >= rental.signedS || rental.hasExited()) {
         rental.stop();
       }
       rental.billedS += rental.runs() && !down ? seconds : 0;
@@ -147,7 +151,7 @@ final class SimulatedMarket implements Machines {
             rental.isHealthy(),
             rental.provider.draining,
             rental.holdsVolume(),
-            "",
+            rental.hasExited() ? "Its command exited with 1." : "",
             List.of()));
   }
 
