@@ -191,6 +191,8 @@ final class DevnetFiles {
     config.put("reportWindowS", 60);
     config.put("pollIntervalMs", 100);
     config.put("callbackGasMax", 1_000_000);
+    // As coordinator init writes them.
+    config.put("objects", Map.of("bytesMax", 1L << 40, "consumerBytesMax", 256L << 30));
     providers.stream()
         .flatMap(provider -> provider.containers().stream())
         .flatMap(setup -> firstImage(setup.images()).stream())
