@@ -58,17 +58,17 @@ public final class VolumeReservations implements OrderIntake.Storage {
       StoredObjects.lock(tx);
       VolumeRoom room = space.room(tx, consumer, claim.volume());
       if (Long.parseLong(size) > room.sizeMax()) {
-        throw tooLarge(room);
+        throw tooLarge(room, room.sizeMax());
       }
       grant(tx, claim, Long.parseLong(size), VolumeSpace.usedBytes(tx, claim.volume()));
     });
   }
 
-  private static RefusedException tooLarge(VolumeRoom room) {
+  private static RefusedException tooLarge(VolumeRoom room, long sizeMax) {
     return RefusedException.conflict(
         "QUOTA_EXCEEDED",
-        "A volume needs three times its size, and that exceeds %s."
-            .formatted(room.limitOfWallet()));
+        "A volume needs three times its size, and that exceeds %s. The largest size that fits is %dMiB."
+            .formatted(room.limitOfWallet(), sizeMax >> 20));
   }
 
   private static void grant(Transaction tx, Claim claim, long sizeBytes, long baseBytes) {
@@ -135,7 +135,7 @@ public final class VolumeReservations implements OrderIntake.Storage {
           Math.min(
               usedBytes, find(tx, claim.jobId()).map(Reservation::baseBytes).orElse(usedBytes));
       if (sizeBytes > room.sizeMax(usedBytes - baseBytes)) {
-        throw tooLarge(room);
+        throw tooLarge(room, room.sizeMax(usedBytes - baseBytes));
       }
       grant(tx, claim, sizeBytes, baseBytes);
     });

@@ -72,7 +72,9 @@ final class LastingDataStories {
         .contains("fails the new health check", "Nothing was changed");
     assertThat(market.assay("serve update cs --volume-size=1Ti").notes())
         .contains("three times its size");
-    market.assay("serve update cs --env=VERSION=2").succeeded();
+    assertThat(market.assay("serve update cs --env=VERSION=2").succeeded().notes())
+        .contains("down until its next machine is healthy")
+        .doesNotContain("no longer see", "changed files are not used");
 
     for (String place : List.of("named", "data", "state")) {
       assertThat(curl(address + "/" + place + "/starts").output()).as(place).hasLineCount(2);

@@ -66,8 +66,10 @@ final class ServiceChange {
     } else {
       view.requireRoom();
       check(revision, settings);
-      if (runs) {
-        new UpdateChecks(session, folder.target(), revision).run(view);
+      if (folder.exists()) {
+        UpdateChecks checks = new UpdateChecks(session, folder.target(), revision);
+        checks.describeFolders();
+        checks.run(view);
       }
       revision = revision.renewed();
       folder.save(revision);

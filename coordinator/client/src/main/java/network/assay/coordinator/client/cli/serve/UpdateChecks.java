@@ -1,6 +1,8 @@
 package network.assay.coordinator.client.cli.serve;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import network.assay.coordinator.client.ConsumerException;
@@ -19,18 +21,53 @@ record UpdateChecks(ServiceSession session, Revision current, Revision next) {
   private static final String LISTENS = "0A";
 
   void run(ServiceApi.View view) throws IOException {
+
     for (Ledger.Entry entry : session.folder.ledger().running()) {
       RentalFile rental = session.client.store().find(entry.name());
       boolean keepsVolume = !rental.volume().isEmpty() && rental.volume().equals(next.volume());
       if (view.machine(rental.orderHash()).path("healthy").asBoolean(false)) {
         Optional<String> failure = failureOfNewTerms(rental);
         failure.ifPresent(why -> refuseOrWarn(rental, why, keepsVolume));
+      } else if (changesPortOrPath()) {
+        warn(
+            rental,
+            rental.name() + " is not healthy, so the new port or health path was not tried on it.",
+            keepsVolume);
       }
       if (keepsVolume) {
+        session.say("The service has a volume, so it is down until its next machine is healthy.");
+        unmountedData().forEach(warning -> lastChanges().confirm(rental, warning));
         resizeVolume();
         lastChanges().confirmStop(rental);
       }
     }
+  }
+
+  private boolean changesPortOrPath() {
+    return next.terms().port() != current.terms().port()
+        || !next.terms().health().equals(current.terms().health());
+  }
+
+  /** Says which local changes have no effect. It also applies to a service that starts again. */
+  void describeFolders() {
+    if (!next.volume().isEmpty() && next.volume().equals(current.volume())) {
+      next.changedFolders(current)
+          .forEach(path ->
+              session.say(
+                  "Warning: the volume already has %s, so your changed files are not used. Mount the folder with :ro, or copy them with scp."
+                      .formatted(path)));
+    }
+  }
+
+  /** A mistyped name would give the program an empty folder, in which a database starts anew. */
+  private List<String> unmountedData() {
+    Map<String, String> gone = current.savedMounts();
+    gone.keySet().removeAll(next.savedMounts().keySet());
+    return gone.entrySet().stream()
+        .map(mount ->
+            "the program will no longer see its files in %s. They stay in the volume, as %s."
+                .formatted(mount.getValue(), mount.getKey()))
+        .toList();
   }
 
   private LastChanges lastChanges() {
@@ -73,6 +110,10 @@ record UpdateChecks(ServiceSession session, Revision current, Revision next) {
     if (next.hasProgramOf(current)) {
       throw new ConsumerException("INVALID_SERVICE", why + " Nothing was changed.");
     }
+    warn(rental, why, stopsFirst);
+  }
+
+  private void warn(RentalFile rental, String why, boolean stopsFirst) {
     if (stopsFirst) {
       lastChanges().confirm(rental, why);
     } else {
