@@ -64,7 +64,7 @@ public final class AttestDstackCommand implements Callable<Integer> {
       paramLabel = "PPID",
       split = ",",
       description =
-          "Accept only these Intel platforms. Default: those that the policy names, or else any.")
+          "Accept these measurements only on these Intel platforms. Default: those that the policy names, or else any.")
   private List<String> platforms = new ArrayList<>();
 
   @Option(
@@ -111,6 +111,11 @@ public final class AttestDstackCommand implements Callable<Integer> {
     }
     entries.forEach(entry -> file.pin(Family.TDX, name, entry));
     List<String> warnings = new ArrayList<>(application.warnings());
+    if (!accepted.isEmpty() && file.entriesForAnyPlatform() > 0) {
+      warnings.add(
+          "The policy still accepts any platform, because of its TDX entries without a ppid (%d). Delete them, or give their --compose and --measurements again with --platform."
+              .formatted(file.entriesForAnyPlatform()));
+    }
     pinGpu(file, wasEmpty).ifPresent(warnings::add);
     boolean changed = !file.text().equals(before);
     if (changed) {
@@ -192,6 +197,8 @@ public final class AttestDstackCommand implements Callable<Integer> {
         .entries()
         .forEach(entry -> entry.forEach((fact, value) -> out.println("tdx " + fact + " " + value)));
     pinned.warnings().forEach(what -> out.println("WARNING: " + PrintableText.of(what, " ")));
+    out.println(
+        "A measurement identifies an application. Read its services and scripts before you trust it.");
     out.println(
         pinned.changed() ? "Pinned in " + policy + "." : "These measurements were already pinned.");
   }

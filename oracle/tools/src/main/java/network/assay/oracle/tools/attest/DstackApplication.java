@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.oracle.verify.attest.AttestException;
@@ -15,6 +16,10 @@ import tools.jackson.databind.JsonNode;
 final class DstackApplication {
   /** In the order of dstack's numbers for them. */
   private static final List<String> KEY_PROVIDERS = List.of("none", "local", "kms", "tpm");
+
+  /** Compose's keys that read other files. */
+  private static final List<String> UNMEASURED_SOURCES =
+      List.of("build", "env_file", "extends", "include");
 
   private static final int APP_ID_BYTES = 20;
   private static final int REGISTER_BYTES = 48;
@@ -89,12 +94,21 @@ final class DstackApplication {
       warnings.add(
           "storage_fs is not ext4, so the host may be able to mount a ZFS pool of its own in the VM.");
     }
-    if (json.path("docker_compose_file")
-        .stringValue("")
-        .lines()
-        .anyMatch(line -> line.strip().startsWith("image:") && !line.contains("@sha256:"))) {
+    if (linesOf("image").anyMatch(line -> !line.contains("@sha256:"))) {
       warnings.add("An image has no digest, so the host can replace it.");
     }
+    for (String key : UNMEASURED_SOURCES) {
+      if (linesOf(key).findAny().isPresent()) {
+        warnings.add("A service has " + key + ", whose files may not be measured.");
+      }
+    }
     return warnings;
+  }
+
+  private Stream<String> linesOf(String key) {
+    return json.path("docker_compose_file")
+        .stringValue("")
+        .lines()
+        .filter(line -> line.strip().startsWith(key + ":"));
   }
 }

@@ -99,6 +99,14 @@ final class PolicyFile {
     return root.at("/families/tdx/accept").findValuesAsString("ppid").stream().distinct().toList();
   }
 
+  /** How many TDX entries name no platform. */
+  long entriesForAnyPlatform() {
+    return root.at("/families/tdx/accept")
+        .valueStream()
+        .filter(entry -> !entry.has("ppid"))
+        .count();
+  }
+
   int entryCount() {
     return root.path("families").valueStream().mapToInt(rules -> rules.path("accept").size()).sum();
   }

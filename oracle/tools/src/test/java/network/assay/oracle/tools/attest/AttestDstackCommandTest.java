@@ -75,6 +75,15 @@ class AttestDstackCommandTest {
   }
 
   @Test
+  void anEntryThatStillAcceptsAnyPlatformIsNamed() throws IOException {
+    String platform = "--platform=" + "a".repeat(32);
+    pin(PLAIN, PRINTED);
+
+    assertThat(pin(PLAIN + "\n", PRINTED, platform)).contains("still accepts any platform");
+    assertThat(pin(PLAIN, PRINTED, platform)).doesNotContain("still accepts any platform");
+  }
+
+  @Test
   void anotherApplicationIsAcceptedOnlyOnThePlatformsThatThePolicyNames() throws IOException {
     pin(PLAIN, PRINTED, "--platform=" + "a".repeat(32));
     pin(PLAIN + "\n", PRINTED);
@@ -91,6 +100,8 @@ class AttestDstackCommandTest {
 
     assertThat(pin(open.replace('\'', '"'), PRINTED))
         .contains("public_logs", "allowed_envs", "key_provider_id", "no digest", "storage_fs");
+    assertThat(pin(open.replace("image:", "env_file:").replace('\'', '"'), PRINTED))
+        .contains("A service has env_file");
   }
 
   @Test
