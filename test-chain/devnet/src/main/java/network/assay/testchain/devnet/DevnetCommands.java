@@ -125,7 +125,7 @@ final class DevnetCommands implements Runnable {
               names = "--sealed",
               paramLabel = "NAME",
               description =
-                  "Also sell this hub model sealed only, on vLLM in a simulated TEE that proves nothing. The first run installs 12 GB.")
+                  "Also sell this hub model sealed only, on vLLM in a simulated TEE that proves nothing. Its name gets the prefix simulated-tee-. The first run installs 12 GB.")
           Optional<String> sealed,
       @Option(names = "--json", description = "Print the result as JSON.") boolean json)
       throws IOException, InterruptedException {

@@ -44,7 +44,8 @@ final class EnclaveChecks {
             .filter(each -> each.device().equals(offer.device()))
             .filter(each -> each.model().equals(offer.model()));
     if (enclave.isEmpty()) {
-      return Optional.of("An offer does not come from a TEE, which --sealed requires.");
+      return Optional.of(
+          "An offer does not come from a TEE, which --sealed requires. GET /v1/models lists the models that you can buy sealed.");
     }
     long nowS = clock.instant().getEpochSecond();
     Accepted known = accepted.get(id);
