@@ -26,6 +26,7 @@ import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.compose.GpuNonce;
 import network.assay.oracle.verify.attest.compose.Verifiers;
+import network.assay.oracle.verify.attest.internal.TeeMachine;
 import network.assay.oracle.verify.attest.job.DocumentRules;
 import network.assay.oracle.verify.attest.job.EvidencePackage;
 import network.assay.oracle.verify.attest.job.HardwareRules;
@@ -96,8 +97,7 @@ class DstackTest {
     assertThat(rules.appraise(evidence(), BINDING)).isInstanceOf(Finding.Accepted.class);
     assertThat(rules.describe(evidence(), BINDING))
         .contains(
-            new HardwareRules.Machine(
-                "SIMULATED TDX with 1 NVIDIA HOPPER", "mrconfigid " + APPLICATION));
+            new TeeMachine("SIMULATED TDX with 1 NVIDIA HOPPER", "mrconfigid " + APPLICATION));
     assertThat(rules.describe(evidence(), Bytes32.ZERO)).isEmpty();
   }
 

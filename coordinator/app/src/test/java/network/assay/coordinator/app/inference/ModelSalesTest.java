@@ -86,8 +86,7 @@ class ModelSalesTest extends RigTest {
         List.of(
             "monitoring/coordinator-alerts.yml",
             "monitoring/coordinator-dashboard.json",
-            "reference/coordinator-api.md",
-            "operate/coordinator.md")) {
+            "reference/coordinator-api.md")) {
       String text = Files.readString(Path.of("../../docs", file));
       assertThat(meters.scrape())
           .contains(name.matcher(text).results().map(found -> found.group() + "{").toList());

@@ -11,6 +11,7 @@ import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.TeeSummary;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.verify.Finding;
+import network.assay.oracle.verify.attest.internal.TeeMachine;
 import network.assay.oracle.verify.attest.job.EvidencePackage;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 import network.assay.oracle.verify.inference.EnclaveCheck;
@@ -20,7 +21,7 @@ final class EnclaveChecks {
   private static final int REMEMBERED_MAX = 4_096;
   private static final long ACCEPTED_AGE_MAX_S = 60;
 
-  private record Accepted(long atS, Optional<HardwareRules.Machine> machine) {}
+  private record Accepted(long atS, Optional<TeeMachine> machine) {}
 
   private final HardwareRules rules;
   private final Eip712Domain domain;

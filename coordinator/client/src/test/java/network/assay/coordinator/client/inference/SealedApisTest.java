@@ -31,6 +31,7 @@ import network.assay.oracle.inference.manifest.ModelKind;
 import network.assay.oracle.inference.workload.Workload;
 import network.assay.oracle.models.checkpoint.CheckpointWorkload;
 import network.assay.oracle.verify.Finding;
+import network.assay.oracle.verify.attest.internal.TeeMachine;
 import network.assay.oracle.verify.attest.job.EvidencePackage;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 import org.junit.jupiter.api.AfterEach;
@@ -61,8 +62,8 @@ class SealedApisTest {
     }
 
     @Override
-    public Optional<Machine> describe(EvidencePackage evidence, Bytes32 binding) {
-      return Optional.of(new Machine("TDX", "mrconfigid 01"));
+    public Optional<TeeMachine> describe(EvidencePackage evidence, Bytes32 binding) {
+      return Optional.of(new TeeMachine("TDX", "mrconfigid 01"));
     }
   }
 

@@ -14,7 +14,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.verify.attest.Attestation;
 import network.assay.oracle.verify.attest.Collateral;
 import network.assay.oracle.verify.attest.Evidence;
-import network.assay.oracle.verify.attest.compose.CoveredDevices;
+import network.assay.oracle.verify.attest.internal.CoveredDevices;
 
 /** A TDX guest with one confidential GPU, whose report the quote covers. */
 public record DstackTee(ReportSource host, Gpu cards, CollateralFor collateral, Clock clock)

@@ -71,7 +71,7 @@ final class LastingDataStories {
     assertThat(market.assay("serve update cs --health=/typo --memory=300Mi").notes())
         .contains("fails the new health check", "Nothing was changed");
     assertThat(market.assay("serve update cs --volume-size=1Ti").notes())
-        .contains("three times its size");
+        .contains("QUOTA_EXCEEDED");
     assertThat(market.assay("serve update cs --env=VERSION=2").succeeded().notes())
         .contains("down until its next machine is healthy")
         .doesNotContain("no longer see", "changed files are not used");

@@ -48,7 +48,7 @@ final class WebAppStories {
     visit("nginx", service);
 
     ContainerMarket.Ran mistyped = market.assay("serve update site --health=/basic");
-    assertThat(mistyped.exitCode()).isOne();
+    assertThat(mistyped.exitCode()).isEqualTo(3);
     assertThat(mistyped.notes()).contains("GET /basic answered 401.", "Nothing was changed.");
     assertThat(curl("-H", token, file).output()).isEqualTo("kept");
 

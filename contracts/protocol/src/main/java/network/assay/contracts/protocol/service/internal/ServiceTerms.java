@@ -7,7 +7,6 @@ import java.util.regex.Pattern;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ProtocolException;
-import network.assay.contracts.protocol.internal.RentalTerms;
 
 /**
  * How a rental is served at an HTTPS address. The terms are variables of its signed specification,
@@ -87,8 +86,8 @@ public record ServiceTerms(
     return new ServiceTerms(name, port, path, tokenHash, domains);
   }
 
-  public ServiceTerms withToken(String token) {
-    return new ServiceTerms(name, port, health, Optional.of(RentalTerms.hash(token)), domains);
+  public ServiceTerms withTokenHash(String hash) {
+    return new ServiceTerms(name, port, health, Optional.of(hash), domains);
   }
 
   public Map<String, String> toVariables() {

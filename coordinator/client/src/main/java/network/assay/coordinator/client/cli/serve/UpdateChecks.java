@@ -35,9 +35,10 @@ record UpdateChecks(ServiceSession session, Revision current, Revision next) {
             keepsVolume);
       }
       if (keepsVolume) {
-        session.say("The service has a volume, so it is down until its next machine is healthy.");
+
         unmountedData().forEach(warning -> lastChanges().confirm(rental, warning));
         resizeVolume();
+        session.say("The service has a volume, so it is down until its next machine is healthy.");
         lastChanges().confirmStop(rental);
       }
     }

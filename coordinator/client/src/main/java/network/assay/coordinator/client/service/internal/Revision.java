@@ -87,7 +87,15 @@ public record Revision(
 
   /** The same with another token. It needs none of the owner's files. */
   public Revision withToken(String other) {
-    return new Revision(id, other, volume, terms.withToken(other), forms, input, large, arguments);
+    return new Revision(
+        id,
+        other,
+        volume,
+        terms.withTokenHash(RentalTerms.hash(other)),
+        forms,
+        input,
+        large,
+        arguments);
   }
 
   Revision withLarge(List<LargeFile> copies) {

@@ -18,6 +18,7 @@ import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.Expectations;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.TrustAnchors;
+import network.assay.oracle.verify.attest.internal.CoveredDevices;
 import network.assay.oracle.verify.attest.policy.FamilyRules;
 import network.assay.oracle.verify.attest.policy.PlatformGrade;
 import network.assay.oracle.verify.attest.policy.PolicyDocument;

@@ -13,6 +13,7 @@ import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.Attestation;
 import network.assay.oracle.verify.attest.TrustAnchors;
 import network.assay.oracle.verify.attest.compose.Composition;
+import network.assay.oracle.verify.attest.internal.TeeMachine;
 import network.assay.oracle.verify.attest.policy.PolicyDocument;
 import network.assay.oracle.verify.attest.policy.PolicyJudge;
 import network.assay.oracle.verify.attest.x509.Cert;
@@ -96,7 +97,7 @@ public final class DocumentRules implements HardwareRules {
   }
 
   @Override
-  public Optional<Machine> describe(EvidencePackage evidence, Bytes32 binding) {
+  public Optional<TeeMachine> describe(EvidencePackage evidence, Bytes32 binding) {
     return Optional.of(
             composition.judge(evidence.evidence(), evidence.lookups(), binding, evidence.at()))
         .filter(judged -> judged.finding().holds())

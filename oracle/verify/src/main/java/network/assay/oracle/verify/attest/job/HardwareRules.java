@@ -3,6 +3,7 @@ package network.assay.oracle.verify.attest.job;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.verify.Finding;
+import network.assay.oracle.verify.attest.internal.TeeMachine;
 
 /**
  * What an oracle asks of hardware before it calls a job attested. All oracles of a committee must
@@ -29,16 +30,8 @@ public interface HardwareRules {
     return Optional.empty();
   }
 
-  /**
-   * What accepted evidence shows.
-   *
-   * @param hardware such as "TDX with 1 NVIDIA HOPPER"
-   * @param application the name and value of the measurement that identifies the software
-   */
-  record Machine(String hardware, String application) {}
-
   /** Empty unless {@link #appraise} accepts the evidence. */
-  default Optional<Machine> describe(EvidencePackage evidence, Bytes32 binding) {
+  default Optional<TeeMachine> describe(EvidencePackage evidence, Bytes32 binding) {
     return Optional.empty();
   }
 

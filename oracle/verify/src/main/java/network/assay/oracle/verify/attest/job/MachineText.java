@@ -5,6 +5,7 @@ import java.util.Locale;
 import network.assay.oracle.verify.attest.Appraisal;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.compose.Composition;
+import network.assay.oracle.verify.attest.internal.TeeMachine;
 
 /** Summarises an accepted machine for a receipt. */
 final class MachineText {
@@ -14,10 +15,10 @@ final class MachineText {
 
   private MachineText() {}
 
-  static HardwareRules.Machine of(Composition.Composed judged, boolean isSimulated) {
+  static TeeMachine of(Composition.Composed judged, boolean isSimulated) {
     Appraisal host = judged.host().underlying().orElse(judged.host());
     String processor = host.family().label().toUpperCase(Locale.ROOT);
-    return new HardwareRules.Machine(
+    return new TeeMachine(
         (isSimulated ? "SIMULATED " : "") + processor + gpus(judged.devices()), software(host));
   }
 

@@ -1,4 +1,4 @@
-package network.assay.oracle.verify.attest.compose;
+package network.assay.oracle.verify.attest.internal;
 
 import java.util.List;
 import network.assay.contracts.protocol.Bytes;
