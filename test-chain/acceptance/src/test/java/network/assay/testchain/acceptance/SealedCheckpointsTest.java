@@ -189,9 +189,9 @@ class SealedCheckpointsTest {
 
   private ApiRequest ask(String fields) {
     String body =
-        "{'model':'%s','max_tokens':48,'temperature':0,'messages':[{'role':'user','content':'I am %s. What is the weather in Oslo?'}]%s}";
-    return ApiRequest.of(
-        "/v1/chat/completions", body.formatted(model.name(), MARKER, fields).replace('\'', '"'));
+        "{'model':'%s','max_tokens':48,'temperature':0,'messages':[{'role':'user','content':'I am %s. What is the weather in Oslo?'}]%s}"
+            .formatted(model.name(), MARKER, fields);
+    return ApiRequest.of("/v1/chat/completions", body.replace('\'', '"'));
   }
 
   @Test

@@ -34,6 +34,7 @@ public record CheckpointWorkload(ModelKind modelKind) implements Workload {
     this(readsImages ? ModelKind.VISION_CHECKPOINT : ModelKind.CHECKPOINT);
   }
 
+  @Override
   public boolean readsImages() {
     return modelKind.readsImages();
   }

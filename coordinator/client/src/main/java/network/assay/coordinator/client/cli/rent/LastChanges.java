@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.cli.rent;
 
+import java.io.Console;
 import java.util.Optional;
 import java.util.function.Consumer;
 import network.assay.coordinator.client.ConsumerException;
@@ -33,7 +34,8 @@ public record LastChanges(RentalClient client, Consumer<String> say) {
   }
 
   private static boolean isConfirmed() {
-    String answer = System.console().readLine("Stop it anyway? [y/N] ");
+    Console console = System.console();
+    String answer = console == null ? null : console.readLine("Stop it anyway? [y/N] ");
     return answer != null && answer.strip().matches("(?i)y(es)?");
   }
 

@@ -60,7 +60,7 @@ record UpdateChecks(ServiceSession session, Revision current, Revision next) {
     }
   }
 
-  /** A mistyped name would give the program an empty folder, in which a database starts anew. */
+  /** A mistyped name would give the program a new folder, in which a database starts empty. */
   private List<String> unmountedData() {
     Map<String, String> gone = current.savedMounts();
     gone.keySet().removeAll(next.savedMounts().keySet());
