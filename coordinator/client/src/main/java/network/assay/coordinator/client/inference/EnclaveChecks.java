@@ -11,9 +11,9 @@ import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.TeeSummary;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.verify.Finding;
-import network.assay.oracle.verify.attest.internal.TeeMachine;
 import network.assay.oracle.verify.attest.job.EvidencePackage;
 import network.assay.oracle.verify.attest.job.HardwareRules;
+import network.assay.oracle.verify.attest.job.TeeMachine;
 import network.assay.oracle.verify.inference.EnclaveCheck;
 
 /** Checks the evidence of offers against the consumer's attestation policy. Thread-safe. */

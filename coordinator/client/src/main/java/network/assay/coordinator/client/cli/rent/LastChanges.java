@@ -1,6 +1,6 @@
 package network.assay.coordinator.client.cli.rent;
 
-import java.io.Console;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import network.assay.coordinator.client.ConsumerException;
@@ -34,8 +34,7 @@ public record LastChanges(RentalClient client, Consumer<String> say) {
   }
 
   private static boolean isConfirmed() {
-    Console console = System.console();
-    String answer = console == null ? null : console.readLine("Stop it anyway? [y/N] ");
+    String answer = Objects.requireNonNull(System.console()).readLine("Stop it anyway? [y/N] ");
     return answer != null && answer.strip().matches("(?i)y(es)?");
   }
 

@@ -1,4 +1,4 @@
-/** Parts of the verifier that the agent and the proxy share. They are no supported API. */
+/** What the verifier shares with the agent. It is no supported API. */
 @NullMarked
 package network.assay.oracle.verify.attest.internal;
 

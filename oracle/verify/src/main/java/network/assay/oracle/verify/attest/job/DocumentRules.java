@@ -13,7 +13,6 @@ import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.Attestation;
 import network.assay.oracle.verify.attest.TrustAnchors;
 import network.assay.oracle.verify.attest.compose.Composition;
-import network.assay.oracle.verify.attest.internal.TeeMachine;
 import network.assay.oracle.verify.attest.policy.PolicyDocument;
 import network.assay.oracle.verify.attest.policy.PolicyJudge;
 import network.assay.oracle.verify.attest.x509.Cert;

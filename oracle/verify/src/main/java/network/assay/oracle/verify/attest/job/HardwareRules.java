@@ -3,7 +3,6 @@ package network.assay.oracle.verify.attest.job;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.verify.Finding;
-import network.assay.oracle.verify.attest.internal.TeeMachine;
 
 /**
  * What an oracle asks of hardware before it calls a job attested. All oracles of a committee must

@@ -5,7 +5,6 @@ import java.util.Locale;
 import network.assay.oracle.verify.attest.Appraisal;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.compose.Composition;
-import network.assay.oracle.verify.attest.internal.TeeMachine;
 
 /** Summarises an accepted machine for a receipt. */
 final class MachineText {

@@ -1,4 +1,4 @@
-package network.assay.oracle.verify.attest.internal;
+package network.assay.oracle.verify.attest.job;
 
 /**
  * What accepted evidence shows.
