@@ -90,7 +90,8 @@ class LostLaptopTest {
         Terminal fresh = laptop("new")) {
       // The network has six slots, which the other purchases need.
       String tuning = abandonFineTuning();
-      fresh.run("./assay job wait " + tuning);
+      // The provider and the oracles' worker each load an image of 1.7 GB.
+      fresh.runLong("./assay job wait " + tuning, Duration.ofMinutes(15));
       long answers = buyAnswers(lost);
       rentMachines(lost);
       String metered =

@@ -95,6 +95,13 @@ final class Terminal implements AutoCloseable {
     return command.output();
   }
 
+  /** Runs a command that waits for more work than the usual limit allows. */
+  void runLong(String line, Duration limit) throws IOException, InterruptedException {
+    Started command = spawn(line);
+    boolean _ = command.process().waitFor(limit);
+    assertThat(command.succeeds()).as("%s succeeds:%n%s", line, command.output()).isTrue();
+  }
+
   /** Repeats a section of checks until they pass, as a reader does while services start. */
   void runUntilHealthy(Guide guide, String heading) {
     polling(heading).pollInterval(Duration.ofSeconds(3)).untilAsserted(() -> run(guide, heading));
