@@ -87,6 +87,49 @@ final class LastingDataStories {
         .contains("replicas cannot share a volume");
   }
 
+  /**
+   * The update renames a folder, edits a file that seeded the volume, and has a new health path.
+   */
+  static void ofAnEditedFile() throws IOException {
+    Path project = folder.resolve("edited");
+    Shell.run("cp", "-r", Path.of(STATE).getParent().toString(), project.toString());
+    Path file = project.resolve("compose.yaml");
+    JsonNode service =
+        serve("ed", options(image("busybox", "/bin/sh"), file.toString(), "--public"));
+    String address = service.path("address").asString();
+    String seed = curl(address + "/data/seed").output();
+
+    Files.writeString(file, Files.readString(file).replace("/state", "/fresh"));
+    Files.writeString(project.resolve("data/seed"), "edited");
+    assertThat(
+            market
+                .assay("serve update ed --health=/fresh/starts", file.toString())
+                .succeeded()
+                .notes())
+        .contains("Warning: the volume already has /srv/data, so your changed files are not used")
+        .contains("Warning: the program will no longer see its files in /srv/state")
+        .contains("Warning: The running machine fails the new health check");
+
+    assertThat(curl(address + "/data/seed").output()).isEqualTo(seed);
+    market.assay("serve stop ed").succeeded();
+    assertThat(market.restic("ed@service", "ls latest")).containsPattern("state.*/starts");
+  }
+
+  /**
+   * As in release 0.5.0, such a service runs, and each of its machines starts with empty folders.
+   */
+  static void ofAServiceWithoutAVolume(String name, String warning, String... more) {
+    String[] words =
+        Stream.concat(Stream.of(STATE, "--public"), Stream.of(more)).toArray(String[]::new);
+    ContainerMarket.Ran started = start(name, options(image("busybox", "/bin/sh"), words));
+
+    assertThat(started.notes()).contains(warning, "Lost with each machine: ", "named");
+    assertThat(started.json().path("volume").asString("")).isEmpty();
+    assertThat(curl(started.json().path("address").asString() + "/named/starts").output())
+        .hasLineCount(1);
+    market.assay("serve stop", name).succeeded();
+  }
+
   static void ofPostgres() throws Exception {
     String file = TestInputs.path("machines/postgres/compose.yaml").toString();
     JsonNode service =

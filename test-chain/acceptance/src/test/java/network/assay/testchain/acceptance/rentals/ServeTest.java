@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.oracle.models.gguf.ByteModel;
 import network.assay.oracle.models.llama.LlamaInstallation;
+import network.assay.testchain.acceptance.RoleSettings;
 import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -140,6 +142,36 @@ class ServeTest extends ServiceNetwork {
   void aComposeFilesFoldersAndVolumesLast() throws Exception {
     LastingDataStories.ofARental();
     LastingDataStories.ofAService();
+  }
+
+  @Test
+  void anUpdateWarnsOfEditsThatWouldSurpriseItsOwner() throws Exception {
+    LastingDataStories.ofAnEditedFile();
+  }
+
+  @Test
+  void aServiceRunsWithoutAVolumeIfItsOwnerWantsNone() {
+    LastingDataStories.ofAServiceWithoutAVolume("none", "nothing is saved", "--no-volume");
+  }
+
+  @Test
+  void aServiceRunsWithoutAVolumeIfThereIsNoRoom() throws Exception {
+    Path config = market.devnet.layout().coordinatorConfig();
+    String usual = Files.readString(config);
+    RoleSettings.set(config, Map.of("objects", Map.of("consumerBytesMax", 32 << 20)));
+    try {
+      restartCoordinator();
+      LastingDataStories.ofAServiceWithoutAVolume("full", "no room for a volume");
+    } finally {
+      Files.writeString(config, usual);
+      restartCoordinator();
+    }
+  }
+
+  private void restartCoordinator() throws Exception {
+    market.devnet.stopCoordinator();
+    market.devnet.startCoordinator();
+    awaitProviders();
   }
 
   @Test

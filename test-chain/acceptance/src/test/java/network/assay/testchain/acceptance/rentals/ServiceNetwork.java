@@ -46,7 +46,7 @@ abstract class ServiceNetwork {
   static TestAuthority authority;
 
   @BeforeAll
-  static void start() throws Exception {
+  static void startNetwork() throws Exception {
     assumeTrue(DevnetServices.unfit().isEmpty(), "SKIPPED: " + DevnetServices.unfit());
     ObjectNode settings = DevnetServices.settings();
     authority = closing(new TestAuthority(folder.resolve("pebble"), settings));
@@ -121,8 +121,12 @@ abstract class ServiceNetwork {
     return Shell.run(Stream.concat(fixed, Stream.of(paths)).toArray(String[]::new)).strip();
   }
 
-  /** An agent that has just started publishes its offer a moment before its key. */
   static JsonNode serve(String name, String... words) {
+    return start(name, words).json();
+  }
+
+  /** An agent that has just started publishes its offer a moment before its key. */
+  static ContainerMarket.Ran start(String name, String... words) {
     String command =
         "serve "
             + name
@@ -137,7 +141,7 @@ abstract class ServiceNetwork {
     assertThat(ran.exitCode())
         .as(() -> ran.out() + market.assay("serve logs", name).out())
         .isZero();
-    return ran.json();
+    return ran;
   }
 
   /** Starts the command as systemd's unit does, and waits until it has taken over. */

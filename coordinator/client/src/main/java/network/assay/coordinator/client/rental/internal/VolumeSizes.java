@@ -76,7 +76,7 @@ public record VolumeSizes(CoordinatorApi api, Address wallet) {
   List<JobRequest> reserving(List<JobRequest> forms, Consumer<String> say) {
     ContainerJob job = forms.getFirst().container().orElseThrow();
     Optional<Room> room = room(job);
-    // A service that moves must come back, even with less space.
+    // A service that moves must start again, even with less space.
     boolean isService = job.has(ContainerFeature.HTTP_SERVICE);
     if (!isService) {
       requireGranted(job, room);
