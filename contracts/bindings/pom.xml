@@ -8,7 +8,7 @@
   <description>Typed calls and events, and web3j wrappers, generated from the ABI at build time</description>
   <properties>
     <!-- Every contract that Java deploys or calls. A+B: A delegates its other functions to B. -->
-    <bindings.contracts>ContractFactory TestDollar DeviceRegistry OracleCommittee TokenVault StakeManager JobMarket+JobExits Settlement DepositFactory RewardDistributor InsurancePool FeeRouter DisputeCourt OpeningDemands PanelDraw OracleStake Governance Guardian ModelRegistry ModelCatalog InferenceMarket+InferenceClearing InferenceClearing CallbackRouter Lens TopicGrant NetworkReports ReportFeed SponsorPool SponsorDistributor InferenceFeed AnswerRouter AnswerRouterV2 SignedWithdrawals ScoreFeed RateMarket+RateExits RateExits JobExits AccessManager TimelockController DepositAddress Permit2StandIn UptoProxyStandIn IERC1271</bindings.contracts>
+    <bindings.contracts>ContractFactory TestDollar TeamDollar DeviceRegistry OracleCommittee TokenVault StakeManager JobMarket+JobExits Settlement DepositFactory RewardDistributor InsurancePool FeeRouter DisputeCourt OpeningDemands PanelDraw OracleStake Governance Guardian ModelRegistry ModelCatalog InferenceMarket+InferenceClearing InferenceClearing CallbackRouter Lens TopicGrant NetworkReports ReportFeed SponsorPool SponsorDistributor InferenceFeed AnswerRouter AnswerRouterV2 SignedWithdrawals ScoreFeed RateMarket+RateExits RateExits JobExits AccessManager TimelockController DepositAddress Permit2StandIn UptoProxyStandIn IERC1271</bindings.contracts>
     <bindings.package>network.assay.contracts.bindings</bindings.package>
     <bindings.folder>${project.build.directory}/generated-sources/web3j</bindings.folder>
     <contracts.folder>${project.basedir}/..</contracts.folder>

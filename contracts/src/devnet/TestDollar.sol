@@ -53,7 +53,7 @@ contract TestDollar is ERC20Permit {
     }
 
     /// @notice Makes `amount` for `to` out of nothing. Anyone, as often as he likes. Requirements: amount ≤ FAUCET_MAX.
-    function faucet(address to, uint256 amount) external {
+    function faucet(address to, uint256 amount) external virtual {
         if (amount > FAUCET_MAX) revert FaucetCapExceeded(amount, FAUCET_MAX);
         _mint(to, amount);
     }

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+pragma solidity 0.8.39;
+
+import {TestDollar} from "./TestDollar.sol";
+import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
+
+/// @title A test dollar that only a network's team mints, directly or through single-use invitations
+/// @notice An invitation is a private key. The contract stores its address, and its holder signs the recipient, so
+/// that whoever sends the transaction cannot redirect the dollars.
+contract TeamDollar is TestDollar {
+    /// @param expiresAt The last second of chain time at which it can be redeemed.
+    struct Invitation {
+        uint96 amount;
+        uint40 expiresAt;
+    }
+
+    bytes32 private constant REDEMPTION_TYPEHASH = keccak256("Redemption(address recipient)");
+
+    address public immutable minter;
+    /// @notice Empty for an invitation that is unknown or used.
+    mapping(address invitation => Invitation) public invitationOf;
+
+    event Invited(address indexed invitation, uint96 amount, uint40 expiresAt);
+    event InvitationRedeemed(address indexed invitation, address indexed recipient, uint96 amount);
+
+    /// @notice Only the network's team mints this token. Ask it for an invitation.
+    error NotMinter(address got, address want);
+    /// @notice The invitation is unknown, used or expired, or it was signed for another recipient.
+    error InvitationNotValid(address invitation);
+
+    modifier onlyMinter() {
+        if (msg.sender != minter) revert NotMinter(msg.sender, minter);
+        _;
+    }
+
+    constructor(address minter_) {
+        if (minter_ == address(0)) revert ERC20InvalidSender(minter_);
+        minter = minter_;
+    }
+
+    /// @notice Mints `amount` for `to`. Only the minter may call it. Reverts above FAUCET_MAX.
+    function faucet(address to, uint256 amount) external override onlyMinter {
+        if (amount > FAUCET_MAX) revert FaucetCapExceeded(amount, FAUCET_MAX);
+        _mint(to, amount);
+    }
+
+    /// @notice Makes each invitation worth `amount`, which cancels it if that is 0. Only the minter may call it.
+    function invite(address[] calldata invitations, uint96 amount, uint40 expiresAt) external onlyMinter {
+        for (uint256 i = 0; i < invitations.length; ++i) {
+            invitationOf[invitations[i]] = Invitation(amount, expiresAt);
+            emit Invited(invitations[i], amount, expiresAt);
+        }
+    }
+
+    /// @notice Mints an invitation's amount for `recipient`, once. Anyone may call it. Reverts unless the signer is a
+    /// valid invitation.
+    /// @param signature Of the EIP-712 struct `Redemption(address recipient)`, in the token's domain.
+    function redeem(address recipient, bytes calldata signature) external {
+        bytes32 digest = _hashTypedDataV4(keccak256(abi.encode(REDEMPTION_TYPEHASH, recipient)));
+        address invitation = ECDSA.recoverCalldata(digest, signature);
+        Invitation memory found = invitationOf[invitation];
+        if (found.amount == 0 || block.timestamp > found.expiresAt) revert InvitationNotValid(invitation);
+
+        delete invitationOf[invitation];
+        emit InvitationRedeemed(invitation, recipient, found.amount);
+        _mint(recipient, found.amount);
+    }
+}
