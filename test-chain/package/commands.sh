@@ -52,6 +52,7 @@ Run a coordinator:
   $1 coordinator   run a coordinator
 
 Deploy a network:
+  $1 network       set up a network that you run yourself, and hand its seats to others
   $1 deploy        deploy the contracts
   $1 doctor        check this machine, a chain and a deployment
   $1 governance    change parameters, models, the committee and modules through the timelock
@@ -82,7 +83,7 @@ select_command() {
   case $1 in
     demo | devnet) module=test-chain/devnet main=network.assay.testchain.devnet.DevnetCommand archive=devnet heap=$network ;;
     bench) module=test-chain/bench main=network.assay.testchain.bench.BenchCommand archive=bench heap=$measured ;;
-    deploy | doctor | seat | governance | wallet | stake) module=contracts/cli main=network.assay.contracts.cli.ContractsCommand archive=contracts heap=$short ;;
+    network | deploy | doctor | seat | governance | wallet | stake) module=contracts/cli main=network.assay.contracts.cli.ContractsCommand archive=contracts heap=$short ;;
     oracle) module=oracle/node main=network.assay.oracle.node.OracleCommand archive=oracle heap=$server ;;
     coordinator) module=coordinator/app main=network.assay.coordinator.app.CoordinatorCommand archive=coordinator heap=$relay ;;
     agent) module=node-agent/app main=network.assay.agent.app.AgentCommand archive=agent heap=$server ;;

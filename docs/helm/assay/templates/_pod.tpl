@@ -68,6 +68,7 @@ spec:
           mkdir -p /var/lib/assay/data
           {{- if eq .role "coordinator" }}
           ln -sf /run/assay/coordinator-tls.pem /etc/assay/network.json /var/lib/assay/data/
+          [ ! -f /etc/assay/team-network.json ] || ln -sf /etc/assay/team-network.json /var/lib/assay/
           {{- end }}
       terminationMessagePolicy: FallbackToLogsOnError
       securityContext:

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.PrintWriter;
 import java.util.Map;
 import network.assay.contracts.cli.governance.GovernanceCommand;
+import network.assay.contracts.cli.network.NetworkCommand;
 import network.assay.contracts.cli.stake.StakeCommand;
 import network.assay.contracts.cli.wallet.WalletCommand;
 import network.assay.contracts.client.assay.DeploymentException;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Command;
     scope = CommandLine.ScopeType.INHERIT,
     description = "Deploy the contracts, and diagnose a machine or a deployment.",
     subcommands = {
+      NetworkCommand.class,
       DeployCommand.class,
       DoctorCommand.class,
       GovernanceCommand.class,

@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.Map;
+import network.assay.contracts.cli.config.FirstModel;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.ModelCalls;
 import network.assay.contracts.client.deploy.Deployer;
@@ -57,16 +59,34 @@ class FirstModelTest {
       assertThat(contracts.catalog().count()).isOne();
       assertThat(contracts.catalog().entry(0).registrar()).isEqualTo(contracts.models().governor());
       assertThat(Deployer.creations(rpc, network.at())).containsKey(network.at().market());
+      listByProposal(network, contracts);
     }
   }
 
+  private void listByProposal(DeployedNetwork network, AssayContracts contracts) throws Exception {
+    Files.createDirectory(folder.resolve("assay.hub"));
+    Bytes32 id = prepared("hub/later");
+    String options =
+        " --network=%s --deployment=%s --state=%s"
+            .formatted(network.networkFile(), network.book(), folder);
+    String propose = "governance propose list-model hub/later" + options;
+    assertThat(DeployedNetwork.run(propose.split(" "))).contains("listed by the network as " + id);
+    network.chain().pass(60);
+    assertThat(DeployedNetwork.run(("governance execute" + options).split(" "))).endsWith("exit 0");
+
+    assertThat(contracts.catalog().entry(1).id()).isEqualTo(id);
+    assertThat(contracts.catalog().entry(1).registrar()).isEqualTo(contracts.models().governor());
+    assertThat(DeployedNetwork.run(propose.split(" "))).contains("nothing to propose");
+  }
+
   private Bytes32 prepared(String name) throws Exception {
+    String manifest = Json.write(Map.of("name", name));
     Bytes32 hash =
         Bytes32.of(
-            MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8)));
+            MessageDigest.getInstance("SHA-256").digest(manifest.getBytes(StandardCharsets.UTF_8)));
     var terms = new ModelCalls.Terms(Keccak.hashUtf8(name), hash, hash, "BF16", 1, 1);
     Files.writeString(
-        folder.resolve("assay." + name), Json.write(new FirstModel(name, terms, name)));
+        folder.resolve("assay." + name), Json.write(new FirstModel(name, terms, manifest)));
     return terms.id();
   }
 

@@ -16,11 +16,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import network.assay.contracts.bindings.abi.AnswerRouterAbi;
+import network.assay.contracts.bindings.abi.Structs;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.ContractCall;
+import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.GovernanceRole;
 import network.assay.contracts.client.assay.ModelCalls;
+import network.assay.contracts.client.assay.OracleStakeCalls;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.client.send.TxIntent;
@@ -32,6 +36,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ModelNames;
+import network.assay.contracts.protocol.OracleRegistration;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.service.Json;
 import org.junit.jupiter.api.AfterAll;
@@ -292,7 +297,7 @@ class GovernanceCommandTest {
     chain.ask("evm_setIntervalMining", 1);
     try {
       assertThat(governance("propose list-model all-MiniLM-L6-v2 --wait"))
-          .contains("List the model all-MiniLM-L6-v2 in fp32")
+          .contains("List the model all-MiniLM-L6-v2 in fp32", "sold only as jobs")
           .endsWith("exit 0");
     } finally {
       chain.ask("evm_setIntervalMining", 0);
@@ -313,6 +318,43 @@ class GovernanceCommandTest {
     enact("revoke-model " + id);
     assertThat(contracts.catalog().entry(2).listed()).isFalse();
     assertThat(governance("ls --all")).contains("named \"tiny\"").doesNotContain("Unknown");
+  }
+
+  @Test
+  void thePrintedCommandExecutesNewTermsOfBothRouters() {
+    assertThat(governance("propose question-terms --timeout=2d")).contains("from 1m to 1d");
+    String output = governance("propose question-terms --oracle-fee=0.02 --timeout=20m");
+    chain.pass(60);
+
+    String printed = output.replaceFirst("(?s).*run: \\./assay ([^\n]+).*", "$1");
+    assertThat(DeployedNetwork.run(printed.split(" "))).contains("executed it").endsWith("exit 0");
+    for (String router : List.of("AnswerRouter", "AnswerRouterV2")) {
+      assertThat(new ContractReader(chain.rpc()).read(at.place(router), AnswerRouterAbi.terms()))
+          .isEqualTo(new Structs.AnswerDeliveryTerms(20_000L, 10L, 100_000L, 30_000L, 1_200L));
+    }
+    assertThat(governance("propose question-terms --timeout=20m")).contains("nothing to propose");
+  }
+
+  @Test
+  void anOperatorLeavesTheCommitteeWithoutItsSigningKey() {
+    Secp256k1.PrivateKey lost = DeployedNetwork.oracleKey(0);
+    OracleStakeCalls stake = contracts.oracleStake();
+    BigInteger bond = stake.params().bondMin();
+    var terms = new OracleRegistration(OTHER.address(), lost.address(), chain.nowS() + 600);
+    send(OTHER.address(), contracts.money().faucet("-", OTHER.address(), bond));
+    send(OTHER.address(), contracts.money().approve("-", at.vault(), bond));
+    send(OTHER.address(), contracts.money().deposit("-", bond));
+    send(
+        OTHER.address(), stake.register("-", terms, bond, lost.sign(terms.digest(stake.domain()))));
+    String unbond =
+        "stake unbond-oracle %s --rpc=%s --deployment=%s --state=%s%s"
+            .formatted(lost.address(), chain.url(), network.book(), state, otherKey);
+
+    assertThat(DeployedNetwork.run(unbond.split(" "))).contains("add --resign").endsWith("exit 3");
+    assertThat(DeployedNetwork.run((unbond + " --resign").split(" "))).endsWith("exit 0");
+
+    assertThat(contracts.committee().isRemoved(lost.address())).isTrue();
+    assertThat(stake.bond(lost.address()).unbonding()).isEqualTo(bond);
   }
 
   private static Bytes32 publish(Address owner, String json) throws NoSuchAlgorithmException {

@@ -124,6 +124,26 @@ class JoiningTest extends WalletNetwork {
   }
 
   @Test
+  void aProviderPaysItsDelegatorsLessItsCommission() {
+    String provider = funded("sharing");
+    funded("patron");
+    field("sharing", "stake add 10", "/staked");
+    assertThat(error("sharing", "stake pay-delegators 1")).contains("Nobody has delegated");
+    assertThat(error("sharing", "stake commission 100%")).contains("can be at most");
+    field("patron", "stake delegate " + provider + " 8", "/staked");
+
+    String fromS = field("sharing", "stake commission 10%", "/fromS");
+    chain.pass(60);
+    assertThat(field("sharing", "stake commission 10%", "/fromS")).isEqualTo(fromS);
+    chain.pass(Duration.ofDays(2).toSeconds());
+    field("sharing", "stake pay-delegators 2", "/staked");
+
+    assertThat(field("patron", "stake status --provider=" + provider, "/delegation/amount"))
+        .isEqualTo("9800000");
+    assertThat(field("sharing", "wallet withdraw", "/withdrawn")).isEqualTo("200000");
+  }
+
+  @Test
   void aCommandThatIsKilledAtEachTransactionStakesOnce() throws Exception {
     funded("killed");
     chain.ask("evm_setAutomine", false);

@@ -207,6 +207,13 @@ class WalletRecoveryTest extends WalletNetwork {
         .isEqualTo("9000000000");
     assertThat(contracts.money().tokenBalance(oracle(6))).isEqualTo(9_000_000_000L);
     assertThat(error("operator", "stake retire-device " + device)).contains("not a device of");
+    long beforeMs = System.currentTimeMillis();
+    field("backed", "stake void-offers " + device, "/voided");
+    assertThat(
+            List.of(
+                contracts.market().nonceFloor(device),
+                contracts.metered().device(device).nonceFloor()))
+        .allSatisfy(floor -> assertThat(floor).isBetween(beforeMs, System.currentTimeMillis()));
     field("backed", "stake retire-device " + device, "/retired");
     assertThat(contracts.devices().device(device).active()).isFalse();
   }

@@ -18,6 +18,7 @@ import network.assay.contracts.service.FollowedSetting;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.NodeCertificate;
 import network.assay.contracts.service.spring.ServiceApplication;
+import network.assay.contracts.service.wallet.Invitations;
 import network.assay.coordinator.app.agents.AgentServer;
 import network.assay.coordinator.app.agents.OracleClients;
 import network.assay.coordinator.app.agents.OracleEntry;
@@ -121,7 +122,9 @@ public final class CoordinatorNode implements AutoCloseable {
     boolean metrics = config.managementListen().isPresent();
     return Map.of(
         HttpConfiguration.FAUCET,
-        at.chainId() == Faucet.CHAIN_ID,
+        at.chainId() == Faucet.CHAIN_ID && !Invitations.exist(at),
+        HttpConfiguration.INVITATIONS,
+        Invitations.exist(at),
         HttpConfiguration.X402,
         Deposits.of(at).isPresent(),
         InferenceConfiguration.ENABLED,

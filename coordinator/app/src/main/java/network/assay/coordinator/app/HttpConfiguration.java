@@ -35,6 +35,7 @@ import network.assay.coordinator.app.builtin.ChatController;
 import network.assay.coordinator.app.builtin.EmbeddingsController;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.complaint.ComplaintService;
+import network.assay.coordinator.app.faucet.InvitationController;
 import network.assay.coordinator.app.figures.FiguresService;
 import network.assay.coordinator.app.jobs.StopService;
 import network.assay.coordinator.app.objects.StoredObjects;
@@ -109,6 +110,9 @@ import org.springframework.util.function.SingletonSupplier;
 public class HttpConfiguration {
   /** The property that enables the faucet's routes. */
   public static final String FAUCET = "assay.coordinator.faucet";
+
+  /** The property that enables the route of invitations. */
+  public static final String INVITATIONS = "assay.coordinator.invitations";
 
   /** The property that enables the routes for payments over HTTP 402. */
   public static final String X402 = "assay.coordinator.x402";
@@ -200,6 +204,11 @@ public class HttpConfiguration {
   @ConditionalOnBooleanProperty(FAUCET)
   @Import({FaucetController.class, FaucetPage.class})
   static class FaucetRoutes {}
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnBooleanProperty(INVITATIONS)
+  @Import(InvitationController.class)
+  static class InvitationRoutes {}
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnBooleanProperty(X402)

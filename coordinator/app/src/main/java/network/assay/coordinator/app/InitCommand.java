@@ -69,6 +69,12 @@ final class InitCommand implements Runnable {
       description = "Your own JSON-RPC endpoint, which is not published. Can be repeated.")
   private List<URI> rpc = List.of();
 
+  @Option(
+      names = "--relative",
+      description =
+          "Write relative paths, so that the folder can move. Start the coordinator inside it.")
+  private boolean isRelative;
+
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
@@ -110,17 +116,24 @@ final class InitCommand implements Runnable {
         : URI.create(http.isLoopback() ? "http://" + http : "https://" + http.host());
   }
 
-  /** Paths are absolute, because a coordinator resolves them against its working directory. */
+  /** A coordinator resolves relative paths against its working directory. */
+  private String written(Path home, Path file) {
+    return (isRelative ? home.relativize(file) : file).toString();
+  }
+
   private String config(CheckedNetwork checked, Path home, HostPort http) {
     Map<String, Object> config = new LinkedHashMap<>();
     config.put("rpcUrls", checked.rpc());
-    config.put("deploymentFile", home.resolve(CheckedNetwork.ADDRESS_BOOK).toString());
-    config.put("dataFolder", home.resolve("data").toString());
+    config.put("deploymentFile", written(home, home.resolve(CheckedNetwork.ADDRESS_BOOK)));
+    config.put("dataFolder", written(home, home.resolve("data")));
     config.put("httpHost", http.isLoopback() ? http.host() : "127.0.0.1");
     config.put("httpPort", http.port());
     config.put("grpcHost", http.bindHost());
     config.put("grpcPort", http.next().port());
-    config.put("network", followed(checked.description()));
+    String followed = followed(checked.description());
+    config.put(
+        "network",
+        NetworkAddress.parse(network).isUrl() ? followed : written(home, Path.of(followed)));
     config.put("receiptRetentionS", Duration.ofDays(30).toSeconds());
     // One wallet has room for several volumes of the default size, beside its inputs.
     config.put(

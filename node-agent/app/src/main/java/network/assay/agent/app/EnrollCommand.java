@@ -19,13 +19,14 @@ import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.SenderConfig;
 import network.assay.contracts.client.send.TransactionSender;
-import network.assay.contracts.client.sign.KeySigner;
+import network.assay.contracts.client.sign.DigestTxSigner;
+import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Keccak;
-import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.KeyFiles;
+import network.assay.contracts.service.SigningKeys;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -66,8 +67,8 @@ final class EnrollCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     LoadedAgent config = AgentSettings.load(file, System.getenv());
-    Secp256k1.PrivateKey owner =
-        KeyFiles.load(keyFile, KeyFiles.password(passwordFile, Optional.empty(), Map.of()));
+    EcdsaSigner owner =
+        SigningKeys.open(keyFile, KeyFiles.password(passwordFile, Optional.empty(), Map.of()));
     if (!owner.address().equals(config.provider())) {
       throw new ConfigProblem(
           "The key belongs to %s, but the configuration names the provider %s."
@@ -80,7 +81,11 @@ final class EnrollCommand implements Callable<Integer> {
         var store = SqliteStore.open(folder.resolve("transactions.db"));
         var sender =
             new TransactionSender(
-                rpc, KeySigner.of(owner), store, SenderConfig.standard(), AssayErrors.reasons())) {
+                rpc,
+                new DigestTxSigner(owner),
+                store,
+                SenderConfig.standard(),
+                AssayErrors.reasons())) {
       sender.start();
       var contracts = new AssayContracts(rpc, config.deployment());
       if (leave) {

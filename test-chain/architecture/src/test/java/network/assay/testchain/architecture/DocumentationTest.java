@@ -29,6 +29,7 @@ class DocumentationTest {
           "docs/buy/handbook",
           "docs/provide/handbook",
           "docs/operate/testnet",
+          "docs/operate/independent",
           "docs/devices/README",
           "docs/operate/oracle",
           "docs/operate/coordinator",

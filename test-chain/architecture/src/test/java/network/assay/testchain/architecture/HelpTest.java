@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import network.assay.contracts.service.cli.CommandLines;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -121,5 +124,19 @@ class HelpTest {
                 Set.copyOf(Markdown.matches(commandPattern, section))))
         .filter(role -> !role.commands().isEmpty())
         .toList();
+  }
+
+  /** Messages name commands in prose, so this reads only as far as a command's words go. */
+  @Test
+  void messagesNameOnlyCommandsAndOptionsThatExist() throws Exception {
+    String command = "(?:[Rr]un|[Uu]se|with|See):? '?(?:\\./)?assay ([a-z][a-z -]*[a-z])";
+    List<String> named = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(Modules.ROOT)) {
+      for (Path file :
+          files.filter(it -> it.toString().matches(".*/src/main/java/.*\\.java")).toList()) {
+        named.addAll(Markdown.matches(command, Files.readString(file)));
+      }
+    }
+    assertThat(named).hasSizeGreaterThan(50).flatMap(new Commands(Modules.ROOT)::problems).isEmpty();
   }
 }

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.support.AtomicWriter;
+import network.assay.contracts.support.ShellWords;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -97,15 +98,11 @@ public record DevnetState(
     return "export ASSAY_COORDINATOR=%s ASSAY_DEPLOYMENT=%s ASSAY_KEY_FILE=%s ASSAY_RPC=%s%s ASSAY_NETWORK=%s"
         .formatted(
             coordinator,
-            quoted(deployment),
-            quoted(consumerKey),
+            ShellWords.quote(deployment),
+            ShellWords.quote(consumerKey),
             rpc,
-            image.isEmpty() ? "" : " ASSAY_IMAGE=" + quoted(image),
+            image.isEmpty() ? "" : " ASSAY_IMAGE=" + ShellWords.quote(image),
             coordinator);
-  }
-
-  private static String quoted(String word) {
-    return word.matches("[\\w./:@-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   Map<String, Object> toMap(boolean running, String health) {

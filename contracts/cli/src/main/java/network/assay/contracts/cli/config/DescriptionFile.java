@@ -7,7 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.network.NetworkAddress;
@@ -62,15 +64,21 @@ public record DescriptionFile(Path file, NetworkDescription description) {
         .filter(earlier -> earlier.deployment().committee().equals(deployment.committee()));
   }
 
-  private static Path beside(Path book) {
+  public static Path beside(Path book) {
     String name = String.valueOf(book.getFileName()).replaceFirst("\\.json$", "");
     return book.resolveSibling(name + "-network.json");
   }
 
   private static List<Oracle> oracles(NetworkFile network) {
-    return network.committee().stream()
-        .flatMap(member -> member.address().map(at -> new Oracle(member.key(), at)).stream())
-        .toList();
+    Stream<Oracle> committee =
+        network.committee().stream()
+            .flatMap(member -> member.address().map(at -> new Oracle(member.key(), at)).stream());
+    Stream<Oracle> panel =
+        network.panel().orElse(List.of()).stream()
+            .map(member -> member.split("@", 2))
+            .filter(parts -> parts.length == 2)
+            .map(parts -> new Oracle(Units.address(parts[0]), parts[1]));
+    return Stream.concat(committee, panel).toList();
   }
 
   /** Hosted endpoints carry their API key in the path, the query or the user name. */

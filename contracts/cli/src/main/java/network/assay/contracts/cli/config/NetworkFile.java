@@ -19,6 +19,7 @@ import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.client.assay.OracleParams;
 import network.assay.contracts.client.assay.RateParams;
 import network.assay.contracts.client.assay.TelemetryParams;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
@@ -47,14 +48,15 @@ import tools.jackson.databind.node.ObjectNode;
  * @param label another label deploys the same plan a second time
  * @param signer the deployer's key
  * @param token the stablecoin; none deploys the worthless test dollar
+ * @param minter the only account that mints the test dollar, or "deployer"; none: anyone
  * @param permit2 Uniswap's Permit2 on this chain; none: no payments by it
  * @param governance who decides what
  * @param treasury gets its share of fees; none: what governance decides
  * @param insurance gets what slashes leave over; none: the insurance pool
  * @param unbondingDelayS seconds; none: the longest job, its dispute and a day
  * @param committee the first oracles, 4, 7, 10 … 31 of them
- * @param panel who judges appeals where no panel can be drawn, at most 31 addresses or "deployer";
- *     none: nobody
+ * @param panel who judges appeals where no panel can be drawn, at most 31 of ADDRESS,
+ *     ADDRESS@HOST:PORT or "deployer"; none: nobody
  * @param inference the inference market; none: defaults that suit {@code market}
  * @param telemetry the schedule of device readings; none: five-minute slots and hourly reports
  * @param models what {@code deploy} lists, each as {@code HUB_ID[@REVISION]}, a folder or a GGUF
@@ -69,6 +71,7 @@ public record NetworkFile(
     Optional<String> label,
     SignerChoice signer,
     Optional<DeploymentPlan.Token> token,
+    Optional<String> minter,
     Optional<Address> permit2,
     Governance governance,
     Optional<Address> treasury,
@@ -252,7 +255,8 @@ public record NetworkFile(
     List<Address> members = new ArrayList<>();
     for (String member : panel.orElse(List.of())) {
       try {
-        members.add(member.equals("deployer") ? deployer : Address.fromHex(member));
+        members.add(
+            member.equals("deployer") ? deployer : Address.fromHex(member.split("@", 2)[0]));
       } catch (ProtocolException e) {
         throw new ConfigProblem(
             "Each member of \"panel\" must be an address or \"deployer\", but one is "
@@ -283,7 +287,8 @@ public record NetworkFile(
             funds,
             label.orElse(""),
             inference.orElseGet(() -> InferenceParams.defaults(market, committee.size())),
-            telemetry.map(Telemetry::params).orElseGet(TelemetryParams::defaults));
+            telemetry.map(Telemetry::params).orElseGet(TelemetryParams::defaults),
+            minter.map(account -> account.equals("deployer") ? deployer : Units.address(account)));
     requireSound(plan);
     return plan;
   }

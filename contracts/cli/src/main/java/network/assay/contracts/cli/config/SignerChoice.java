@@ -5,6 +5,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import network.assay.contracts.client.sign.DigestTxSigner;
+import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.client.sign.KeySigner;
 import network.assay.contracts.client.sign.TxSigner;
 import network.assay.contracts.protocol.Address;
@@ -13,6 +15,7 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.KeyFiles;
+import network.assay.contracts.service.SigningKeys;
 import network.assay.contracts.service.Web3SignerTx;
 import org.jspecify.annotations.Nullable;
 
@@ -61,24 +64,23 @@ public record SignerChoice(
     if (web3signer.isPresent()) {
       return Web3SignerTx.open(web3signer.get(), address.orElseThrow());
     }
-    KeySigner signer =
-        KeySigner.of(
-            environment
-                .map(name -> fromEnvironment(name, environmentNow))
-                .orElseGet(() -> fromFile(environmentNow)));
+    EcdsaSigner signer =
+        environment.isPresent()
+            ? KeySigner.of(fromEnvironment(environment.get(), environmentNow))
+            : fromFile(environmentNow);
     address.ifPresent(want -> {
       if (!want.equals(signer.address())) {
         throw new ConfigProblem(
             "The key belongs to %s, but \"address\" is %s.".formatted(signer.address(), want));
       }
     });
-    return signer;
+    return new DigestTxSigner(signer);
   }
 
-  private Secp256k1.PrivateKey fromFile(Map<String, String> now) {
+  private EcdsaSigner fromFile(Map<String, String> now) {
     Optional<String> variable =
         now.containsKey(PASSWORD) ? Optional.of(PASSWORD) : Optional.empty();
-    return KeyFiles.load(keystore.orElseThrow(), KeyFiles.password(passwordFile, variable, now));
+    return SigningKeys.open(keystore.orElseThrow(), KeyFiles.password(passwordFile, variable, now));
   }
 
   private static Secp256k1.PrivateKey fromEnvironment(String name, Map<String, String> now) {
@@ -88,7 +90,7 @@ public record SignerChoice(
           "The environment variable " + name + " is not set. Set it to the deployer's key.");
     }
     try {
-      return Secp256k1.PrivateKey.of(Hex.decode(text.strip(), 32));
+      return Secp256k1.PrivateKey.of(Hex.decode(text.strip().replaceFirst("^(0x)?", "0x"), 32));
     } catch (ProtocolException e) {
       // The text may be half a key: it must not reach a message.
       throw new ConfigProblem(

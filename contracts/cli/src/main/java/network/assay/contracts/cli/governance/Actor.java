@@ -132,7 +132,7 @@ final class Actor {
       stalledS = next.number() == head.number() ? stalledS + sleepS : 0;
       if (stalledS > TIMEOUT_MIN_S) {
         throw new GovernanceException(
-            "The chain has made no block for %d s. Run ./assay governance execute later."
+            "The chain has made no block for %d s. Run this command again later."
                 .formatted(stalledS));
       }
       head = next;

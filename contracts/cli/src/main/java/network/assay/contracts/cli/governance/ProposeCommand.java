@@ -1,5 +1,7 @@
 package network.assay.contracts.cli.governance;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
@@ -11,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.cli.config.DescriptionFile;
+import network.assay.contracts.cli.config.FirstModel;
 import network.assay.contracts.client.assay.DeploymentPlan;
 import network.assay.contracts.client.governance.Draft;
 import network.assay.contracts.client.governance.Drafts;
@@ -39,7 +42,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "propose",
     description = "Simulate a change, and propose it to the timelock.",
-    subcommands = UpgradeCommand.class)
+    subcommands = {UpgradeCommand.class, QuestionTermsCommand.class})
 public final class ProposeCommand implements Runnable {
   private static final String EMERGENCY = "Act at once, with the emergency role.";
 
@@ -77,10 +80,23 @@ public final class ProposeCommand implements Runnable {
       @Parameters(
               paramLabel = "MODEL",
               arity = "1..*",
-              description = "A built-in model, or the name or id of one from 'models add'.")
+              description =
+                  "HUB_ID[@REVISION] or a path, which is converted first; or the id of a model from 'models add'.")
           List<String> models)
       throws InterruptedException {
-    proposing.run(subcommand(), session -> new ModelDrafts(session.contracts()).list(models));
+    proposing.run(subcommand(), session -> listing(new ModelDrafts(session.contracts()), models));
+  }
+
+  private static Draft listing(ModelDrafts drafts, List<String> models) {
+    if (models.stream().noneMatch(name -> name.contains("/") && !drafts.isKnown(name))) {
+      return drafts.list(models);
+    }
+    if (models.size() > 1) {
+      throw new IllegalArgumentException(
+          "Propose each model that is not published yet on its own.");
+    }
+    FirstModel model = FirstModel.prepare(models.getFirst());
+    return drafts.listNew(model.terms(), model.manifest().getBytes(UTF_8));
   }
 
   @Command(name = "revoke-model", description = "Revoke a model's entry permanently.")

@@ -89,7 +89,7 @@ final class Proposing {
           proposal.isPending()
               ? "From " + Instant.ofEpochSecond(proposal.readyAtS())
               : "After the delay";
-      session.text(when + ", run: ./assay governance execute " + proposal.id());
+      session.text(when + ", run: " + session.command("governance execute " + proposal.id()));
     }
   }
 

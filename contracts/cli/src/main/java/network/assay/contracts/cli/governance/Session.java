@@ -4,6 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import network.assay.contracts.cli.config.Launcher;
 import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
@@ -15,12 +17,16 @@ import network.assay.contracts.client.governance.Proposals;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.support.ShellWords;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /** One command's connection to a network, and its output. */
 final class Session implements AutoCloseable {
+  private static final Set<String> REPEATED =
+      Set.of("--network", "--rpc", "--deployment", "--state", "--key", "--password-file", "--safe");
   private final CommandSpec command;
   private final NetworkOptions options;
   private final Optional<NetworkFile> network;
@@ -111,6 +117,20 @@ final class Session implements AutoCloseable {
               .formatted(matches.isEmpty() ? "No proposal has" : "Several proposals have", prefix));
     }
     return matches.getFirst();
+  }
+
+  /** Another command, with this one's options for the network and the key. */
+  String command(String words) {
+    StringBuilder line = new StringBuilder(Launcher.printed(words));
+    for (OptionSpec option : command.commandLine().getParseResult().matchedOptionsSet()) {
+      if (REPEATED.contains(option.longestName())) {
+        option
+            .originalStringValues()
+            .forEach(value ->
+                line.append(" %s %s".formatted(option.longestName(), ShellWords.quote(value))));
+      }
+    }
+    return line.toString();
   }
 
   ParameterException usage(String message) {

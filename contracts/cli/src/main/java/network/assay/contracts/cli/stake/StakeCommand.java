@@ -131,13 +131,18 @@ public final class StakeCommand {
       description = "Start unbonding an oracle's stake with only its operator's key.")
   void unbondOracle(
       @Mixin WalletOptions options,
+      @Option(
+              names = "--resign",
+              description =
+                  "First remove the key from every committee permanently, as after its loss.")
+          boolean resigns,
       @Parameters(paramLabel = "ADDRESS", description = "The address of the oracle's signing key.")
           String address) {
     Address key = Units.address(address);
     options.run(
         "stake unbond-oracle " + key,
         operation -> {
-          OracleStakeCalls.Bond bond = new Staking(operation).unbondOracle(key);
+          OracleStakeCalls.Bond bond = new Staking(operation).unbondOracle(key, resigns);
           return new Result(
               bond,
               "%s of %s is unbonding until %s. Then run assay wallet recover."
@@ -158,8 +163,55 @@ public final class StakeCommand {
     options.run(
         "stake retire-device " + device,
         operation -> {
-          new Staking(operation).retire(device);
+          new OwnDevice(operation, device).retire();
           return new Result(Map.of("retired", device), "Device " + device + " is retired.");
+        });
+  }
+
+  @Command(
+      name = "void-offers",
+      description = "Void the job and rental offers that a device has signed so far.")
+  void voidOffers(
+      @Mixin WalletOptions options,
+      @Parameters(paramLabel = "ADDRESS", description = "The device's address.") String address) {
+    Address device = Units.address(address);
+    options.run(
+        "stake void-offers " + device,
+        operation -> {
+          new OwnDevice(operation, device).voidOffers(System.currentTimeMillis());
+          return new Result(
+              Map.of("voided", device),
+              "The offers of " + device + " are void. Restart its agent to publish new ones.");
+        });
+  }
+
+  @Command(
+      name = "pay-delegators",
+      description = "Add to your delegators' stake, less your commission.")
+  void payDelegators(
+      @Mixin WalletOptions options,
+      @Parameters(paramLabel = "DOLLARS", description = AMOUNT) String dollars) {
+    BigInteger amount = positive(dollars);
+    change(
+        options,
+        "pay-delegators " + amount,
+        Optional.empty(),
+        staking -> staking.payDelegators(amount));
+  }
+
+  @Command(name = "commission", description = "Announce your share of what delegators are paid.")
+  void commission(
+      @Mixin WalletOptions options,
+      @Parameters(paramLabel = "SHARE", description = "Such as 10%%.") String share) {
+    int bps = Units.bps(share);
+    options.run(
+        "stake commission " + bps,
+        operation -> {
+          long fromS = new Staking(operation).announceCommission(bps);
+          return new Result(
+              Map.of("commissionBps", bps, "fromS", fromS),
+              "The commission is %s from %s."
+                  .formatted(Units.percent(bps), Instant.ofEpochSecond(fromS)));
         });
   }
 

@@ -6,12 +6,14 @@ import java.math.BigInteger;
 import java.time.Instant;
 import java.util.Optional;
 import network.assay.contracts.bindings.abi.StakeManagerAbi;
+import network.assay.contracts.client.assay.CommitteeCalls;
+import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.assay.DelegationCalls;
 import network.assay.contracts.client.assay.DelegationCalls.Backing;
 import network.assay.contracts.client.assay.DelegationCalls.Delegation;
-import network.assay.contracts.client.assay.DeviceCalls;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.client.assay.OracleStakeCalls;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
@@ -70,19 +72,29 @@ final class Staking {
 
   void rebond() {
     if (money.stake(account).availableAt() != 0) {
-      Address manager = operation.chain().deployment().stake();
-      String call = StakeManagerAbi.cancelUnbonding().data();
-      operation.send(CHANGE, "Cancelling the unbonding.", id -> TxIntent.call(id, manager, call));
+      sendToManager("Cancelling the unbonding.", StakeManagerAbi.cancelUnbonding().data());
     }
   }
 
-  /** The contract takes one request at a time, and refuses a key of the current committee. */
-  OracleStakeCalls.Bond unbondOracle(Address key) {
+  /**
+   * The contract takes one request at a time, and refuses a key of the current committee.
+   *
+   * @param resigns whether such a key first leaves every committee
+   */
+  OracleStakeCalls.Bond unbondOracle(Address key, boolean resigns) {
     OracleStakeCalls stake = operation.chain().contracts().oracleStake();
     OracleStakeCalls.Bond bond = stake.bond(key);
     if (!bond.operator().equals(account)) {
       throw new ConfigProblem(
           "%s has no stake for oracle %s. Use its operator's key.".formatted(account, key));
+    }
+    if (isSeated(key)) {
+      if (!resigns) {
+        throw new ConfigProblem(
+            "%s is in the committee. Ask the team for a rotation, or add --resign to remove it permanently."
+                .formatted(key));
+      }
+      operation.send("resign", "Removing the key from the committee.", id -> stake.resign(id, key));
     }
     if (bond.availableAt() == 0) {
       operation.send(
@@ -93,15 +105,9 @@ final class Staking {
     return stake.bond(key);
   }
 
-  void retire(Address device) {
-    DeviceCalls devices = operation.chain().contracts().devices();
-    DeviceCalls.Device known = devices.device(device);
-    if (!known.provider().equals(account)) {
-      throw new ConfigProblem("%s is not a device of %s.".formatted(device, account));
-    }
-    if (known.active()) {
-      operation.send(CHANGE, "Deactivating the device.", id -> devices.deactivate(id, device));
-    }
+  private boolean isSeated(Address key) {
+    CommitteeCalls calls = operation.chain().contracts().committee();
+    return calls.committee(calls.currentEpoch()).keys().contains(key) && !calls.isRemoved(key);
   }
 
   void delegate(Address provider, BigInteger amount) {
@@ -180,5 +186,40 @@ final class Staking {
           "The stake is unbonding until %s. Run this command again then."
               .formatted(Instant.ofEpochSecond(availableAt)));
     }
+  }
+
+  /** The provider's commission returns to its credit. */
+  void payDelegators(BigInteger amount) {
+    if (operation.isDone(CHANGE)) {
+      return;
+    }
+    if (delegations.backing(account).delegated().signum() == 0) {
+      throw new ConfigProblem("Nobody has delegated to " + account + ".");
+    }
+    vault.ensureCredit(amount);
+    sendToManager(
+        "Paying delegators " + dollars(amount) + ".",
+        StakeManagerAbi.rewardDelegators(account, amount).data());
+  }
+
+  /** Returns the chain time from which the commission applies. */
+  long announceCommission(int bps) {
+    Address manager = operation.chain().deployment().stake();
+    ContractReader reader = new ContractReader(operation.chain().rpc());
+    int bpsMax = reader.read(manager, StakeManagerAbi.COMMISSION_BPS_MAX());
+    if (bps > bpsMax) {
+      throw new ConfigProblem("The commission can be at most " + Units.percent(bpsMax) + ".");
+    }
+    // Announcing the same again would restart its delay.
+    var before = reader.read(manager, StakeManagerAbi.commissionOf(account));
+    if (before.nextFrom() == 0 || before.nextBps() != bps) {
+      sendToManager("Announcing the commission.", StakeManagerAbi.announceCommission(bps).data());
+    }
+    return reader.read(manager, StakeManagerAbi.commissionOf(account)).nextFrom();
+  }
+
+  private void sendToManager(String text, String call) {
+    Address manager = operation.chain().deployment().stake();
+    operation.send(CHANGE, text, id -> TxIntent.call(id, manager, call));
   }
 }

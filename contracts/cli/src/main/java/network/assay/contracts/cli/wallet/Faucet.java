@@ -15,23 +15,27 @@ import network.assay.contracts.service.BoundedHttp;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.wallet.Chain;
+import network.assay.contracts.service.wallet.Invitations;
 import network.assay.contracts.service.wallet.Operation;
 import network.assay.contracts.service.wallet.Operation.Step;
 
 /** Tops accounts up with test dollars, and with ETH from the wallet. A repeat adds nothing. */
-record Faucet(Operation operation) {
+public record Faucet(Operation operation) {
   /** The limit of one call of {@code TestDollar.faucet}. */
   static final BigInteger DOLLARS_MAX = BigInteger.valueOf(10_000_000_000L);
 
   private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(70);
   private static final int RESPONSE_BYTES_MAX = 1 << 16;
 
-  void topUp(List<Address> accounts, BigInteger dollars, BigInteger wei) {
+  public void topUp(List<Address> accounts, BigInteger dollars, BigInteger wei) {
     Chain chain = operation.chain();
-    if (!chain.hasTestDollar()) {
+    if (!chain.deployment().hasTestToken()) {
       throw new ConfigProblem(
           "This network uses the token at %s, which has no faucet here. Get it from its issuer."
               .formatted(chain.deployment().token()));
+    }
+    if (dollars.signum() > 0 && !chain.hasFreeDollar()) {
+      new Invitations(chain).requireMinter(operation.account());
     }
     if (gas(operation.account()).signum() == 0) {
       chain.coordinator().ifPresent(this::askCoordinator);

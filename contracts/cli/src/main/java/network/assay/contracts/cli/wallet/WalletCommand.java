@@ -35,6 +35,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "wallet",
     description = "Create a wallet, show its balance, and get, send or recover dollars.",
+    subcommands = {InviteCommand.class, RedeemCommand.class},
     footer =
         "%nAfter an interruption, run the same command again in the same folder. Nothing is sent twice.")
 public final class WalletCommand {
@@ -142,7 +143,7 @@ public final class WalletCommand {
   @Command(
       name = "faucet",
       description = {
-        "Top up accounts with test dollars, on any network that uses them.",
+        "Top up accounts with test dollars. If only the team mints them, it needs the team's key.",
         "Your wallet pays the gas. A development network's coordinator gives an empty wallet some."
       })
   void faucet(

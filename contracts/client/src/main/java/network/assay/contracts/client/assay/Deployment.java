@@ -113,6 +113,13 @@ public record Deployment(
     return Optional.ofNullable(contracts.get(contract)).map(Contract::address);
   }
 
+  /** Whether the token is one of Assay's own worthless dollars. */
+  public boolean hasTestToken() {
+    return Stream.of("TestDollar", "TeamDollar")
+        .map(this::find)
+        .anyMatch(Optional.of(token)::equals);
+  }
+
   /** As {@link #find}; a book without the contract is refused by its name. */
   public Address place(String contract) {
     return find(contract)

@@ -18,6 +18,7 @@ import network.assay.contracts.protocol.Bytes32;
  * @param panel who judges appeals where no panel can be drawn, at most 31; none: nobody
  * @param unbondingDelayS how long stake stays slashable after its owner asked for it
  * @param label part of every address: another label deploys the same plan a second time
+ * @param minter the only account that mints the test dollar; empty: anyone
  */
 public record DeploymentPlan(
     Optional<Token> token,
@@ -36,14 +37,59 @@ public record DeploymentPlan(
     FundParams funds,
     String label,
     InferenceParams inference,
-    TelemetryParams telemetry) {
+    TelemetryParams telemetry,
+    Optional<Address> minter) {
   /** An existing token with its EIP-712 name and version. */
   public record Token(Address address, String name, String version) {}
 
   public DeploymentPlan {
+    if (token.isPresent() && minter.isPresent()) {
+      throw new IllegalArgumentException(
+          "An existing token has no minter. Leave out \"token\" or \"minter\".");
+    }
     keys = List.copyOf(keys);
     pins = List.copyOf(pins);
     panel = List.copyOf(panel);
+  }
+
+  /** A plan whose test dollar anyone can mint. */
+  public DeploymentPlan(
+      Optional<Token> token,
+      Address permit2,
+      Governors governors,
+      Address insurance,
+      Address treasury,
+      List<Address> keys,
+      List<Bytes32> pins,
+      List<Address> panel,
+      long unbondingDelayS,
+      MarketParams params,
+      RateParams rate,
+      CourtParams court,
+      OracleParams oracles,
+      FundParams funds,
+      String label,
+      InferenceParams inference,
+      TelemetryParams telemetry) {
+    this(
+        token,
+        permit2,
+        governors,
+        insurance,
+        treasury,
+        keys,
+        pins,
+        panel,
+        unbondingDelayS,
+        params,
+        rate,
+        court,
+        oracles,
+        funds,
+        label,
+        inference,
+        telemetry,
+        Optional.empty());
   }
 
   /** A plan with the default telemetry. */
@@ -171,7 +217,8 @@ public record DeploymentPlan(
         funds,
         label,
         inference,
-        telemetry);
+        telemetry,
+        minter);
   }
 
   /** The same plan with another named panel and court. */
@@ -193,7 +240,8 @@ public record DeploymentPlan(
         funds,
         label,
         inference,
-        telemetry);
+        telemetry,
+        minter);
   }
 
   /** The same plan with other fees and rewards. */
@@ -215,7 +263,8 @@ public record DeploymentPlan(
         others,
         label,
         inference,
-        telemetry);
+        telemetry,
+        minter);
   }
 
   /** The same plan with another telemetry schedule or other classes. */
@@ -237,7 +286,8 @@ public record DeploymentPlan(
         funds,
         label,
         inference,
-        other);
+        other,
+        minter);
   }
 
   public DeploymentPlan withInference(InferenceParams other) {
@@ -258,6 +308,7 @@ public record DeploymentPlan(
         funds,
         label,
         other,
-        telemetry);
+        telemetry,
+        minter);
   }
 }

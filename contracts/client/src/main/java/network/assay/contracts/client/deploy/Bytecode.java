@@ -35,6 +35,7 @@ import network.assay.contracts.bindings.SignedWithdrawals;
 import network.assay.contracts.bindings.SponsorDistributor;
 import network.assay.contracts.bindings.SponsorPool;
 import network.assay.contracts.bindings.StakeManager;
+import network.assay.contracts.bindings.TeamDollar;
 import network.assay.contracts.bindings.TestDollar;
 import network.assay.contracts.bindings.TimelockController;
 import network.assay.contracts.bindings.TokenVault;
@@ -62,6 +63,7 @@ public final class Bytecode {
   private static Map<String, String> all() {
     Map<String, String> all = new LinkedHashMap<>();
     all.put("TestDollar", TestDollar.BINARY);
+    all.put("TeamDollar", TeamDollar.BINARY);
     all.put("DeviceRegistry", DeviceRegistry.BINARY);
     all.put("OracleCommittee", OracleCommittee.BINARY);
     all.put("TokenVault", TokenVault.BINARY);

@@ -32,6 +32,7 @@ import network.assay.contracts.bindings.abi.SponsorDistributorAbi;
 import network.assay.contracts.bindings.abi.SponsorPoolAbi;
 import network.assay.contracts.bindings.abi.StakeManagerAbi;
 import network.assay.contracts.bindings.abi.Structs;
+import network.assay.contracts.bindings.abi.TeamDollarAbi;
 import network.assay.contracts.bindings.abi.TimelockControllerAbi;
 import network.assay.contracts.bindings.abi.TokenVaultAbi;
 import network.assay.contracts.client.assay.DeploymentPlan;
@@ -94,6 +95,10 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
 
   private List<Address> addresses(List<String> contracts) {
     return contracts.stream().map(steps::at).toList();
+  }
+
+  String teamDollar() {
+    return TeamDollarAbi.constructor(a.add("minter", plan.minter().orElseThrow()));
   }
 
   String deviceRegistry() {

@@ -117,7 +117,7 @@ public final class DeploymentSteps {
     return upgraded
         .map(Deployment::token)
         .or(() -> plan.token().map(DeploymentPlan.Token::address))
-        .orElseGet(() -> at("TestDollar"));
+        .orElseGet(() -> at(plan.minter().isPresent() ? "TeamDollar" : "TestDollar"));
   }
 
   /** The address book; {@code block} is one before which none of the contracts existed. */
@@ -140,7 +140,9 @@ public final class DeploymentSteps {
 
   /** Who is who, and where money and stake are. */
   private void addCore() {
-    if (plan.token().isEmpty()) {
+    if (plan.minter().isPresent()) {
+      add("TeamDollar", Constructors::teamDollar);
+    } else if (plan.token().isEmpty()) {
       add("TestDollar", _ -> TestDollarAbi.constructor());
     }
     add("DeviceRegistry", Constructors::deviceRegistry);

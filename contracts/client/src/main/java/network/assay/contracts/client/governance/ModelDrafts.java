@@ -51,7 +51,36 @@ public final class ModelDrafts {
         changes.add(new Draft.Change(name, current, "listed by the network as " + model.id()));
       }
     }
-    return new Draft(calls, changes, List.of());
+    return new Draft(calls, changes, jobsOnly(namesOrIds));
+  }
+
+  private static List<String> jobsOnly(List<String> names) {
+    return names.stream()
+        .filter(name -> BuiltInModels.terms(name).isPresent())
+        .map(name ->
+            name
+                + " is built in, and is sold only as jobs. To sell its answers, give a hub id, such as OWNER/NAME.")
+        .toList();
+  }
+
+  /** Whether {@link #list} would find this model. */
+  public boolean isKnown(String nameOrId) {
+    return BuiltInModels.terms(nameOrId).isPresent() || !matching(nameOrId, catalog()).isEmpty();
+  }
+
+  /** Lists a model that nobody has published, together with its manifest. */
+  public Draft listNew(ModelCalls.Terms terms, byte[] manifest) {
+    if (contracts.models().find(governor, terms.id()).isPresent()) {
+      return list(List.of(terms.id().hex()));
+    }
+    return new Draft(
+        List.of(
+            call(contracts.models().register("-", terms)),
+            call(contracts.catalog().publish("-", governor, terms.id(), manifest))),
+        List.of(
+            new Draft.Change(
+                nameOf(manifest), "not published", "listed by the network as " + terms.id())),
+        List.of());
   }
 
   private ContractCall publish(CatalogCalls.Entry entry) {
@@ -91,14 +120,18 @@ public final class ModelDrafts {
     return new Model(entry.id(), terms, Optional.of(entry));
   }
 
+  private static List<CatalogCalls.Entry> matching(
+      String nameOrId, List<CatalogCalls.Entry> catalog) {
+    return catalog.stream()
+        .filter(entry ->
+            entry.id().hex().equalsIgnoreCase(nameOrId)
+                || (!nameOrId.startsWith("0x") && nameOf(entry.manifest()).equals(nameOrId)))
+        .toList();
+  }
+
   /** Anyone can publish under any name, so an ambiguous name is refused. */
   private static CatalogCalls.Entry published(String nameOrId, List<CatalogCalls.Entry> catalog) {
-    List<CatalogCalls.Entry> matches =
-        catalog.stream()
-            .filter(entry ->
-                entry.id().hex().equalsIgnoreCase(nameOrId)
-                    || (!nameOrId.startsWith("0x") && nameOf(entry.manifest()).equals(nameOrId)))
-            .toList();
+    List<CatalogCalls.Entry> matches = matching(nameOrId, catalog);
     if (matches.isEmpty()) {
       throw Units.expected(
           "a model that ./assay models add has published, or one of "

@@ -51,8 +51,8 @@ public record Chain(RpcEndpoints rpc, Deployment deployment, Optional<URI> coord
     return rpc.read("the head", RpcNode::head).timestampS();
   }
 
-  /** Whether the token is the test dollar, which anyone can mint. */
-  public boolean hasTestDollar() {
-    return deployment.find("TestDollar").equals(Optional.of(deployment.token()));
+  /** Whether the token is the test dollar that anyone can mint. */
+  public boolean hasFreeDollar() {
+    return deployment.hasTestToken() && !Invitations.exist(deployment);
   }
 }

@@ -32,7 +32,9 @@ final class GasCheck {
                   account,
                   Amounts.eth(balance),
                   chain.rpc().chainId(),
-                  chain.hasTestDollar() ? " from the chain's own faucet or another wallet" : ""));
+                  chain.deployment().hasTestToken()
+                      ? " from the chain's own faucet or another wallet"
+                      : ""));
     }
   }
 

@@ -42,7 +42,19 @@ public final class KeyOptions {
         .or(() -> Optional.ofNullable(System.getenv("ASSAY_KEY_PASSWORD")));
   }
 
-  EcdsaSigner open() {
+  /** The same key as the value of a network file's {@code signer}. */
+  public Map<String, String> asSigner() {
+    var _ = open();
+    if (file == null && System.getenv("ASSAY_KEY") != null) {
+      return Map.of("environment", "ASSAY_KEY");
+    }
+    String keystore = file().toAbsolutePath().toString();
+    return passwordFile == null
+        ? Map.of("keystore", keystore)
+        : Map.of("keystore", keystore, "passwordFile", passwordFile.toAbsolutePath().toString());
+  }
+
+  public EcdsaSigner open() {
     String inline = System.getenv("ASSAY_KEY");
     if (file == null && inline != null) {
       return KeySigner.of(parse(inline.strip()));

@@ -30,7 +30,7 @@ public record Vault(Operation operation) {
                   account,
                   dollars(wallet),
                   dollars(credit),
-                  operation.chain().hasTestDollar()
+                  operation.chain().hasFreeDollar()
                       ? "Get test dollars with assay wallet faucet."
                       : "Send it " + dollars(missing.subtract(wallet)) + " first."));
     }

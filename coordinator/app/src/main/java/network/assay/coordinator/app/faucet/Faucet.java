@@ -95,7 +95,7 @@ public final class Faucet {
     given.add(to);
   }
 
-  private static String hash(CompletableFuture<TxOutcome> outcome) {
+  static String hash(CompletableFuture<TxOutcome> outcome) {
     try {
       return outcome.get(TIMEOUT_S, TimeUnit.SECONDS).requireIncluded().transactionHash();
     } catch (TimeoutException e) {

@@ -40,6 +40,7 @@ import network.assay.coordinator.app.api.VoucherController;
 import network.assay.coordinator.app.builtin.ChatController;
 import network.assay.coordinator.app.builtin.EmbeddingsController;
 import network.assay.coordinator.app.clusters.ClusterController;
+import network.assay.coordinator.app.faucet.InvitationController;
 import network.assay.coordinator.app.inference.http.InferenceController;
 import network.assay.coordinator.app.json.JsonBody;
 import network.assay.coordinator.app.problem.ProblemJson;
@@ -92,6 +93,7 @@ public final class OpenApiDocument {
           ServiceController.class,
           ClusterController.class,
           FaucetController.class,
+          InvitationController.class,
           WithdrawalController.class,
           ModelsController.class,
           EmbeddingsController.class,

@@ -25,11 +25,13 @@ import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.NewFiles;
 import network.assay.contracts.service.NodeCertificate;
 import network.assay.contracts.service.SigningKeys;
+import network.assay.contracts.service.compose.ComposeProject;
 import network.assay.contracts.service.network.CheckedNetwork;
 import network.assay.contracts.service.network.HostPort;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.network.NetworkDescription.Oracle;
+import network.assay.contracts.support.ShellWords;
 import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
@@ -64,6 +66,7 @@ import picocli.CommandLine.Spec;
     })
 public final class InitCommand implements Callable<Integer> {
   private static final int STAKE_TIMEOUT_S = 180;
+  private static final int COMPOSE_MANAGEMENT_PORT = 7700;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -133,6 +136,12 @@ public final class InitCommand implements Callable<Integer> {
           "With --network: audit this listed checkpoint with your vLLM server at URL. Can be repeated.")
   private Map<String, String> vllm = new LinkedHashMap<>();
 
+  @Option(
+      names = "--compose",
+      description =
+          "With --network: also write compose.yaml into the folder, with Prometheus and Grafana.")
+  private boolean writesCompose;
+
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
@@ -150,6 +159,10 @@ public final class InitCommand implements Callable<Integer> {
     }
     if (!vllm.isEmpty() && network == null) {
       throw new ParameterException(spec.commandLine(), "--vllm needs --network.");
+    }
+    if (writesCompose && (network == null || passwordFile != null)) {
+      throw new ParameterException(
+          spec.commandLine(), "--compose needs --network, and works without --password-file.");
     }
     if (!models.isEmpty() && network == null) {
       throw new ParameterException(spec.commandLine(), "--model needs --network.");
@@ -180,7 +193,7 @@ public final class InitCommand implements Callable<Integer> {
     Optional<Address> operator =
         Optional.ofNullable(operatorKey)
             .map(file ->
-                KeyFiles.loadOrGenerate(
+                SigningKeys.openOrGenerate(
                         file,
                         KeyFiles.password(
                             Optional.ofNullable(operatorPassword), Optional.empty(), Map.of()))
@@ -188,6 +201,13 @@ public final class InitCommand implements Callable<Integer> {
     staked.ifPresent(target ->
         new OperatorAccess(configFile(), operatorKey, operatorPassword, STAKE_TIMEOUT_S)
             .carryOut(target, spec.commandLine().getErr()::println));
+    if (writesCompose) {
+      new ComposeProject(
+              folder,
+              List.of(new ComposeProject.Service("oracle", "oracle", ".", COMPOSE_MANAGEMENT_PORT)),
+              Optional.empty())
+          .write();
+    }
     print(key, pin, operator, member, checked.map(CheckedNetwork::description), next);
     return 0;
   }
@@ -293,9 +313,13 @@ public final class InitCommand implements Callable<Integer> {
     checked.write(
         configFile(), config.forNetwork(checked, followed(checked), models, engines(checked)));
     return (seat < 0 ? "This key is not in the committee yet. " : "")
-        + (stake == null ? "Stake with assay oracle bond stake, then run" : "Now run")
-        + ": assay oracle up --config "
-        + configFile();
+        + (stake == null
+            ? "To stake, repeat this command with --operator-key and --stake. Then run"
+            : "Now run")
+        + (writesCompose
+            ? ": docker compose --project-directory %s up --detach"
+                .formatted(ShellWords.quote(folder))
+            : ": assay oracle up --config " + ShellWords.quote(configFile()));
   }
 
   private String followed(CheckedNetwork checked) {
@@ -324,7 +348,10 @@ public final class InitCommand implements Callable<Integer> {
             : deployment.toAbsolutePath().normalize().toString();
     List<String> urls = rpc.isEmpty() ? List.of("http://127.0.0.1:8545") : rpc;
     NewFiles.create(configFile(), config.template(book, urls).getBytes(UTF_8));
-    return "Fill in " + configFile() + ", then run assay oracle check.";
+    return "Fill in "
+        + configFile()
+        + ", then run: assay oracle check --config "
+        + ShellWords.quote(configFile());
   }
 
   private void print(

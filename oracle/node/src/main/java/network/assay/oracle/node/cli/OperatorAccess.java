@@ -13,13 +13,13 @@ import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.SenderConfig;
 import network.assay.contracts.client.send.TransactionSender;
+import network.assay.contracts.client.sign.DigestTxSigner;
 import network.assay.contracts.client.sign.EcdsaSigner;
-import network.assay.contracts.client.sign.KeySigner;
 import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.protocol.Address;
-import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.KeyFiles;
+import network.assay.contracts.service.SigningKeys;
 import network.assay.contracts.service.wallet.RecipientOption;
 import network.assay.oracle.node.bond.BondService;
 import network.assay.oracle.node.bond.BondState;
@@ -86,14 +86,14 @@ record OperatorAccess(
   <T> T act(BiFunction<Session, TransactionSender, T> deed) {
     OracleConfig settings = settings();
     EcdsaSigner oracle = ConfiguredFiles.key(settings);
-    Secp256k1.PrivateKey operator = operator(oracle.address());
+    EcdsaSigner operator = operator(oracle.address());
     Path journal = settings.dataFolder().resolve("bond-" + operator.address().hex() + ".db");
     try (RpcEndpoints rpc = open(settings);
         SqliteStore store = SqliteStore.open(journal);
         TransactionSender sender =
             new TransactionSender(
                 rpc,
-                KeySigner.of(operator),
+                new DigestTxSigner(operator),
                 store,
                 SenderConfig.standard(),
                 AssayErrors.reasons())) {
@@ -124,14 +124,14 @@ record OperatorAccess(
   }
 
   /** Two senders of one key would take each other's nonces: the node sends with its own. */
-  private Secp256k1.PrivateKey operator(Address oracle) {
+  private EcdsaSigner operator(Address oracle) {
     Path file = operatorKey;
     if (file == null) {
       throw new ConfigProblem(
           "Give --operator-key FILE: the key store of the operator's wallet, not the oracle's key.");
     }
-    Secp256k1.PrivateKey operator =
-        KeyFiles.load(
+    EcdsaSigner operator =
+        SigningKeys.open(
             file,
             KeyFiles.password(Optional.ofNullable(operatorPassword), Optional.empty(), Map.of()));
     if (operator.address().equals(oracle)) {

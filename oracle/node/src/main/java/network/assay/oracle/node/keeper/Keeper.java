@@ -90,7 +90,7 @@ public final class Keeper implements ChainObserver, AutoCloseable {
     Deployment at = contracts.deployment();
     long payPeriodS = Long.parseLong(at.argument("OracleStake", "payPeriodS"));
     // Test dollars have no price in coins, so no amount of them is dust.
-    long coinPriceDollars = at.find("TestDollar").isPresent() ? 0 : COIN_PRICE_DOLLARS;
+    long coinPriceDollars = at.hasTestToken() ? 0 : COIN_PRICE_DOLLARS;
     Members members = new Members(parts.chain());
     Turns turns = new Turns(parts.config().turnS().orElse(Turns.forPayPeriod(payPeriodS).turnS()));
     this.parts = parts;

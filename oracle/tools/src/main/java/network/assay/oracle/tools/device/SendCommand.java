@@ -136,7 +136,7 @@ final class SendCommand implements Callable<Integer> {
     if (replay && (follow || input.equals(STANDARD_INPUT))) {
       throw new ConfigProblem("--replay needs a complete file, without --follow.");
     }
-    if (replay && !deployment.find("TestDollar").equals(Optional.of(deployment.token()))) {
+    if (replay && !deployment.hasTestToken()) {
       throw new ConfigProblem("--replay works only on a network that pays in test dollars.");
     }
   }

@@ -53,7 +53,7 @@ class GuidesTest {
   /** 3 % of the job's price of $1. The oracles get 60 % of it. */
   private static final long FEE = 30_000;
 
-  private final Guide teamGuide = new Guide("operate/testnet");
+  private final Guide teamGuide = new Guide("operate/independent");
   private final Guide teamHandbook = new Guide("operate/protocol-team");
   private final Guide oracleGuide = new Guide("operate/oracle");
   private final Guide coordinatorGuide = new Guide("operate/coordinator");
@@ -269,7 +269,7 @@ class GuidesTest {
         () -> {
           team.run(teamHandbook, "Check the network");
           team.run(teamHandbook, "Change a parameter");
-          return team.run(teamHandbook, "List a model");
+          return team.set("MODEL", "all-MiniLM-L6-v2").run(teamHandbook, "List a model");
         },
         () -> {
           oracle.runUntilHealthy(oracleGuide, "Check the node");

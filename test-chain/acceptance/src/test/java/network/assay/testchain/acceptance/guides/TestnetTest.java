@@ -44,8 +44,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Nine hosts follow docs/operate/testnet.md from the package, each in its own network namespace.
- * The chain is Besu where it is installed.
+ * Nine hosts follow docs/operate/independent.md from the package, each in its own network
+ * namespace. The chain is Besu where it is installed.
  */
 class TestnetTest {
   private static final String MODEL = "HuggingFaceTB/SmolLM2-135M-Instruct";
@@ -65,7 +65,7 @@ class TestnetTest {
           "nginx",
           "start worker process");
 
-  private final Guide page = new Guide("operate/testnet");
+  private final Guide page = new Guide("operate/independent");
   private final List<String> headings = page.notRun();
   private final Secp256k1.PrivateKey deployer = KeyFiles.random();
   private final List<Terminal> oracles = new ArrayList<>();
@@ -91,7 +91,7 @@ class TestnetTest {
   @Tag("deep")
   @Timeout(3_600)
   void thePageLeadsToAnAuditedAnswerAReportAndEveryRolesPay() throws Exception {
-    Path launcher = install();
+    Path launcher = install(folder);
     try (TestChain chain = TestChain.start(kind(), folder.resolve("chain"), deployer.address());
         RpcEndpoints rpc = endpoints(chain);
         Hosts hosts = new Hosts(folder, launcher)) {
@@ -105,7 +105,7 @@ class TestnetTest {
   @Tag("deep")
   @Timeout(3_600)
   void thePageAlsoWorksWithFiveBlocksASecondAndAnEndpointFourSecondsBehind() throws Exception {
-    Path launcher = install();
+    Path launcher = install(folder);
     try (TestChain chain =
             TestChain.start(TestChain.Kind.ANVIL, folder.resolve("chain"), deployer.address());
         RpcEndpoints rpc = endpoints(chain);
@@ -152,7 +152,7 @@ class TestnetTest {
   }
 
   /** Unpacks the package. The hosts reach no hub, so this also fills the hub's cache. */
-  private Path install() throws Exception {
+  static Path install(Path folder) throws Exception {
     assumeTrue(
         new ProcessBuilder(
                     "sh", "-c", "unshare --net ip link add br0 type bridge && command -v nginx")
@@ -281,7 +281,7 @@ class TestnetTest {
     return output.toString();
   }
 
-  private static void eventually(Terminal host, String line, String text) {
+  static void eventually(Terminal host, String line, String text) {
     Terminal.polling(line)
         .pollInterval(Duration.ofSeconds(10))
         .untilAsserted(() -> assertThat(host.run(line)).contains(text));

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import network.assay.contracts.service.Amounts;
+import network.assay.contracts.support.ShellWords;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.cluster.internal.ClusterControl;
 import network.assay.coordinator.client.cluster.internal.ClusterFolder;
@@ -78,7 +79,7 @@ record ClusterReport(ClusterFolder folder, ClusterControl.Status status, boolean
     if (status.state() != ClusterLedger.Stage.RUNNING) {
       return lines();
     }
-    String config = RentalCommands.quoted(folder.sshConfig());
+    String config = ShellWords.quote(folder.sshConfig());
     return """
     %2$s
       ssh -F %1$s node0
@@ -97,8 +98,7 @@ record ClusterReport(ClusterFolder folder, ClusterControl.Status status, boolean
       export RAY_AUTH_MODE=token RAY_AUTH_TOKEN="$(cat %3$s)"
       ray job submit --address http://localhost:%2$d --working-dir . -- python3 SCRIPT\
     """
-        .formatted(
-            config, NodeScripts.RAY_DASHBOARD_PORT, RentalCommands.quoted(folder.rayTokenFile()));
+        .formatted(config, NodeScripts.RAY_DASHBOARD_PORT, ShellWords.quote(folder.rayTokenFile()));
   }
 
   private static String dollars(String amount) {

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.service.Amounts;
+import network.assay.contracts.support.ShellWords;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.cli.options.ClientOptions;
@@ -134,7 +135,7 @@ public final class RentalCommands {
     %4$s It costs money until you run: assay rent stop %2$s\
     """
         .formatted(
-            quoted(client.store().sshConfig()),
+            ShellWords.quote(client.store().sshConfig()),
             status.name(),
             line(status),
             status.volume().isEmpty()
@@ -147,12 +148,6 @@ public final class RentalCommands {
     return note.isEmpty() && status.isOver() && status.reachableS() == 0
         ? "Its time ran out before it started."
         : note;
-  }
-
-  /** A path for a shell's command line. */
-  static String quoted(Path file) {
-    String text = file.toString();
-    return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   @Command(

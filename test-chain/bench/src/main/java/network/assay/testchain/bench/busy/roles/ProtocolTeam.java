@@ -114,7 +114,7 @@ public final class ProtocolTeam implements AutoCloseable {
     }
   }
 
-  /** Gives operators the amounts of docs/operate/testnet.md. */
+  /** Gives operators the amounts of docs/operate/independent.md. */
   void fund(Address... accounts) {
     List<TxIntent> transfers = new ArrayList<>();
     for (Address account : accounts) {

@@ -21,7 +21,7 @@ import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.TestChain;
 import tools.jackson.databind.JsonNode;
 
-/** A network of separate processes, set up as in docs/operate/testnet.md. */
+/** A network of separate processes, set up as in docs/operate/independent.md. */
 public final class Testnet implements AutoCloseable {
   private static final int ORACLES = 4;
 

@@ -1,4 +1,4 @@
-package network.assay.contracts.cli;
+package network.assay.contracts.cli.config;
 
 import java.util.Arrays;
 import java.util.Iterator;
@@ -7,16 +7,15 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.cli.config.NetworkFile.Template;
 import network.assay.contracts.client.chains.ChainPreset;
 
 /** The network file for a chain preset: the testnet template with that chain's facts. */
-final class PresetTemplate {
+public final class PresetTemplate {
   private PresetTemplate() {}
 
   /** The values of {@code --template}. */
-  static final class Names implements Iterable<String> {
+  public static final class Names implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
       return Stream.concat(
@@ -27,7 +26,7 @@ final class PresetTemplate {
   }
 
   /** The template or preset with this name. */
-  static Optional<String> named(String name) {
+  public static Optional<String> named(String name) {
     return Arrays.stream(Template.values())
         .filter(each -> each.name().equalsIgnoreCase(name))
         .findFirst()
@@ -35,7 +34,7 @@ final class PresetTemplate {
         .or(() -> ChainPreset.named(name.toLowerCase(Locale.ROOT)).map(PresetTemplate::of));
   }
 
-  static String of(ChainPreset chain) {
+  public static String of(ChainPreset chain) {
     String token =
         chain
             .usdc()
@@ -54,11 +53,12 @@ final class PresetTemplate {
   }
 
   /** The block that seeds a panel comes when the challenge is final. */
-  static long drawDelayBlocks(ChainPreset chain) {
+  public static long drawDelayBlocks(ChainPreset chain) {
     return chain.finality().dividedBy(chain.contractBlockTime());
   }
 
-  private static String replace(String text, String regex, String replacement) {
+  /** Replaces the first match in a template. */
+  public static String replace(String text, String regex, String replacement) {
     Matcher matcher = Pattern.compile(regex).matcher(text);
     if (!matcher.find()) {
       throw new IllegalStateException("The testnet template has no " + regex + ".");

@@ -1,4 +1,4 @@
-package network.assay.contracts.cli;
+package network.assay.contracts.cli.config;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,20 +10,14 @@ import network.assay.contracts.client.deploy.Deployer;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 
-/** A model that {@code deploy} lists, as {@code assay models prepare --json} prints it. */
-record FirstModel(String name, ModelCalls.Terms terms, String manifest) {
+/** A model that the team lists, as {@code assay models prepare --json} prints it. */
+public record FirstModel(String name, ModelCalls.Terms terms, String manifest) {
   private static final int OUTPUT_BYTES_MAX = 1 << 18;
 
   /** Runs the launcher, because converting a model needs libraries that this program lacks. */
-  static FirstModel prepare(String source) {
+  public static FirstModel prepare(String source) {
     ProcessBuilder command =
-        new ProcessBuilder(
-                System.getProperty("assay.launcher", "assay"),
-                "models",
-                "prepare",
-                "--json",
-                "--",
-                source)
+        new ProcessBuilder(Launcher.program(), "models", "prepare", "--json", "--", source)
             .redirectError(ProcessBuilder.Redirect.INHERIT);
     command.environment().remove("ASSAY_NO_BUILD");
     String failure = "The model " + source + " cannot be listed, so nothing was sent. ";
@@ -42,11 +36,11 @@ record FirstModel(String name, ModelCalls.Terms terms, String manifest) {
     }
   }
 
-  CheckResult list(Deployer deployer, Deployment at) {
+  public CheckResult list(Deployer deployer, Deployment at) {
     return deployer.listFirst(at, terms, manifest.getBytes(StandardCharsets.UTF_8))
         ? new CheckResult.Accepted("model " + name, "listed as " + terms.id())
         : new CheckResult.Noted(
             "model " + name,
-            "this version is not listed, and the network's first day is over; run assay models add, and then assay governance propose list-model");
+            "this version is not listed, and the network's first day is over; list it with assay governance propose list-model");
   }
 }

@@ -1,0 +1,102 @@
+package network.assay.contracts.cli.network;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import network.assay.contracts.cli.config.NetworkFile;
+import network.assay.contracts.cli.config.PresetTemplate;
+import network.assay.contracts.client.chains.ChainPreset;
+import network.assay.contracts.client.rpc.RawHeader;
+import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.client.send.GasLimits;
+import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.Json;
+import network.assay.contracts.service.network.HostPort;
+
+/**
+ * The network file of a new team: the chain's preset or the testnet template, filled in.
+ *
+ * @param coordinator its host is also that of all nodes
+ * @param signer the value of the key {@code signer}
+ */
+record FirstNetworkFile(
+    List<URI> rpc,
+    List<URI> publicRpc,
+    HostPort coordinator,
+    String model,
+    Map<String, String> signer,
+    boolean hasFreeDollars) {
+  URI coordinatorUrl() {
+    return URI.create(
+        coordinator.isLoopback() ? "http://" + coordinator : "https://" + coordinator.host());
+  }
+
+  /** Creates the nodes' keys, which the file names. */
+  String text(TeamFolder folder, RpcEndpoints chain) {
+    Map<String, String> edits = new LinkedHashMap<>();
+    edits.put("\"chainId\": \\d+", "\"chainId\": " + chain.chainId());
+    edits.put("\"rpc\": .*", setting("rpc", rpc));
+    edits.put("// \"coordinator\": .*", setting("coordinator", coordinatorUrl()));
+    edits.put("\"signer\": .*", setting("signer", new TreeMap<>(signer)));
+    // The team needs thousands of dollars for its stakes, which no issuer's faucet gives.
+    edits.put(
+        "(?m)^  (?:// )?\"token\": .*|// Circle issues no USDC.*",
+        "  // \"token\": {\"address\": \"0x…\", \"name\": \"USDC\", \"version\": \"2\"},");
+    edits.put("(?s)\"committee\": \\[.*?\\],", members("committee", folder, false));
+    edits.put("\"panel\": .*", members("panel", folder, true));
+    edits.put("\"models\": .*", setting("models", List.of(model)));
+    if (!publicRpc.isEmpty()) {
+      edits.put("// \"publicRpc\": .*", setting("publicRpc", publicRpc));
+    }
+    if (!hasFreeDollars) {
+      edits.put("// \"minter\": .*", setting("minter", "deployer"));
+    }
+    if (!hasRandao(chain)) {
+      edits.put("\"randao\": \\w+", "\"randao\": false");
+    }
+    String text =
+        ChainPreset.of(chain.chainId())
+            .map(PresetTemplate::of)
+            .orElseGet(() -> NetworkFile.template(NetworkFile.Template.TESTNET));
+    for (Map.Entry<String, String> edit : edits.entrySet()) {
+      text = PresetTemplate.replace(text, edit.getKey(), edit.getValue());
+    }
+    return text;
+  }
+
+  private static boolean hasRandao(RpcEndpoints chain) {
+    return chain.read("the head", GasLimits::read).rules() != GasLimits.Rules.ARBITRUM
+        && chain.read("the latest header", RawHeader::randaoProblem).isEmpty();
+  }
+
+  private static String setting(String key, Object value) {
+    return "\"%s\": %s,".formatted(key, Json.write(value));
+  }
+
+  private String members(String key, TeamFolder folder, boolean isPanel) {
+    return Seat.all().stream()
+        .filter(seat -> seat.isPanel() == isPanel)
+        .map(seat -> seat.line(folder.node(seat, coordinator.host())))
+        .collect(Collectors.joining("\n", "\"" + key + "\": [\n", "\n  ],"));
+  }
+
+  /** Refuses to continue a setup that began with other options. */
+  void requireSameAs(NetworkFile earlier, Path file) {
+    boolean isSame =
+        earlier.coordinator().equals(Optional.of(coordinatorUrl()))
+            && earlier.rpc().equals(rpc)
+            && earlier.publicRpc().orElse(List.of()).equals(publicRpc)
+            && earlier.models().orElse(List.of()).contains(model)
+            && earlier.minter().isEmpty() == hasFreeDollars;
+    if (!isSame) {
+      throw new ConfigProblem(
+          "%s has another address, endpoint, model or token than this command. Repeat the first command, or choose a new --folder."
+              .formatted(file));
+    }
+  }
+}

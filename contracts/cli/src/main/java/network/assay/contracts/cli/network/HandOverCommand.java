@@ -1,0 +1,88 @@
+package network.assay.contracts.cli.network;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import network.assay.contracts.cli.config.NetworkFile;
+import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.client.rpc.RpcConfig;
+import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.Json;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code assay network hand-over}. */
+@Command(
+    name = "hand-over",
+    sortOptions = false,
+    description = {
+      "Give a seat to an outside operator's node: fund it, publish its address and propose the change.",
+      "After the delay, the same command checks the node and completes the change."
+    })
+final class HandOverCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(
+      index = "0",
+      paramLabel = "SEAT",
+      description = "One of oracle-1 to oracle-4, or panel-1 to panel-4.")
+  private String seatName = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "ENTRY",
+      description = "The line of JSON that the newcomer's 'oracle init' printed.")
+  private String entry = "";
+
+  @Option(
+      names = "--operator",
+      paramLabel = "ADDRESS",
+      description = "Give this wallet of the newcomer the stake and its gas.")
+  private Optional<String> operator = Optional.empty();
+
+  @Option(
+      names = "--eth",
+      paramLabel = "AMOUNT",
+      description = "The ETH for each of its accounts. Default: by the gas price.")
+  private Optional<String> eth = Optional.empty();
+
+  @Option(
+      names = "--folder",
+      defaultValue = TeamFolder.DEFAULT,
+      description = "The folder of 'network init'. Default: ${DEFAULT-VALUE}.")
+  private Path root = Path.of("");
+
+  @Option(names = "--json", description = "Print the result as JSON.")
+  private boolean json;
+
+  @Override
+  public Integer call() throws IOException {
+    Seat seat = Seat.named(seatName);
+    NetworkFile.Oracle node = Json.read(entry, NetworkFile.Oracle.class, "ENTRY");
+    if (node.address().isEmpty()) {
+      throw new ConfigProblem(
+          "ENTRY has no address. The newcomer must give 'oracle init' its --address.");
+    }
+    Optional<Address> wallet = operator.map(Units::address);
+    NetworkFile file = NetworkFile.read(root.resolve(TeamFolder.NETWORK_FILE));
+    TeamFolder folder = new TeamFolder(root, file.chainId());
+    try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(file.rpc(), file.chainId()))) {
+      TeamFunds funds =
+          new TeamFunds(
+              folder,
+              rpc,
+              file.signer().open(System.getenv()),
+              line -> spec.commandLine().getErr().println("  " + line));
+      HandOver.Outcome outcome =
+          new HandOver(funds, seat, node).advance(wallet, funds.weiEach(eth));
+      spec.commandLine().getOut().println(json ? Json.write(outcome) : outcome.next());
+    }
+    return 0;
+  }
+}

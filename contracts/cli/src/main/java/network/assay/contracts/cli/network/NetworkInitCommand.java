@@ -1,0 +1,245 @@
+package network.assay.contracts.cli.network;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import network.assay.contracts.cli.config.NetworkFile;
+import network.assay.contracts.client.rpc.RpcConfig;
+import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.service.Amounts;
+import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.Json;
+import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.service.compose.ComposeProject;
+import network.assay.contracts.service.network.HostPort;
+import network.assay.contracts.service.network.NetworkAddress;
+import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.service.wallet.KeyOptions;
+import network.assay.contracts.support.ShellWords;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+/** {@code assay network init}. */
+@Command(
+    name = "init",
+    sortOptions = false,
+    description = {
+      "Create the keys, deploy, fund, stake, and write every role's folder and a Compose file.",
+      "After an interruption, run the same command again."
+    },
+    footer =
+        "%nExample:%n  assay network init --rpc https://rpc.example --address assay.example --model HuggingFaceTB/SmolLM2-135M-Instruct --key team.key --yes")
+final class NetworkInitCommand implements Callable<Integer> {
+  private static final int COORDINATOR_PORT = 8480;
+  private static final String ONE_PARTY =
+      "You hold every seat of the committee and the panel, so no verdict is independent of you. See assay network hand-over.";
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--rpc",
+      required = true,
+      paramLabel = "URL",
+      split = ",",
+      description = "The chain's JSON-RPC endpoint. Can be repeated.")
+  private List<URI> rpc = List.of();
+
+  @Option(
+      names = "--public-rpc",
+      paramLabel = "URL",
+      split = ",",
+      description =
+          "The endpoint to publish. Default: each --rpc without a path, which could hold an API key.")
+  private List<URI> publicRpc = List.of();
+
+  @Option(
+      names = "--model",
+      required = true,
+      paramLabel = "SOURCE",
+      description = "The model to sell: HUB_ID[@REVISION], a folder or a GGUF file.")
+  private String model = "";
+
+  @Option(
+      names = "--address",
+      paramLabel = "HOST",
+      defaultValue = "127.0.0.1",
+      description = "This machine's public name. Default: ${DEFAULT-VALUE}, for a rehearsal.")
+  private String host = "";
+
+  @Option(
+      names = "--folder",
+      defaultValue = TeamFolder.DEFAULT,
+      description = "The folder to write. Default: ${DEFAULT-VALUE}.")
+  private Path root = Path.of("");
+
+  @Option(
+      names = "--eth",
+      paramLabel = "AMOUNT",
+      description =
+          "The ETH for each node's gas. The provider gets three times that. Default: by the gas price.")
+  private Optional<String> eth = Optional.empty();
+
+  @Option(
+      names = "--free-dollars",
+      description =
+          "Let anyone mint the test dollar, which makes every bond free. Default: only your key.")
+  private boolean hasFreeDollars;
+
+  @Option(names = "--plan", description = "Only show the cost.")
+  private boolean planOnly;
+
+  @Option(names = "--yes", description = "Show the cost, and set the network up.")
+  private boolean yes;
+
+  @Mixin private KeyOptions key = new KeyOptions();
+
+  @Option(names = "--json", description = "Print the result as JSON.")
+  private boolean json;
+
+  private record Cost(BigInteger contractsWei, BigInteger rolesWei, BigInteger balanceWei) {
+    BigInteger totalWei() {
+      return contractsWei.add(rolesWei);
+    }
+
+    String text() {
+      return "This needs about %s: %s for the contracts, and %s that the roles keep for gas. Your key has %s."
+          .formatted(
+              Amounts.eth(totalWei()),
+              Amounts.eth(contractsWei),
+              Amounts.eth(rolesWei),
+              Amounts.eth(balanceWei));
+    }
+  }
+
+  private record Ready(String network, String composeFile, String warning) {}
+
+  @Override
+  public Integer call() throws IOException {
+    if (planOnly == yes) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "Specify either --plan to see the cost, or --yes to set the network up.");
+    }
+    FirstNetworkFile wanted = wanted();
+    long chainId = RpcEndpoints.askChainId(rpc.getFirst());
+    try (RpcEndpoints chain = RpcEndpoints.open(RpcConfig.of(rpc, chainId))) {
+      if (planOnly) {
+        plan(wanted, chain);
+      } else {
+        setUp(wanted, chain);
+      }
+    }
+    return 0;
+  }
+
+  private FirstNetworkFile wanted() {
+    HostPort coordinator = HostPort.parse(host, COORDINATOR_PORT);
+    if (!coordinator.host().equals(host)) {
+      throw new ConfigProblem("Give --address without a port. The roles use fixed ports.");
+    }
+    Path local = Path.of(model);
+    String source = Files.exists(local) ? local.toAbsolutePath().normalize().toString() : model;
+    return new FirstNetworkFile(
+        rpc, publicRpc, coordinator, source, key.asSigner(), hasFreeDollars);
+  }
+
+  /** Uses keys of its own, so that it leaves no file. */
+  private void plan(FirstNetworkFile wanted, RpcEndpoints chain) throws IOException {
+    Path scratch = Files.createTempDirectory("assay-plan");
+    try {
+      Cost cost = cost(prepare(new TeamFolder(scratch, chain.chainId()), wanted, chain));
+      print(
+          cost,
+          cost.text()
+              + "\n"
+              + ONE_PARTY
+              + "\nNothing was sent. To go on, use --yes in place of --plan.");
+    } finally {
+      CacheFiles.deleteTree(scratch);
+    }
+  }
+
+  private void setUp(FirstNetworkFile wanted, RpcEndpoints chain) throws IOException {
+    TeamFolder folder = new TeamFolder(root, chain.chainId());
+    if (Files.exists(folder.networkFile())) {
+      wanted.requireSameAs(NetworkFile.read(folder.networkFile()), folder.networkFile());
+    }
+    if (!Files.exists(root.resolve(ComposeProject.FILE))) {
+      Files.createDirectories(root);
+      // A mistyped model fails here, before the network file names it.
+      String name = folder.assay("models prepare", "--", wanted.model()).path("name").asString();
+      NetworkSetup setup = prepare(folder, wanted, chain);
+      Cost cost = cost(setup);
+      if (cost.totalWei().compareTo(cost.balanceWei()) > 0) {
+        throw new ConfigProblem(
+            "%s Send ETH to %s, or lower --eth, and run the command again."
+                .formatted(cost.text(), setup.funds().team().address()));
+      }
+      progress(cost.text());
+      setup.run(name);
+    }
+    report(folder, wanted);
+  }
+
+  private NetworkSetup prepare(TeamFolder folder, FirstNetworkFile wanted, RpcEndpoints chain) {
+    if (!Files.exists(folder.networkFile())) {
+      NewFiles.create(folder.networkFile(), wanted.text(folder, chain).getBytes(UTF_8));
+    }
+    NetworkFile file = NetworkFile.read(folder.networkFile());
+    TeamFunds funds =
+        new TeamFunds(folder, chain, file.signer().open(System.getenv()), this::progress);
+    if (!funds.team().address().equals(key.open().address())) {
+      throw new ConfigProblem(
+          "%s names the key of %s. Use that key, or choose a new --folder."
+              .formatted(folder.networkFile(), funds.team().address()));
+    }
+    return new NetworkSetup(folder, file, wanted.coordinator(), funds, funds.weiEach(eth));
+  }
+
+  private static Cost cost(NetworkSetup setup) throws IOException {
+    JsonNode plan = setup.folder().assay("deploy --plan --network " + TeamFolder.NETWORK_FILE);
+    return new Cost(
+        plan.path("costWei").asBigInteger(),
+        setup.rolesWei(),
+        plan.path("balanceWei").asBigInteger());
+  }
+
+  private void report(TeamFolder folder, FirstNetworkFile wanted) {
+    NetworkDescription description = NetworkAddress.parse(folder.description().toString()).load();
+    String address = wanted.coordinatorUrl() + "#" + description.id();
+    Path compose = root.resolve(ComposeProject.FILE);
+    if (description.rpc().isEmpty()) {
+      progress("Warning: the network publishes no endpoint, so its users need --rpc.");
+    }
+    print(
+        new Ready(address, compose.toString(), ONE_PARTY),
+        """
+        The network is set up in %s. Back that folder up: it has every role's keys.
+        %s
+        Start it with:  docker compose --project-directory %s up --detach --wait
+        Users join it:  export ASSAY_NETWORK=%s\
+        """
+            .formatted(root, ONE_PARTY, ShellWords.quote(root), ShellWords.quote(address)));
+  }
+
+  private void print(Object result, String text) {
+    spec.commandLine().getOut().println(json ? Json.write(result) : text);
+  }
+
+  private void progress(String line) {
+    spec.commandLine().getErr().println("  " + line);
+  }
+}

@@ -1,0 +1,140 @@
+package network.assay.contracts.cli.network;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import network.assay.contracts.cli.config.NetworkFile;
+import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.compose.ComposeProject;
+import network.assay.contracts.service.network.HostPort;
+import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.service.wallet.Chain;
+
+/** The steps from a network file to folders that are ready to start. Each can be repeated. */
+record NetworkSetup(
+    TeamFolder folder,
+    NetworkFile file,
+    HostPort coordinator,
+    TeamFunds funds,
+    BigInteger weiEach) {
+  /** A provider sends a transaction for every window of answers, and needs the most gas. */
+  private static final int PROVIDER_SHARES = 3;
+
+  /** The eight nodes, the coordinator and the operator's wallet have one share of ETH each. */
+  private static final int SHARES = Seat.all().size() + 2 + PROVIDER_SHARES;
+
+  private static final BigInteger PROVIDER_DOLLARS = BigInteger.valueOf(1_000_000_000);
+  private static final BigInteger TEAM_DOLLARS = BigInteger.valueOf(100_000_000);
+  private static final int FIRST_MANAGEMENT_PORT = 7600;
+
+  /** The ETH that the roles' accounts still lack. */
+  BigInteger rolesWei() {
+    BigInteger held =
+        Stream.concat(nodes().stream(), Stream.of(operator(), provider()))
+            .map(account -> funds.rpc().compareBalance(account.hex()))
+            .reduce(BigInteger.ZERO, BigInteger::add);
+    return weiEach.multiply(BigInteger.valueOf(SHARES)).subtract(held).max(BigInteger.ZERO);
+  }
+
+  void run(String modelName) throws IOException {
+    step("Deploying the contracts, and listing the model.");
+    folder.assay("deploy --yes --network " + TeamFolder.NETWORK_FILE);
+    step("Funding the accounts.");
+    fund();
+    for (Seat seat : Seat.all()) {
+      step("Setting up " + seat.name() + ".");
+      setUp(seat);
+    }
+    step("Setting up the coordinator and the provider.");
+    folder.publish();
+    Path followed = Path.of(TeamFolder.COORDINATOR, TeamFolder.FOLLOWED);
+    init("coordinator", TeamFolder.COORDINATOR, followed, "--relative", "--address=" + coordinator);
+    init(
+        "agent",
+        TeamFolder.PROVIDER,
+        Path.of(TeamFolder.COORDINATOR, "data", NetworkDescription.FILE_NAME),
+        "--model=" + modelName);
+    Optional<String> publicHost =
+        Optional.of(coordinator).filter(at -> !at.isLoopback()).map(HostPort::host);
+    new ComposeProject(folder.root(), services(), publicHost).write();
+  }
+
+  private void step(String text) {
+    funds.progress().accept(text);
+  }
+
+  private List<Address> nodes() {
+    return Stream.concat(
+            Seat.all().stream().map(seat -> seat.name() + "/oracle.key"),
+            Stream.of(TeamFolder.COORDINATOR + "/data/coordinator.key"))
+        .map(folder::account)
+        .toList();
+  }
+
+  /** Stakes for all four oracles, and gets their pay. */
+  private Address operator() {
+    return folder.account(TeamFolder.OPERATOR_KEY);
+  }
+
+  private Address provider() {
+    return folder.account(TeamFolder.PROVIDER + "/provider.key");
+  }
+
+  private void fund() {
+    Chain chain = funds.chain();
+    BigInteger unstaked =
+        file.committee().stream()
+            .map(member -> chain.contracts().oracleStake().bond(member.key()).active())
+            .map(staked -> file.oracles().bondMin().subtract(staked).max(BigInteger.ZERO))
+            .reduce(BigInteger.ZERO, BigInteger::add);
+    funds.topUp(nodes(), BigInteger.ZERO, weiEach);
+    funds.topUp(List.of(operator()), unstaked, weiEach);
+    funds.topUp(
+        List.of(provider()),
+        PROVIDER_DOLLARS,
+        weiEach.multiply(BigInteger.valueOf(PROVIDER_SHARES)));
+    funds.topUp(List.of(funds.team().address()), TEAM_DOLLARS, BigInteger.ZERO);
+  }
+
+  private void setUp(Seat seat) throws IOException {
+    init("oracle", seat.name(), folder.description().toAbsolutePath());
+    if (!seat.isPanel()) {
+      folder.assay(
+          "oracle bond stake",
+          Units.inDollars(file.oracles().bondMin()).toPlainString(),
+          "--config=" + seat.name() + "/oracle.json",
+          "--operator-key=" + TeamFolder.OPERATOR_KEY);
+    }
+  }
+
+  /** A role's {@code init} writes its configuration last. */
+  private void init(String role, String name, Path network, String... more) throws IOException {
+    if (Files.exists(folder.root().resolve(name).resolve(role + ".json"))) {
+      return;
+    }
+    List<String> options = new ArrayList<>(List.of("--folder=" + name, "--network=" + network));
+    file.rpc().forEach(url -> options.add("--rpc=" + url));
+    options.addAll(List.of(more));
+    folder.assay(role + " init", options.toArray());
+  }
+
+  private static List<ComposeProject.Service> services() {
+    Map<String, String> roles = new LinkedHashMap<>();
+    Seat.all().forEach(seat -> roles.put(seat.name(), "oracle"));
+    roles.put(TeamFolder.COORDINATOR, "coordinator");
+    roles.put(TeamFolder.PROVIDER, "agent");
+    List<ComposeProject.Service> services = new ArrayList<>();
+    roles.forEach((name, role) ->
+        services.add(
+            new ComposeProject.Service(name, role, name, FIRST_MANAGEMENT_PORT + services.size())));
+    return services;
+  }
+}

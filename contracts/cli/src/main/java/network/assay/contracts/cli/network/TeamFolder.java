@@ -1,0 +1,116 @@
+package network.assay.contracts.cli.network;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import network.assay.contracts.cli.config.DescriptionFile;
+import network.assay.contracts.cli.config.DurableFile;
+import network.assay.contracts.cli.config.Launcher;
+import network.assay.contracts.cli.config.NetworkFile;
+import network.assay.contracts.client.assay.DeploymentException;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.Json;
+import network.assay.contracts.service.KeyFiles;
+import network.assay.contracts.service.NodeCertificate;
+import network.assay.contracts.service.compose.ComposeProject;
+import tools.jackson.databind.JsonNode;
+
+/** The folder of a network that one team runs: its files, and the commands that work in it. */
+record TeamFolder(Path root, long chainId) {
+  static final String DEFAULT = "assay-network";
+  static final String NETWORK_FILE = "network.jsonc";
+  static final String OPERATOR_KEY = "operator.key";
+  static final String COORDINATOR = "coordinator";
+  static final String PROVIDER = "provider";
+
+  /** The copy of the description that the coordinator follows, and serves to everyone else. */
+  static final String FOLLOWED = "team-network.json";
+
+  private static final int OUTPUT_BYTES_MAX = 1 << 22;
+
+  Path networkFile() {
+    return root.resolve(NETWORK_FILE);
+  }
+
+  Path book() {
+    return root.resolve("deployments").resolve(chainId + ".json");
+  }
+
+  Path description() {
+    return DescriptionFile.beside(book());
+  }
+
+  /** The key in a file of this folder, which is created if it is missing. */
+  Address account(String file) {
+    return KeyFiles.loadOrGenerate(root.resolve(file), Optional.empty()).address();
+  }
+
+  NetworkFile.Oracle node(Seat seat, String host) {
+    return new NetworkFile.Oracle(
+        Optional.of(seat.name()),
+        account(seat.name() + "/oracle.key"),
+        NodeCertificate.loadOrGenerate(root.resolve(seat.name()).resolve("tls.pem")).pin(),
+        Optional.of(host + ":" + seat.port()));
+  }
+
+  /** Gives the coordinator the current description. Its container may run as another user. */
+  void publish() throws IOException {
+    Path copy = root.resolve(COORDINATOR).resolve(FOLLOWED);
+    DurableFile.write(copy, Files.readAllBytes(description()));
+    Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rw-r--r--"));
+  }
+
+  /**
+   * Runs an {@code assay} command in this folder, and returns its JSON. Its progress goes to the
+   * terminal.
+   *
+   * @param words separated by spaces
+   * @param values further words, which may contain spaces
+   */
+  JsonNode assay(String words, Object... values) throws IOException {
+    List<String> line = new ArrayList<>(List.of(Launcher.program()));
+    line.addAll(List.of((words + " --json").split(" ")));
+    Stream.of(values).map(Object::toString).forEach(line::add);
+    ProcessBuilder command =
+        new ProcessBuilder(line)
+            .directory(root.toFile())
+            .redirectError(ProcessBuilder.Redirect.INHERIT);
+    Map<String, String> variables = command.environment();
+    // A variable of another network must not redirect a step, and another module may need its
+    // build.
+    List.of("ASSAY_NETWORK", "ASSAY_DEPLOYMENT", "ASSAY_RPC", "ASSAY_NO_BUILD")
+        .forEach(variables::remove);
+    variables.put("ASSAY_MODELS", root.resolve(ComposeProject.MODELS).toAbsolutePath().toString());
+    Process process = command.start();
+    String output;
+    try (InputStream in = process.getInputStream()) {
+      output = new String(in.readNBytes(OUTPUT_BYTES_MAX), UTF_8);
+    }
+    if (process.onExit().join().exitValue() != 0) {
+      throw new DeploymentException(
+          "The step \"%s\" failed. %s%nAfter you have removed the cause, run the same command again."
+              .formatted(words.split(" -", 2)[0], reason(output)),
+          null);
+    }
+    return Json.mapper().readTree(output);
+  }
+
+  private static String reason(String output) {
+    if (!output.startsWith("{")) {
+      return output.strip();
+    }
+    JsonNode json = Json.mapper().readTree(output);
+    return json.has("checks")
+        ? "Run assay doctor for the check that failed."
+        : json.path("error").asString(json.path("message").asString(output));
+  }
+}

@@ -1,0 +1,58 @@
+package network.assay.contracts.cli.network;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import network.assay.contracts.cli.wallet.Faucet;
+import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.client.rpc.RpcNode;
+import network.assay.contracts.client.send.GasEstimator;
+import network.assay.contracts.client.send.Tips;
+import network.assay.contracts.client.sign.TxSigner;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.Amounts;
+import network.assay.contracts.service.network.DeploymentFile;
+import network.assay.contracts.service.wallet.Chain;
+import network.assay.contracts.service.wallet.Operation;
+
+/** Tops accounts up from the team's key. A repeat adds only what they have spent. */
+record TeamFunds(TeamFolder folder, RpcEndpoints rpc, TxSigner team, Consumer<String> progress) {
+  /** An account's default gas, in new storage slots: about 22 million gas under Osaka rules. */
+  private static final long SLOTS = 1_000;
+
+  /** Gas can be nearly free today, and cost more tomorrow. This is 0.002 ETH. */
+  private static final BigInteger WEI_MIN = BigInteger.valueOf(2_000_000_000_000_000L);
+
+  /** The ETH of one account. */
+  BigInteger weiEach(Optional<String> given) {
+    return given
+        .map(Amounts::parseEth)
+        .orElseGet(() -> {
+          BigInteger price =
+              rpc.read("the base fee", RpcNode::head).baseFeePerGas().add(Tips.of(rpc));
+          long gas = SLOTS * new GasEstimator(rpc, team.address()).slotGas();
+          BigDecimal wei = new BigDecimal(price.multiply(BigInteger.valueOf(gas)).max(WEI_MIN));
+          return wei.round(new MathContext(2, RoundingMode.UP)).toBigInteger();
+        });
+  }
+
+  Chain chain() {
+    return new Chain(rpc, DeploymentFile.read(folder.book()), Optional.empty());
+  }
+
+  void topUp(List<Address> accounts, BigInteger dollars, BigInteger wei) {
+    Path state = folder.root().resolve(".assay/wallet");
+    Operation.run(
+        chain(),
+        team,
+        state,
+        "fund " + accounts,
+        progress,
+        operation -> new Faucet(operation).topUp(accounts, dollars, wei));
+  }
+}

@@ -1,0 +1,81 @@
+package network.assay.contracts.cli.wallet;
+
+import java.math.BigInteger;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.Amounts;
+import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.wallet.Invitations;
+import network.assay.contracts.service.wallet.Operation;
+import network.assay.contracts.service.wallet.WalletOptions;
+import network.assay.contracts.service.wallet.WalletOptions.Result;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code assay wallet invite}. */
+@Command(
+    name = "invite",
+    description = {
+      "Print single-use codes for test dollars, as the team that mints them.",
+      "Whoever holds a code can redeem it, without ETH. The codes are not stored."
+    })
+final class InviteCommand implements Runnable {
+  /** So many fit into one transaction on every supported chain. */
+  private static final int COUNT_MAX = 100;
+
+  @Mixin private WalletOptions options = new WalletOptions();
+
+  @Option(
+      names = "--dollars",
+      defaultValue = "100",
+      description = "The worth of each, at most 10000. Default: ${DEFAULT-VALUE}.")
+  private String dollars = "";
+
+  @Option(
+      names = "--count",
+      defaultValue = "1",
+      description = "How many, at most 100. Default: ${DEFAULT-VALUE}.")
+  private int count;
+
+  @Option(
+      names = "--valid",
+      paramLabel = "DURATION",
+      defaultValue = "30d",
+      description = "The time until they expire. Default: ${DEFAULT-VALUE}.")
+  private String valid = "";
+
+  private record Invited(List<String> codes, BigInteger amount, long expiresAtS) {}
+
+  @Override
+  public void run() {
+    BigInteger amount = Amounts.parseDollars(dollars);
+    long validS = Units.seconds(valid);
+    if (amount.signum() == 0 || amount.compareTo(Faucet.DOLLARS_MAX) > 0) {
+      throw new ConfigProblem(
+          "--dollars must be above 0, and at most " + Amounts.dollars(Faucet.DOLLARS_MAX) + ".");
+    }
+    if (count < 1 || count > COUNT_MAX || validS == 0) {
+      throw new ConfigProblem("--count must be from 1 to " + COUNT_MAX + ", and --valid above 0.");
+    }
+    options.run("invite", operation -> invite(operation, amount, validS));
+  }
+
+  private Result invite(Operation operation, BigInteger amount, long validS) {
+    Invitations invitations = new Invitations(operation.chain());
+    invitations.requireMinter(operation.account());
+    List<InvitationCode> codes = Stream.generate(InvitationCode::random).limit(count).toList();
+    List<Address> addresses = codes.stream().map(InvitationCode::address).toList();
+    long expiresAtS = operation.chain().nowS() + validS;
+    operation.send(
+        "invite",
+        "Each code gives %s until %s, with: assay wallet redeem CODE"
+            .formatted(Amounts.dollars(amount), Instant.ofEpochSecond(expiresAtS)),
+        id -> invitations.invite(id, addresses, amount, expiresAtS));
+    List<String> texts = codes.stream().map(InvitationCode::text).toList();
+    return new Result(new Invited(texts, amount, expiresAtS), String.join("\n", texts));
+  }
+}

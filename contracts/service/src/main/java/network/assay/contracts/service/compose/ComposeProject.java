@@ -1,0 +1,129 @@
+package network.assay.contracts.service.compose;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import network.assay.contracts.service.AssayVersion;
+import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.support.AtomicWriter;
+
+/**
+ * A Compose file for the package's image. The containers use the host's network and the roles' own
+ * folders, so the same folders also work without Compose.
+ *
+ * @param folder gets {@code compose.yaml}, and is the start of the services' folders
+ * @param publicHost the name for which Caddy gets a certificate, if there is a coordinator
+ */
+public record ComposeProject(Path folder, List<Service> services, Optional<String> publicHost) {
+  public static final String FILE = "compose.yaml";
+
+  /** The roles share one store of models. */
+  public static final String MODELS = "models";
+
+  /**
+   * One role's container.
+   *
+   * @param role the command that starts it, such as {@code oracle}
+   * @param folder its folder within the project's
+   * @param managementPort the port of its probes and metrics, on loopback
+   */
+  public record Service(String name, String role, String folder, int managementPort) {}
+
+  /**
+   * Writes the missing files, and {@code compose.yaml} last. Files that exist may be edited, and
+   * stay.
+   */
+  public void write() {
+    try {
+      Files.createDirectories(folder.resolve(MODELS));
+      ContainerUser user = ContainerUser.of(folder);
+      writeMonitoring();
+      create("config/passwd", user.passwd());
+      if (publicHost.isPresent()) {
+        create("config/Caddyfile", template("Caddyfile").replace("HOST", publicHost.get()));
+      }
+      user.own(folder.resolve(MODELS));
+      for (Service service : services) {
+        user.own(folder.resolve(service.folder()));
+      }
+      create(FILE, composeFile(user));
+    } catch (IOException e) {
+      throw new ConfigProblem(
+          "Cannot write the Compose file in " + folder + ": " + e.getMessage(), e);
+    }
+  }
+
+  private String composeFile(ContainerUser user) throws IOException {
+    StringBuilder text =
+        new StringBuilder(
+            template("head.yaml")
+                .replace("VERSION", AssayVersion.NUMBER)
+                .replace("USER", user.ids()));
+    for (Service service : services) {
+      text.append(
+          template("service.yaml")
+              .replace("NAME", service.name())
+              .replace("FOLDER", service.folder())
+              .replace("PREFIX", "ASSAY_" + service.role().toUpperCase(Locale.ROOT))
+              .replace("ROLE", service.role())
+              .replace("PORT", Integer.toString(service.managementPort())));
+    }
+    if (publicHost.isPresent()) {
+      text.append(template("caddy.yaml"));
+    }
+    return text.append(template("monitoring.yaml")).toString();
+  }
+
+  private void writeMonitoring() throws IOException {
+    Path shipped = Path.of(System.getProperty("assay.home", "."), "docs", "monitoring");
+    StringBuilder prometheus = new StringBuilder(template("prometheus.yml"));
+    for (String role : services.stream().map(Service::role).distinct().toList()) {
+      copy(shipped.resolve(role + "-alerts.yml"), "config/prometheus");
+      copy(shipped.resolve(role + "-dashboard.json"), "config/grafana/dashboards/assay");
+      prometheus.append(
+          "  - job_name: %s\n    metrics_path: /actuator/prometheus\n    static_configs:\n"
+              .formatted(role));
+      services.stream()
+          .filter(service -> service.role().equals(role))
+          .forEach(service ->
+              prometheus.append(
+                  "      - {targets: [\"127.0.0.1:%d\"], labels: {instance: %s}}\n"
+                      .formatted(service.managementPort(), service.name())));
+    }
+    create("config/prometheus/prometheus.yml", prometheus.toString());
+    create("config/grafana/datasources/prometheus.yml", template("datasource.yml"));
+    create("config/grafana/dashboards/assay.yml", template("dashboards.yml"));
+  }
+
+  private void copy(Path file, String target) throws IOException {
+    create(target + "/" + file.getFileName(), Files.readString(file));
+  }
+
+  /** Prometheus and Grafana run as users of their own, whatever this user's umask is. */
+  private void create(String name, String content) throws IOException {
+    Path file = folder.resolve(name);
+    if (Files.exists(file)) {
+      return;
+    }
+    AtomicWriter.DURABLE.write(file, content);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    for (Path above = Path.of(name).getParent(); above != null; above = above.getParent()) {
+      Files.setPosixFilePermissions(
+          folder.resolve(above), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+  }
+
+  private static String template(String name) throws IOException {
+    try (InputStream in = ComposeProject.class.getResourceAsStream(name)) {
+      return new String(Objects.requireNonNull(in, name).readAllBytes(), UTF_8);
+    }
+  }
+}

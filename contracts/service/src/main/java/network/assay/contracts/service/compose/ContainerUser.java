@@ -1,0 +1,45 @@
+package network.assay.contracts.service.compose;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/**
+ * The user of the roles' containers. It is the owner of their folders, because a key must be
+ * readable by its owner alone.
+ *
+ * @param replacesRoot PostgreSQL does not run as root, so root's folders go to the image's user
+ */
+record ContainerUser(int uid, int gid, boolean replacesRoot) {
+  private static final int IMAGE_USER = 10_001;
+
+  static ContainerUser of(Path folder) throws IOException {
+    int uid = (Integer) Files.getAttribute(folder, "unix:uid");
+    return uid == 0
+        ? new ContainerUser(IMAGE_USER, IMAGE_USER, true)
+        : new ContainerUser(uid, (Integer) Files.getAttribute(folder, "unix:gid"), false);
+  }
+
+  String ids() {
+    return uid + ":" + gid;
+  }
+
+  /** PostgreSQL looks up the name of its user. */
+  String passwd() {
+    return "assay:x:" + ids() + "::/var/lib/assay:/bin/sh\n";
+  }
+
+  void own(Path folder) throws IOException {
+    if (!replacesRoot) {
+      return;
+    }
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.toList()) {
+        Files.setAttribute(file, "unix:uid", uid, LinkOption.NOFOLLOW_LINKS);
+        Files.setAttribute(file, "unix:gid", gid, LinkOption.NOFOLLOW_LINKS);
+      }
+    }
+  }
+}

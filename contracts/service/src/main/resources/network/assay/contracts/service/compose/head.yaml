@@ -1,0 +1,15 @@
+# Start with: docker compose up --detach --wait
+# Never run a role from its folder while its container runs. Two processes with one key can lose its stake.
+x-defaults: &defaults
+  network_mode: host
+  restart: unless-stopped
+  logging: {driver: json-file, options: {max-size: 100m}}
+
+x-assay: &assay
+  <<: *defaults
+  image: localhost/assay:VERSION
+  user: "USER"
+  stop_grace_period: 90s
+  security_opt: [no-new-privileges]
+
+services:

@@ -1,0 +1,11 @@
+  NAME:
+    <<: *assay
+    command: [ROLE, up, --config, ROLE.json]
+    environment:
+      ASSAY_MODELS: /models
+      PREFIX_MANAGEMENT_LISTEN: 127.0.0.1:PORT
+    volumes: ["./FOLDER:/var/lib/assay:z", "./models:/models:z", "./config/passwd:/etc/passwd:ro,z"]
+    healthcheck:
+      test: [CMD, wget, -Y, "off", -qO-, "http://127.0.0.1:PORT/actuator/health/liveness"]
+      start_period: 10m
+

@@ -1,0 +1,97 @@
+package network.assay.testchain.acceptance.guides;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import network.assay.contracts.service.CacheFiles;
+import network.assay.testchain.devnet.AssayHome;
+
+/**
+ * Gives a terminal the command {@code docker}: Docker's own Compose, on a Podman with a store of
+ * its own. Debian's programs stand in for the images of Caddy and Prometheus.
+ */
+final class ComposeHost implements AutoCloseable {
+  /** Grafana is in no package repository that the tests use, so it does not run. */
+  private static final String OVERRIDE =
+      """
+      services:
+        prometheus: {image: localhost/monitoring, entrypoint: [prometheus]}
+        grafana: {profiles: [absent]}
+      """;
+
+  private static final String CADDY_OVERRIDE =
+      """
+        caddy:
+          image: localhost/monitoring
+          command: [caddy, run, --config, /etc/caddy/Caddyfile]
+          environment: {XDG_DATA_HOME: /data}
+      """;
+
+  private static final String DOCKER =
+      """
+      #!/bin/sh
+      [ "$1" = compose ] || exec podman --root "$ENGINE/root" --runroot "$ENGINE/run" --cgroup-manager cgroupfs "$@"
+      shift
+      DOCKER_HOST="unix://$ENGINE/socket" exec "$COMPOSE" "$@"
+      """;
+
+  private final Terminal shell;
+
+  ComposeHost(Terminal shell) throws Exception {
+    this.shell = shell;
+    Path engine = Files.createDirectories(shell.file("engine"));
+    assertThat(Files.writeString(engine.resolve("docker"), DOCKER).toFile().setExecutable(true))
+        .isTrue();
+    shell
+        .set("ENGINE", engine)
+        .set("PATH", engine + ":" + System.getenv("PATH"))
+        .set("SCRIPT", AssayHome.find().resolve("docs/examples/image.sh"))
+        .run(
+            """
+            "$SCRIPT" monitoring /usr/bin/caddy /usr/bin/prometheus
+            docker tag "$(docker pull -q oci:monitoring)" localhost/monitoring
+            """);
+    shell.start(
+        "docker --log-level info system service --time 0 unix://$ENGINE/socket",
+        "API service listening");
+    // Without systemd, Podman starts no health check by itself.
+    shell.start(
+        "sh -c 'echo checks; while sleep 10; do docker ps -q --filter health=starting | xargs -rn1 docker healthcheck run; done'",
+        "checks");
+  }
+
+  /** The path of Docker Compose, which the product installs in the same place. */
+  static Path install(Terminal outside) throws Exception {
+    Path prefix = CacheFiles.cacheHome(System.getenv()).resolve("assay/compose/tool");
+    Path compose = prefix.resolve("bin/docker-compose");
+    if (!Files.isExecutable(compose)) {
+      outside
+          .set("PREFIX", prefix)
+          .run(
+              "micromamba create -qy -p \"$PREFIX\" --override-channels -c conda-forge 'docker-compose>=2.40'");
+    }
+    return compose;
+  }
+
+  static void useLocalImages(Path project) throws IOException {
+    boolean hasCaddy = Files.exists(project.resolve("config/Caddyfile"));
+    Files.writeString(
+        project.resolve("compose.override.yaml"), OVERRIDE + (hasCaddy ? CADDY_OVERRIDE : ""));
+  }
+
+  /** Keeps each container's log beside the test's other files. */
+  @Override
+  public void close() throws IOException {
+    try {
+      shell.run(
+          """
+          for name in $(docker ps -a --format '{{.Names}}'); do docker logs "$name" >"$name.log" 2>&1; done
+          docker rm -af -t 0; docker rmi -af; umount "$ENGINE/root/overlay" || true
+          """);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

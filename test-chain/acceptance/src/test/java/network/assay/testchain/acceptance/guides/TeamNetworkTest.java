@@ -1,0 +1,211 @@
+package network.assay.testchain.acceptance.guides;
+
+import static network.assay.testchain.acceptance.guides.GuidesTest.find;
+import static network.assay.testchain.acceptance.guides.TestnetTest.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import network.assay.contracts.bindings.abi.AccessManagerAbi;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.CommitteeCalls;
+import network.assay.contracts.client.assay.GovernanceRole;
+import network.assay.contracts.client.rpc.RpcConfig;
+import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.service.KeyFiles;
+import network.assay.contracts.service.compose.ComposeProject;
+import network.assay.contracts.service.network.DeploymentFile;
+import network.assay.testchain.acceptance.StoryChain;
+import network.assay.testchain.acceptance.install.Dist;
+import network.assay.testchain.devnet.TestChain;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A team follows docs/operate/testnet.md with the package and its image, in a network namespace of
+ * its own. {@code --chain besu} runs it on Besu.
+ */
+class TeamNetworkTest {
+  private static final String MODEL = "HuggingFaceTB/SmolLM2-135M-Instruct";
+  private static final long ROTATION_DELAY_S = 90;
+
+  private final Guide page = new Guide("operate/testnet");
+  private final Secp256k1.PrivateKey key = KeyFiles.random();
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path folder;
+
+  TeamNetworkTest() throws IOException {}
+
+  @Test
+  void thePageNeedsSixCommands() {
+    assertThat(page.steps())
+        .hasSizeLessThanOrEqualTo(6)
+        .noneMatch(line -> line.matches(".*[;&|`(].*"));
+  }
+
+  @Test
+  @Tag("deep")
+  @Timeout(5_400)
+  void thePageLeadsToAnAuditedAnswerAnInvitedUserAndAnOutsideOracle() throws Exception {
+    Path launcher = TestnetTest.install(folder);
+    try (TestChain chain =
+            TestChain.start(StoryChain.kind(), folder.resolve("chain"), key.address());
+        RpcEndpoints rpc =
+            RpcEndpoints.open(RpcConfig.of(List.of(chain.rpc()), TestChain.CHAIN_ID));
+        Hosts hosts = new Hosts(folder, launcher)) {
+      System.out.println("The chain is " + chain.version());
+      hosts.connect(List.of(chain.rpc()));
+      Terminal team = team(hosts, launcher);
+      try (var _ = new ComposeHost(team)) {
+        setUp(team);
+        String question = buy(team);
+        assertMonitored(team);
+        assertCaddyServes(team);
+        invite(team);
+        if (chain.kind() == TestChain.Kind.ANVIL) {
+          AssayContracts contracts =
+              new AssayContracts(
+                  rpc, DeploymentFile.read(team.file("assay-network/deployments/31337.json")));
+          handOver(team, contracts, question);
+          assertThat(page.notRun()).isEmpty();
+        }
+      }
+    }
+  }
+
+  private Terminal team(Hosts hosts, Path launcher) throws Exception {
+    Terminal team = hosts.add("team");
+    KeyFiles.save(team.file("team.key"), key, Optional.empty());
+    try (Terminal outside = new Terminal(folder.resolve("tools"), launcher)) {
+      team.set("COMPOSE", ComposeHost.install(outside));
+    }
+    return team.set("PUBLIC", team.get("ADDRESS"))
+        .set("ADDRESS", "127.0.0.1")
+        .set("IMAGE", Dist.image())
+        .set("RPC", hosts.rpc().getFirst())
+        .set("KEY", "team.key")
+        .set("MODEL", MODEL)
+        .set("HF_HUB_OFFLINE", 1);
+  }
+
+  /** The first run is killed while it stakes. */
+  private void setUp(Terminal team) throws Exception {
+    List<String> lines = page.take("1. Set up the network");
+    String init = lines.getLast();
+    team.run(lines.getFirst());
+    assertThat(team.run(init.replace("--yes", "--plan")))
+        .contains("This needs about", "Nothing was sent");
+    assertThat(team.file("assay-network")).doesNotExist();
+    team.start("setsid sh -c 'echo $$ >init.pid; exec " + init + "'", "Setting up oracle-3");
+    team.run("kill -9 -$(cat init.pid)");
+
+    String output = team.run(init);
+    assertThat(output).contains("You hold every seat");
+    team.set("NETWORK", find("ASSAY_NETWORK='(.+)'", output));
+    assertThat(team.run("! " + init + " --free-dollars")).contains("Repeat the first command");
+    ComposeHost.useLocalImages(team.file("assay-network"));
+    team.runLong(page.take("2. Start it").getFirst(), Duration.ofMinutes(10));
+  }
+
+  /** Returns the command that asks the model. */
+  private String buy(Terminal team) throws Exception {
+    eventually(team, "./assay doctor --network $NETWORK --model $MODEL", MODEL + ": on sale");
+    List<String> lines = page.take("3. Buy an answer");
+    team.run(lines.get(0));
+    team.start(lines.get(1), "8484");
+    assertThat(team.run(lines.get(2))).contains("Paris");
+    eventually(team, page.take("4. Check its audit").getFirst(), "AUDITED: it passed");
+    return lines.get(2);
+  }
+
+  private static void assertMonitored(Terminal team) throws Exception {
+    String api = "curl -fsS http://127.0.0.1:9090/api/v1/";
+    eventually(team, api + "query --data 'query=count(up == 1)'", ",\"10\"]");
+    assertThat(team.run(api + "rules")).contains("OracleGone", "AgentGone", "CoordinatorDegraded");
+  }
+
+  /** A rehearsal has no Caddy, so this writes the file for a public address. */
+  private static void assertCaddyServes(Terminal team) throws Exception {
+    Path project = Files.createDirectories(team.file("public"));
+    new ComposeProject(project, List.of(), Optional.of(team.get("PUBLIC"))).write();
+    ComposeHost.useLocalImages(project);
+    team.run("docker compose --project-directory public up --detach caddy");
+    eventually(team, "curl -fsS --insecure https://$PUBLIC/network.json", "TeamDollar");
+  }
+
+  private void invite(Terminal team) throws Exception {
+    team.set("CODE", find("(invite-\\w+)", team.run(page, "Invite users")))
+        .run("./assay wallet new --key guest.key");
+    String redeem = "./assay wallet redeem $CODE --key guest.key";
+    assertThat(team.run("! ./assay wallet faucet --key guest.key")).contains("wallet redeem CODE");
+    assertThat(team.run(redeem)).contains("Asking the coordinator", "has $50.00");
+    assertThat(team.run("! " + redeem)).contains("used, expired");
+  }
+
+  private void handOver(Terminal team, AssayContracts contracts, String question) throws Exception {
+    shortenRotations(contracts);
+    String keys =
+        team.run(
+            "./assay oracle init --folder assay-oracle --address 127.0.0.1:7801 --operator-key operator.key");
+    team.set("ENTRY", find("(\\{.*})", keys)).set("OPERATOR", find("operator +(\\w+)", keys));
+    String command = page.take("Hand over a seat").getFirst();
+    String join = find("(assay oracle init .*)", team.run(command));
+    eventually(team, question + "; ! " + command, "has not staked yet");
+
+    String start = find("(docker compose .*)", team.run("./" + join + " --compose"));
+    assertThat(team.run("! " + command)).contains("No node with this TLS key answers");
+    team.run(start + " --wait oracle");
+    assertThat(team.run(question + "; " + command)).contains("Paris", "oracle-4 belongs to");
+
+    CommitteeCalls committee = contracts.committee();
+    assertThat(committee.committee(committee.currentEpoch()).keys())
+        .contains(Address.fromHex(find("address +(\\w+)", keys)));
+    for (int second = 0; second < 120; second += 10) {
+      assertThat(team.run(question + "; sleep 10")).contains("Paris");
+    }
+    assertThat(team.run(command)).contains("oracle-4 belongs to");
+  }
+
+  /** The nodes follow the wall clock, so the chain cannot skip the day that a rotation waits. */
+  private void shortenRotations(AssayContracts contracts) {
+    String timelock = contracts.governance().timelock().hex();
+    long role = GovernanceRole.ROTATOR.number();
+    ask(contracts, "anvil_impersonateAccount", timelock);
+    ask(contracts, "anvil_setBalance", timelock, "0xde0b6b3a7640000");
+    for (String data :
+        List.of(
+            AccessManagerAbi.revokeRole(role, key.address()).data(),
+            AccessManagerAbi.grantRole(role, key.address(), ROTATION_DELAY_S).data())) {
+      ask(
+          contracts,
+          "eth_sendTransaction",
+          Map.of(
+              "from",
+              timelock,
+              "to",
+              contracts.governance().manager().hex(),
+              "data",
+              data,
+              "gas",
+              "0x40000"));
+    }
+    Terminal.polling("the shorter delay")
+        .until(() -> contracts.governance().rotationDelayS(key.address()) == ROTATION_DELAY_S);
+  }
+
+  private static void ask(AssayContracts contracts, String method, Object... arguments) {
+    var _ =
+        contracts.rpc().read(method, node -> node.call(method, List.of(arguments), _ -> method));
+  }
+}
