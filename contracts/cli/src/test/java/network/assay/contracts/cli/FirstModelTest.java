@@ -69,7 +69,7 @@ class FirstModelTest {
     String options =
         " --network=%s --deployment=%s --state=%s"
             .formatted(network.networkFile(), network.book(), folder);
-    String propose = "governance propose list-model hub/later" + options;
+    String propose = "governance propose list-model --convert hub/later" + options;
     assertThat(DeployedNetwork.run(propose.split(" "))).contains("listed by the network as " + id);
     network.chain().pass(60);
     assertThat(DeployedNetwork.run(("governance execute" + options).split(" "))).endsWith("exit 0");

@@ -39,11 +39,19 @@ class InvitationTest extends WalletNetwork {
     withGas("guest");
     withGas("late");
     JsonNode codes =
-        run("wallet invite --dollars=2.50 --count=2 --valid=1h" + options("team")).path("codes");
+        run("wallet invite --dollars=2.50 --count=3 --valid=1h" + options("team")).path("codes");
     String first = "wallet redeem " + codes.get(0).asString();
 
     assertThat(field("guest", first, "/wallet")).isEqualTo("2500000");
     assertThat(error("late", first)).contains("used, expired");
+    String leaked = codes.get(2).asString();
+    assertThat(
+            field(
+                "team",
+                "wallet invite --cancel " + codes.get(0).asString() + " " + leaked,
+                "/cancelled"))
+        .isEqualTo("1");
+    assertThat(error("late", "wallet redeem " + leaked)).contains("used, expired");
     chain.pass(3_601);
     assertThat(error("late", "wallet redeem " + codes.get(1).asString())).contains("used, expired");
     assertThat(error("late", "wallet redeem 0x12")).contains("64 hexadecimal digits");

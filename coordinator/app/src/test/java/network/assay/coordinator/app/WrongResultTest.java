@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +34,7 @@ import network.assay.coordinator.app.DisputeRig.Purchase;
 import network.assay.coordinator.app.DisputeRig.Result;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.DeviceRecords;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -247,7 +249,11 @@ class WrongResultTest {
     assertThat(complain(job, TestNetwork.RESULT_SECRET)).isEqualTo("RESULT_IS_FINE");
     assertThat(rig.http().get(job.path() + "/complaint").text("reason")).isEqualTo("NO_COMPLAINT");
     rig.pass(DisputeRig.CHALLENGE_WINDOW_S + 1);
-    assertThat(complain(job, TestNetwork.RESULT_SECRET)).isEqualTo("TOO_LATE");
+    // The coordinator learns the chain's new time from its next block.
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () -> assertThat(complain(job, TestNetwork.RESULT_SECRET)).isEqualTo("TOO_LATE"));
   }
 
   private static String complain(Job job, Bytes32 secret) throws Exception {

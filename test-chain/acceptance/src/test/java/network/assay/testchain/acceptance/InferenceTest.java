@@ -106,6 +106,7 @@ class InferenceTest extends ConsumerStories {
 
   private static InferenceReceipt audited(InferenceClient client, Completion answer) {
     return await("the audit state of a receipt")
+        .ignoreException(RequestRefused.class)
         .until(
             () -> client.receipt(bill(answer).request()),
             receipt -> receipt.audit().state() != AuditState.PENDING);

@@ -18,8 +18,10 @@ import java.util.stream.Stream;
 import network.assay.agent.execute.Ports;
 import network.assay.agent.runtime.container.Sandboxes;
 import network.assay.agent.runtime.container.host.ContainerHome;
+import network.assay.contracts.bindings.abi.TestDollarAbi;
 import network.assay.contracts.client.assay.CourtParams;
 import network.assay.contracts.client.assay.MarketParams;
+import network.assay.contracts.client.rpc.LogFilter;
 import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.cli.ConsumerCommand;
@@ -109,6 +111,21 @@ record ProgramNetwork(Devnet devnet, DevnetPrograms programs) {
 
   long balance(Address account) {
     return devnet.contracts().money().tokenBalance(account).longValueExact();
+  }
+
+  /**
+   * All that an account has paid. Unlike its balance, this does not depend on when a refund
+   * arrives.
+   */
+  long paid(Address account) {
+    LogFilter filter =
+        LogFilter.of(List.of(devnet.contracts().deployment().token()))
+            .events(TestDollarAbi.Transfer.TYPE)
+            .naming(1, account);
+    return devnet.rpc().logs().allIfAffordable(filter, 0).orElseThrow().stream()
+        .mapToLong(
+            log -> log.decode(TestDollarAbi.Transfer.TYPE).orElseThrow().value().longValueExact())
+        .sum();
   }
 
   void stop() throws Exception {

@@ -241,10 +241,10 @@ class ProgramsTest {
   void aCheatIsSlashedAndAnotherProviderContinuesFromTheVerifiedUnit() throws Exception {
     FAULT.set(Fault.FORGES_LATER_UNITS);
     BigInteger stake = network.staked("cheap");
-    long funds = network.balance(devnet.consumer().address());
+    long before = network.paid(devnet.consumer().address());
     assertThat(buy(3, 2, "0.87", new StringWriter()))
         .contains("The price is $0.88", "Nothing was paid");
-    assertThat(network.balance(devnet.consumer().address())).isEqualTo(funds);
+    assertThat(network.paid(devnet.consumer().address())).isEqualTo(before);
     assertThat(buy(0, 2, "2", new StringWriter()))
         .containsSubsequence(
             "verified units 0 to 1", "units 2 to 3 failed: FRAUD", "verified units 2 to 3")
@@ -255,15 +255,15 @@ class ProgramsTest {
                 .authenticated()
                 .spec())
         .contains("replayed");
-    long left = network.balance(devnet.consumer().address());
+    long after = network.paid(devnet.consumer().address());
     // The repeated job shares its fees with the failed one, unless their half hour has just ended.
-    assertThat(funds - left - 1_300_000).isIn(2 * FEES, 3 * FEES);
+    assertThat(after - before - 1_300_000).isIn(2 * FEES, 3 * FEES);
     // As after a kill between paying and fetching.
     Files.delete(own.resolve("receipts/000002.json"));
     Files.delete(own.resolve("units/000003"));
     buy(0, 2, "2", new StringWriter());
     assertTheChainIsRight();
-    assertThat(network.balance(devnet.consumer().address())).isEqualTo(left);
+    assertThat(network.paid(devnet.consumer().address())).isEqualTo(after);
     Steps.until("the slash", () -> network.staked("cheap").compareTo(stake) < 0);
   }
 

@@ -81,14 +81,13 @@ public record DescriptionFile(Path file, NetworkDescription description) {
     return Stream.concat(committee, panel).toList();
   }
 
-  /** Hosted endpoints carry their API key in the path, the query or the user name. */
   public static List<URI> publicRpc(NetworkFile network) {
-    return network
-        .publicRpc()
-        .orElseGet(() ->
-            network.rpc().stream()
-                .filter(url -> url.toString().matches("[a-z]+://[^/?#@]+/?"))
-                .toList());
+    return network.publicRpc().orElseGet(() -> withoutApiKeys(network.rpc()));
+  }
+
+  /** Hosted endpoints carry their API key in the path, the query or the user name. */
+  public static List<URI> withoutApiKeys(List<URI> urls) {
+    return urls.stream().filter(url -> url.toString().matches("[a-z]+://[^/?#@]+/?")).toList();
   }
 
   /** What participants pass as {@code --network}. */

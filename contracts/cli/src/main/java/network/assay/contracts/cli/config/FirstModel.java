@@ -41,6 +41,6 @@ public record FirstModel(String name, ModelCalls.Terms terms, String manifest) {
         ? new CheckResult.Accepted("model " + name, "listed as " + terms.id())
         : new CheckResult.Noted(
             "model " + name,
-            "this version is not listed, and the network's first day is over; list it with assay governance propose list-model");
+            "this version is not listed, and the network's first day is over; list it with assay governance propose list-model --convert");
   }
 }

@@ -77,26 +77,30 @@ public final class ProposeCommand implements Runnable {
   @Command(name = "list-model", description = "Put models on the network's own list.")
   void listModel(
       @Mixin Proposing proposing,
+      @Option(
+              names = "--convert",
+              description =
+                  "MODEL is one HUB_ID[@REVISION], folder or GGUF file. Convert it, and list the result.")
+          boolean converts,
       @Parameters(
               paramLabel = "MODEL",
               arity = "1..*",
-              description =
-                  "HUB_ID[@REVISION] or a path, which is converted first; or the id of a model from 'models add'.")
+              description = "A built-in model, or the name or id of one from 'models add'.")
           List<String> models)
       throws InterruptedException {
-    proposing.run(subcommand(), session -> listing(new ModelDrafts(session.contracts()), models));
-  }
-
-  private static Draft listing(ModelDrafts drafts, List<String> models) {
-    if (models.stream().noneMatch(name -> name.contains("/") && !drafts.isKnown(name))) {
-      return drafts.list(models);
+    if (converts && models.size() > 1) {
+      throw new ParameterException(subcommand().commandLine(), "--convert takes one model.");
     }
-    if (models.size() > 1) {
-      throw new IllegalArgumentException(
-          "Propose each model that is not published yet on its own.");
-    }
-    FirstModel model = FirstModel.prepare(models.getFirst());
-    return drafts.listNew(model.terms(), model.manifest().getBytes(UTF_8));
+    proposing.run(
+        subcommand(),
+        session -> {
+          ModelDrafts drafts = new ModelDrafts(session.contracts());
+          if (!converts) {
+            return drafts.list(models);
+          }
+          FirstModel model = FirstModel.prepare(models.getFirst());
+          return drafts.listNew(model.terms(), model.manifest().getBytes(UTF_8));
+        });
   }
 
   @Command(name = "revoke-model", description = "Revoke a model's entry permanently.")

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import network.assay.contracts.cli.config.DescriptionFile;
 import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.cli.config.PresetTemplate;
 import network.assay.contracts.client.chains.ChainPreset;
@@ -31,6 +32,20 @@ record FirstNetworkFile(
     String model,
     Map<String, String> signer,
     boolean hasFreeDollars) {
+  FirstNetworkFile {
+    // The published endpoints are part of the network's id, so a later correction changes it.
+    List<URI> published = publicRpc.isEmpty() ? DescriptionFile.withoutApiKeys(rpc) : publicRpc;
+    boolean isUsable =
+        published.stream()
+            .anyMatch(url ->
+                coordinator.isLoopback()
+                    || !new HostPort(String.valueOf(url.getHost()), 1).isLoopback());
+    if (!isUsable) {
+      throw new ConfigProblem(
+          "Your users need an endpoint that they can reach, and a URL with a path may hold your API key. Name one to publish with --public-rpc.");
+    }
+  }
+
   URI coordinatorUrl() {
     return URI.create(
         coordinator.isLoopback() ? "http://" + coordinator : "https://" + coordinator.host());
@@ -95,7 +110,7 @@ record FirstNetworkFile(
             && earlier.minter().isEmpty() == hasFreeDollars;
     if (!isSame) {
       throw new ConfigProblem(
-          "%s has another address, endpoint, model or token than this command. Repeat the first command, or choose a new --folder."
+          "%s has another address, endpoint, model or token than this command. Repeat the first command. To change only the endpoint, edit \"rpc\" in that file too."
               .formatted(file));
     }
   }

@@ -13,8 +13,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import network.assay.contracts.cli.config.DescriptionFile;
 import network.assay.contracts.cli.config.NetworkFile;
+import network.assay.contracts.client.assay.CommitteeCalls;
+import network.assay.contracts.client.governance.Proposals;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.network.HostPort;
 import network.assay.contracts.service.network.NetworkAddress;
@@ -28,6 +31,7 @@ import tools.jackson.databind.JsonNode;
 /** Gives one seat to another node. Each run takes the steps that are due. */
 record HandOver(TeamFunds funds, Seat seat, NetworkFile.Oracle node) {
   private static final String ON_NETWORK = " --network " + TeamFolder.NETWORK_FILE;
+  private static final String STATE = ".assay/hand-over";
 
   /**
    * How far the change has come.
@@ -42,6 +46,7 @@ record HandOver(TeamFunds funds, Seat seat, NetworkFile.Oracle node) {
     TeamFolder folder = funds.folder();
     NetworkFile file = assign(folder.networkFile());
     JsonNode proposal = propose(folder, file);
+    cancelReplaced(folder, proposal.path("id").asString(""));
     folder.publish();
     if (!proposal.has("id")) {
       return done();
@@ -92,11 +97,37 @@ record HandOver(TeamFunds funds, Seat seat, NetworkFile.Oracle node) {
     return folder.assay("governance propose set panel=" + members + ON_NETWORK);
   }
 
-  private void fund(NetworkFile file, Optional<Address> operator, BigInteger weiEach) {
-    funds.topUp(List.of(node.key()), BigInteger.ZERO, weiEach);
+  /**
+   * A proposal names all members, so an earlier one would undo this one, or seat a rejected node.
+   */
+  private void cancelReplaced(TeamFolder folder, String id) throws IOException {
+    Path last = folder.root().resolve(STATE).resolve(seat.isPanel() ? "panel" : "committee");
+    String earlier = Files.exists(last) ? Files.readString(last) : "";
+    Proposals proposals = new Proposals(funds.rpc(), funds.chain().deployment());
+    if (!earlier.isEmpty()
+        && !earlier.equals(id)
+        && proposals.findPending(Bytes32.fromHex(earlier)).isPresent()) {
+      funds.progress().accept("This replaces the pending proposal " + earlier + ".");
+      folder.assay("governance cancel " + earlier + ON_NETWORK);
+    }
+    AtomicWriter.DURABLE.write(last, id);
+  }
+
+  /** A newcomer that passes its funds on gets no more from a repeat. */
+  private void giveOnce(Address account, BigInteger dollars, BigInteger wei) throws IOException {
+    Path given = funds.folder().root().resolve(STATE).resolve(node.key() + "-" + account);
+    if (!Files.exists(given)) {
+      funds.topUp(List.of(account), dollars, wei);
+      AtomicWriter.DURABLE.write(given, "funded");
+    }
+  }
+
+  private void fund(NetworkFile file, Optional<Address> operator, BigInteger weiEach)
+      throws IOException {
+    giveOnce(node.key(), BigInteger.ZERO, weiEach);
     if (operator.isPresent() && !seat.isPanel() && !hasStaked(file, node)) {
-      funds.topUp(
-          List.of(Recipients.require(funds.chain().deployment(), operator.get())),
+      giveOnce(
+          Recipients.require(funds.chain().deployment(), operator.get()),
           file.oracles().bondMin(),
           weiEach);
     }
@@ -109,18 +140,26 @@ record HandOver(TeamFunds funds, Seat seat, NetworkFile.Oracle node) {
 
   /** The other nodes would permanently remove a member without stake, and wait for a silent one. */
   private void requireReady(NetworkFile file) {
-    for (NetworkFile.Oracle member : seat.isPanel() ? List.of(node) : file.committee()) {
+    CommitteeCalls calls = funds.chain().contracts().committee();
+    List<Address> seated = calls.committee(calls.currentEpoch()).keys();
+    List<NetworkFile.Oracle> newcomers =
+        seat.isPanel()
+            ? List.of(node)
+            : file.committee().stream().filter(member -> !seated.contains(member.key())).toList();
+    for (NetworkFile.Oracle member : newcomers) {
       if (!seat.isPanel() && !hasStaked(file, member)) {
-        throw new ConfigProblem(
-            "The node %s has not staked yet, so nothing has changed. Run this command again once it has."
-                .formatted(member.key()));
+        throw notReady("The node %s has not staked yet".formatted(member.key()));
+      }
+      if (!OracleProbe.dial(ingress(member), member.pin())) {
+        throw notReady("No node with its TLS key answers at " + ingress(member));
       }
     }
-    if (!OracleProbe.dial(ingress(node), node.pin())) {
-      throw new ConfigProblem(
-          "No node with this TLS key answers at %s, so nothing has changed. Run this command again once it runs."
-              .formatted(ingress(node)));
-    }
+  }
+
+  private static ConfigProblem notReady(String cause) {
+    return new ConfigProblem(
+        cause
+            + ", so no seat has changed. Run this command again later, or give own as ENTRY to keep that seat.");
   }
 
   private static HostPort ingress(NetworkFile.Oracle node) {
@@ -141,10 +180,11 @@ record HandOver(TeamFunds funds, Seat seat, NetworkFile.Oracle node) {
         readyAtS,
         """
         The change is proposed. The newcomer now runs this, and starts its node:
-          assay oracle init --folder assay-oracle --network %s%s
+          ./assay oracle init --folder assay-oracle --address %s --network %s%s
         From %s, run the same hand-over command again%s.\
         """
             .formatted(
+                ShellWords.quote(ingress(node)),
                 network,
                 stake,
                 Instant.ofEpochSecond(readyAtS),
@@ -155,7 +195,7 @@ record HandOver(TeamFunds funds, Seat seat, NetworkFile.Oracle node) {
     return new Outcome(
         "done",
         0,
-        "%s belongs to %s. Keep your own node running for its open work. See docs/operate/testnet.md#retire-your-node."
+        "%s belongs to %s. Before you stop its former node, see docs/operate/testnet.md#retire-your-node."
             .formatted(seat.name(), node.key()));
   }
 }

@@ -37,7 +37,8 @@ final class HandOverCommand implements Callable<Integer> {
   @Parameters(
       index = "1",
       paramLabel = "ENTRY",
-      description = "The line of JSON that the newcomer's 'oracle init' printed.")
+      description =
+          "The line of JSON that the newcomer's 'oracle init' printed, or own for your own node.")
   private String entry = "";
 
   @Option(
@@ -64,14 +65,13 @@ final class HandOverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Seat seat = Seat.named(seatName);
-    NetworkFile.Oracle node = Json.read(entry, NetworkFile.Oracle.class, "ENTRY");
-    if (node.address().isEmpty()) {
-      throw new ConfigProblem(
-          "ENTRY has no address. The newcomer must give 'oracle init' its --address.");
-    }
     Optional<Address> wallet = operator.map(Units::address);
     NetworkFile file = NetworkFile.read(root.resolve(TeamFolder.NETWORK_FILE));
     TeamFolder folder = new TeamFolder(root, file.chainId());
+    NetworkFile.Oracle node =
+        entry.equals("own")
+            ? folder.node(seat, file.coordinator().orElseThrow().getHost())
+            : newcomer();
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(file.rpc(), file.chainId()))) {
       TeamFunds funds =
           new TeamFunds(
@@ -84,5 +84,14 @@ final class HandOverCommand implements Callable<Integer> {
       spec.commandLine().getOut().println(json ? Json.write(outcome) : outcome.next());
     }
     return 0;
+  }
+
+  private NetworkFile.Oracle newcomer() {
+    NetworkFile.Oracle node = Json.read(entry, NetworkFile.Oracle.class, "ENTRY");
+    if (node.address().isEmpty()) {
+      throw new ConfigProblem(
+          "ENTRY has no address. The newcomer must give 'oracle init' its --address.");
+    }
+    return node;
   }
 }

@@ -89,7 +89,7 @@ final class NetworkInitCommand implements Callable<Integer> {
       names = "--eth",
       paramLabel = "AMOUNT",
       description =
-          "The ETH for each node's gas. The provider gets three times that. Default: by the gas price.")
+          "The ETH for each node's gas. The provider gets three times that, and the coordinator six. Default: by the gas price.")
   private Optional<String> eth = Optional.empty();
 
   @Option(
@@ -221,9 +221,6 @@ final class NetworkInitCommand implements Callable<Integer> {
     NetworkDescription description = NetworkAddress.parse(folder.description().toString()).load();
     String address = wanted.coordinatorUrl() + "#" + description.id();
     Path compose = root.resolve(ComposeProject.FILE);
-    if (description.rpc().isEmpty()) {
-      progress("Warning: the network publishes no endpoint, so its users need --rpc.");
-    }
     print(
         new Ready(address, compose.toString(), ONE_PARTY),
         """

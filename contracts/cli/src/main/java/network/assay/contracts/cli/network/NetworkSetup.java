@@ -25,11 +25,13 @@ record NetworkSetup(
     HostPort coordinator,
     TeamFunds funds,
     BigInteger weiEach) {
-  /** A provider sends a transaction for every window of answers, and needs the most gas. */
+  /** The provider pays for every window of answers, and the coordinator for every session. */
   private static final int PROVIDER_SHARES = 3;
 
-  /** The eight nodes, the coordinator and the operator's wallet have one share of ETH each. */
-  private static final int SHARES = Seat.all().size() + 2 + PROVIDER_SHARES;
+  private static final int COORDINATOR_SHARES = 6;
+
+  /** The eight nodes and the operator's wallet have one share of ETH each. */
+  private static final int SHARES = Seat.all().size() + 1 + PROVIDER_SHARES + COORDINATOR_SHARES;
 
   private static final BigInteger PROVIDER_DOLLARS = BigInteger.valueOf(1_000_000_000);
   private static final BigInteger TEAM_DOLLARS = BigInteger.valueOf(100_000_000);
@@ -38,10 +40,10 @@ record NetworkSetup(
   /** The ETH that the roles' accounts still lack. */
   BigInteger rolesWei() {
     BigInteger held =
-        Stream.concat(nodes().stream(), Stream.of(operator(), provider()))
+        Stream.concat(nodes().stream(), Stream.of(operator(), provider(), coordinatorAccount()))
             .map(account -> funds.rpc().compareBalance(account.hex()))
             .reduce(BigInteger.ZERO, BigInteger::add);
-    return weiEach.multiply(BigInteger.valueOf(SHARES)).subtract(held).max(BigInteger.ZERO);
+    return shares(SHARES).subtract(held).max(BigInteger.ZERO);
   }
 
   void run(String modelName) throws IOException {
@@ -72,11 +74,15 @@ record NetworkSetup(
   }
 
   private List<Address> nodes() {
-    return Stream.concat(
-            Seat.all().stream().map(seat -> seat.name() + "/oracle.key"),
-            Stream.of(TeamFolder.COORDINATOR + "/data/coordinator.key"))
-        .map(folder::account)
-        .toList();
+    return Seat.all().stream().map(seat -> folder.account(seat.name() + "/oracle.key")).toList();
+  }
+
+  private Address coordinatorAccount() {
+    return folder.account(TeamFolder.COORDINATOR + "/data/coordinator.key");
+  }
+
+  private BigInteger shares(int count) {
+    return weiEach.multiply(BigInteger.valueOf(count));
   }
 
   /** Stakes for all four oracles, and gets their pay. */
@@ -97,10 +103,8 @@ record NetworkSetup(
             .reduce(BigInteger.ZERO, BigInteger::add);
     funds.topUp(nodes(), BigInteger.ZERO, weiEach);
     funds.topUp(List.of(operator()), unstaked, weiEach);
-    funds.topUp(
-        List.of(provider()),
-        PROVIDER_DOLLARS,
-        weiEach.multiply(BigInteger.valueOf(PROVIDER_SHARES)));
+    funds.topUp(List.of(provider()), PROVIDER_DOLLARS, shares(PROVIDER_SHARES));
+    funds.topUp(List.of(coordinatorAccount()), BigInteger.ZERO, shares(COORDINATOR_SHARES));
     funds.topUp(List.of(funds.team().address()), TEAM_DOLLARS, BigInteger.ZERO);
   }
 

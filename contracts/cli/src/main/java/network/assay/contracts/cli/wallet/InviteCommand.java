@@ -3,6 +3,7 @@ package network.assay.contracts.cli.wallet;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
@@ -48,10 +49,23 @@ final class InviteCommand implements Runnable {
       description = "The time until they expire. Default: ${DEFAULT-VALUE}.")
   private String valid = "";
 
+  @Option(
+      names = "--cancel",
+      paramLabel = "CODE",
+      arity = "1..100",
+      description = "Cancel these codes instead.")
+  private List<String> cancelled = List.of();
+
   private record Invited(List<String> codes, BigInteger amount, long expiresAtS) {}
 
   @Override
   public void run() {
+    if (!cancelled.isEmpty()) {
+      List<Address> addresses =
+          cancelled.stream().map(code -> InvitationCode.parse(code).address()).toList();
+      options.run("cancel invitations", operation -> cancel(operation, addresses));
+      return;
+    }
     BigInteger amount = Amounts.parseDollars(dollars);
     long validS = Units.seconds(valid);
     if (amount.signum() == 0 || amount.compareTo(Faucet.DOLLARS_MAX) > 0) {
@@ -77,5 +91,22 @@ final class InviteCommand implements Runnable {
         id -> invitations.invite(id, addresses, amount, expiresAtS));
     List<String> texts = codes.stream().map(InvitationCode::text).toList();
     return new Result(new Invited(texts, amount, expiresAtS), String.join("\n", texts));
+  }
+
+  private static Result cancel(Operation operation, List<Address> addresses) {
+    Invitations invitations = new Invitations(operation.chain());
+    invitations.requireMinter(operation.account());
+    List<Address> valid =
+        addresses.stream().distinct().filter(each -> invitations.worth(each).signum() > 0).toList();
+    if (!valid.isEmpty()) {
+      operation.send(
+          "cancel",
+          "Cancelling the invitations.",
+          id -> invitations.invite(id, valid, BigInteger.ZERO, 0));
+    }
+    return new Result(
+        Map.of("cancelled", valid.size()),
+        "Cancelled %d of %d codes. The others were used, expired or unknown."
+            .formatted(valid.size(), addresses.size()));
   }
 }

@@ -59,16 +59,11 @@ public final class ModelDrafts {
         .filter(name -> BuiltInModels.terms(name).isPresent())
         .map(name ->
             name
-                + " is built in, and is sold only as jobs. To sell its answers, give a hub id, such as OWNER/NAME.")
+                + " is built in, and is sold only as jobs. To sell its answers, list a hub id with --convert.")
         .toList();
   }
 
-  /** Whether {@link #list} would find this model. */
-  public boolean isKnown(String nameOrId) {
-    return BuiltInModels.terms(nameOrId).isPresent() || !matching(nameOrId, catalog()).isEmpty();
-  }
-
-  /** Lists a model that nobody has published, together with its manifest. */
+  /** Lists a model together with its manifest, whatever others have published under its name. */
   public Draft listNew(ModelCalls.Terms terms, byte[] manifest) {
     if (contracts.models().find(governor, terms.id()).isPresent()) {
       return list(List.of(terms.id().hex()));
@@ -79,7 +74,7 @@ public final class ModelDrafts {
             call(contracts.catalog().publish("-", governor, terms.id(), manifest))),
         List.of(
             new Draft.Change(
-                nameOf(manifest), "not published", "listed by the network as " + terms.id())),
+                nameOf(manifest), "not listed", "listed by the network as " + terms.id())),
         List.of());
   }
 
@@ -120,21 +115,17 @@ public final class ModelDrafts {
     return new Model(entry.id(), terms, Optional.of(entry));
   }
 
-  private static List<CatalogCalls.Entry> matching(
-      String nameOrId, List<CatalogCalls.Entry> catalog) {
-    return catalog.stream()
-        .filter(entry ->
-            entry.id().hex().equalsIgnoreCase(nameOrId)
-                || (!nameOrId.startsWith("0x") && nameOf(entry.manifest()).equals(nameOrId)))
-        .toList();
-  }
-
   /** Anyone can publish under any name, so an ambiguous name is refused. */
   private static CatalogCalls.Entry published(String nameOrId, List<CatalogCalls.Entry> catalog) {
-    List<CatalogCalls.Entry> matches = matching(nameOrId, catalog);
+    List<CatalogCalls.Entry> matches =
+        catalog.stream()
+            .filter(entry ->
+                entry.id().hex().equalsIgnoreCase(nameOrId)
+                    || (!nameOrId.startsWith("0x") && nameOf(entry.manifest()).equals(nameOrId)))
+            .toList();
     if (matches.isEmpty()) {
       throw Units.expected(
-          "a model that ./assay models add has published, or one of "
+          "a hub id with --convert, a model that ./assay models add has published, or one of "
               + String.join(", ", ModelNames.all()),
           nameOrId);
     }

@@ -50,9 +50,9 @@ public record ComposeProject(Path folder, List<Service> services, Optional<Strin
       if (publicHost.isPresent()) {
         create("config/Caddyfile", template("Caddyfile").replace("HOST", publicHost.get()));
       }
-      user.own(folder.resolve(MODELS));
+      user.ownTree(folder.resolve(MODELS));
       for (Service service : services) {
-        user.own(folder.resolve(service.folder()));
+        user.ownRole(folder.resolve(service.folder()));
       }
       create(FILE, composeFile(user));
     } catch (IOException e) {

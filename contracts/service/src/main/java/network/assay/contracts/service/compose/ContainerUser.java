@@ -1,6 +1,7 @@
 package network.assay.contracts.service.compose;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  */
 record ContainerUser(int uid, int gid, boolean replacesRoot) {
   private static final int IMAGE_USER = 10_001;
+  private static final String ROLE_FILES = "{*.json,oracle.key,device.key,provider.key,tls.pem}";
 
   static ContainerUser of(Path folder) throws IOException {
     int uid = (Integer) Files.getAttribute(folder, "unix:uid");
@@ -28,18 +30,32 @@ record ContainerUser(int uid, int gid, boolean replacesRoot) {
 
   /** PostgreSQL looks up the name of its user. */
   String passwd() {
-    return "assay:x:" + ids() + "::/var/lib/assay:/bin/sh\n";
+    return "assay:x:" + ids() + "::/var/lib/assay/data:/bin/sh\n";
   }
 
-  void own(Path folder) throws IOException {
-    if (!replacesRoot) {
-      return;
+  /** Leaves alone whatever else the folder holds. */
+  void ownRole(Path folder) throws IOException {
+    own(folder);
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, ROLE_FILES)) {
+      for (Path file : files) {
+        own(file);
+      }
     }
+    ownTree(Files.createDirectories(folder.resolve("data")));
+  }
+
+  void ownTree(Path folder) throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.toList()) {
-        Files.setAttribute(file, "unix:uid", uid, LinkOption.NOFOLLOW_LINKS);
-        Files.setAttribute(file, "unix:gid", gid, LinkOption.NOFOLLOW_LINKS);
+        own(file);
       }
+    }
+  }
+
+  private void own(Path file) throws IOException {
+    if (replacesRoot) {
+      Files.setAttribute(file, "unix:uid", uid, LinkOption.NOFOLLOW_LINKS);
+      Files.setAttribute(file, "unix:gid", gid, LinkOption.NOFOLLOW_LINKS);
     }
   }
 }

@@ -164,6 +164,16 @@ public final class InitCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--compose needs --network, and works without --password-file.");
     }
+    if (writesCompose
+        && operatorKey != null
+        && operatorKey
+            .toAbsolutePath()
+            .normalize()
+            .startsWith(folder.toAbsolutePath().normalize())) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "The container can read --folder, so keep --operator-key outside it.");
+    }
     if (!models.isEmpty() && network == null) {
       throw new ParameterException(spec.commandLine(), "--model needs --network.");
     }
@@ -314,7 +324,7 @@ public final class InitCommand implements Callable<Integer> {
         configFile(), config.forNetwork(checked, followed(checked), models, engines(checked)));
     return (seat < 0 ? "This key is not in the committee yet. " : "")
         + (stake == null
-            ? "To stake, repeat this command with --operator-key and --stake. Then run"
+            ? "For a seat in the committee, repeat this with --operator-key and --stake. Then run"
             : "Now run")
         + (writesCompose
             ? ": docker compose --project-directory %s up --detach"

@@ -269,7 +269,9 @@ class GuidesTest {
         () -> {
           team.run(teamHandbook, "Check the network");
           team.run(teamHandbook, "Change a parameter");
-          return team.set("MODEL", "all-MiniLM-L6-v2").run(teamHandbook, "List a model");
+          // A built-in model needs no hub.
+          String list = teamHandbook.take("List a model").getFirst();
+          return team.run(list.replace("--convert \"$MODEL\"", "all-MiniLM-L6-v2"));
         },
         () -> {
           oracle.runUntilHealthy(oracleGuide, "Check the node");

@@ -73,6 +73,7 @@ class TeamNetworkTest {
         assertMonitored(team);
         assertCaddyServes(team);
         invite(team);
+        proposeAndKeepAPanelSeat(team);
         if (chain.kind() == TestChain.Kind.ANVIL) {
           AssayContracts contracts =
               new AssayContracts(
@@ -153,6 +154,25 @@ class TeamNetworkTest {
     assertThat(team.run("! " + redeem)).contains("used, expired");
   }
 
+  /**
+   * A panel's proposal waits a week, and anyone can then execute it, so a withdrawn one must go.
+   */
+  private static void proposeAndKeepAPanelSeat(Terminal team) throws Exception {
+    String keys = team.run("./assay oracle init --folder judge --address 127.0.0.1:7811");
+    team.set("ENTRY", find("(\\{.*})", keys));
+    String proposals = "cd assay-network; ../assay governance ls --network network.jsonc";
+    String command = "./assay network hand-over panel-2 \"$ENTRY\"";
+    assertThat(team.run(command))
+        .contains("The change is proposed", "Sending")
+        .doesNotContain("--stake");
+    assertThat(team.run(command + " --eth 1")).doesNotContain("Sending");
+    assertThat(team.run(proposals)).contains("waiting until");
+    eventually(team, "curl -fsS http://127.0.0.1:8480/network.json", "127.0.0.1:7811");
+
+    assertThat(team.run("./assay network hand-over panel-2 own")).contains("replaces the pending");
+    assertThat(team.run(proposals)).doesNotContain("waiting until");
+  }
+
   private void handOver(Terminal team, AssayContracts contracts, String question) throws Exception {
     shortenRotations(contracts);
     String keys =
@@ -160,11 +180,11 @@ class TeamNetworkTest {
             "./assay oracle init --folder assay-oracle --address 127.0.0.1:7801 --operator-key operator.key");
     team.set("ENTRY", find("(\\{.*})", keys)).set("OPERATOR", find("operator +(\\w+)", keys));
     String command = page.take("Hand over a seat").getFirst();
-    String join = find("(assay oracle init .*)", team.run(command));
+    String join = find("(./assay oracle init .*)", team.run(command));
     eventually(team, question + "; ! " + command, "has not staked yet");
 
-    String start = find("(docker compose .*)", team.run("./" + join + " --compose"));
-    assertThat(team.run("! " + command)).contains("No node with this TLS key answers");
+    String start = find("(docker compose .*)", team.run(join + " --compose"));
+    assertThat(team.run("! " + command)).contains("No node with its TLS key answers");
     team.run(start + " --wait oracle");
     assertThat(team.run(question + "; " + command)).contains("Paris", "oracle-4 belongs to");
 
