@@ -48,7 +48,9 @@ function testClassesIn(folder) {
     if (!hasTests || /^(public )?(abstract class|interface) /m.test(source)) return [];
     const tags = [...source.matchAll(/^@Tag\("(\w+)"\)/gm)].map(([, tag]) => tag);
     const name = file.slice(0, -".java".length).replaceAll("/", ".");
-    return [{ name, tags, hasDeepTests: source.includes('@Tag("deep")') }];
+    const parent = join(folder, file, "..", `${/^(?:public )?class \w+ extends (\w+)/m.exec(source)?.[1]}.java`);
+    const withInherited = source + (existsSync(parent) ? readFileSync(parent, "utf8") : "");
+    return [{ name, tags, hasDeepTests: withInherited.includes('@Tag("deep")') }];
   });
 }
 

@@ -294,7 +294,7 @@ public enum Filter {
       boolean onlyPorts =
           refusal.got().contains("network.serve") && !refusal.want().contains("network.serve");
       return onlyPorts
-          ? "no provider serves ports (network.serve) among those that fit; remove the public ports, or use assay rent and ssh -L"
+          ? "no provider serves ports (network.serve) among those that fit; remove the public ports, or rent a machine and use ssh -L"
           : super.sentence(refusal);
     }
   },

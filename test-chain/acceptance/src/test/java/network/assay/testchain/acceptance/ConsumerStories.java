@@ -41,6 +41,7 @@ import network.assay.testchain.devnet.TestChain;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -243,6 +244,7 @@ abstract class ConsumerStories {
   }
 
   @Test
+  @Tag("deep")
   void theReportedRequestsHaveTheirRightResults() throws IOException {
     try (InferenceClient client = devnet.inferenceClient("reported").open();
         ProxyServer proxy = ProxyServer.start(client, 0, false);
@@ -252,6 +254,7 @@ abstract class ConsumerStories {
   }
 
   @Test
+  @Tag("deep")
   void theRequestsOfOtherClientsHaveTheirRightResults() throws IOException {
     try (InferenceClient client = devnet.inferenceClient("other-clients").open();
         ProxyServer proxy = ProxyServer.start(client, 0, false);
@@ -326,6 +329,7 @@ abstract class ConsumerStories {
   }
 
   @Test
+  @Tag("deep")
   void theChatPageWorksWithOneSignature(@TempDir Path folder) throws Exception {
     Optional<Path> chromium = BrowserStoryTest.chromium();
     assumeTrue(chromium.isPresent(), "There is no browser. Install the package chromium.");

@@ -102,7 +102,7 @@ class UpgradeCommandTest {
         longVotes,
         Files.readString(longVotes)
             .replace("\"voteWindowS\": 60", "\"voteWindowS\": 900")
-            .replace("7832", "9999"));
+            .replace(": 7832", ": 9999"));
     assertThat(refusal(longVotes, oldBook, network.newBook())).contains("allow only 600 s");
     assertThat(refusal(network.networkFile("funder"), oldBook, oldBook))
         .contains("belongs to other contracts");

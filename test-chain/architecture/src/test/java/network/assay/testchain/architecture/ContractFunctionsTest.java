@@ -6,12 +6,23 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Every function that changes a contract's state has a sender, or a reason why it has none. */
 class ContractFunctionsTest {
+  /** These markets pass the functions that they lack on to a second contract. */
+  private static final Map<String, String> DELEGATES =
+      Map.of(
+          "JobMarket",
+          "JobExits",
+          "RateMarket",
+          "RateExits",
+          "InferenceMarket",
+          "InferenceClearing");
+
   /** One line of {@code function-senders.txt}. */
   private record Row(String contract, List<String> functions, String kind, String sender) {
     static Row parse(String line) {
@@ -41,7 +52,14 @@ class ContractFunctionsTest {
     assertThat(contracts).hasSizeGreaterThan(30);
     assertThat(rows().stream().flatMap(Row::names))
         .containsExactlyInAnyOrderElementsOf(
-            contracts.stream().flatMap(ContractFunctionsTest::functionsOf).toList());
+            contracts.stream().flatMap(ContractFunctionsTest::functionsAt).toList());
+  }
+
+  private static Stream<String> functionsAt(String contract) {
+    return Stream.of(contract, DELEGATES.getOrDefault(contract, contract))
+        .flatMap(ContractFunctionsTest::functionsOf)
+        .distinct()
+        .map(function -> contract + "." + function);
   }
 
   private static Stream<String> functionsOf(String contract) {
@@ -51,8 +69,7 @@ class ContractFunctionsTest {
         .valueStream()
         .filter(entry -> entry.path("type").asString().equals("function"))
         .filter(entry -> entry.path("stateMutability").asString().endsWith("payable"))
-        .map(entry -> contract + "." + entry.path("name").asString())
-        .distinct();
+        .map(entry -> entry.path("name").asString());
   }
 
   @Test

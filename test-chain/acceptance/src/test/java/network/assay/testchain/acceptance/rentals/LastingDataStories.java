@@ -121,7 +121,8 @@ final class LastingDataStories {
   static void ofAServiceWithoutAVolume(String name, String warning, String... more) {
     String[] words =
         Stream.concat(Stream.of(STATE, "--public"), Stream.of(more)).toArray(String[]::new);
-    ContainerMarket.Ran started = start(name, options(image("busybox", "/bin/sh"), words));
+    ContainerMarket.Ran started =
+        ServiceNetwork.start(name, options(image("busybox", "/bin/sh"), words));
 
     assertThat(started.notes()).contains(warning, "Lost with each machine: ", "named");
     assertThat(started.json().path("volume").asString("")).isEmpty();

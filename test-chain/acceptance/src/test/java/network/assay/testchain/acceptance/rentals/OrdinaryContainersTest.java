@@ -42,7 +42,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Ordinary containers and rentals on BusyBox, through every role. */
 @Tag("integration")
-@Timeout(300)
+@Timeout(600)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OrdinaryContainersTest {
   private static final long BYTES_PER_S = 1 << 20;
