@@ -1,21 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-import {TeamDollar} from "../../src/devnet/TeamDollar.sol";
-import {TestDollar} from "../../src/devnet/TestDollar.sol";
+import {ITestDollar} from "../ITestDollar.sol";
 import {Test} from "../Test.sol";
+
+interface ITeamDollar is ITestDollar {
+    error NotMinter(address got, address want);
+    error InvitationNotValid(address invitation);
+
+    function invite(address[] calldata invitations, uint96 amount, uint40 expiresAt) external;
+    function redeem(address recipient, bytes calldata signature) external;
+}
 
 contract TeamDollarTest is Test {
     address private constant GUEST = address(0xbeef);
     address private constant THIEF = address(0xbad);
     uint256 private constant CODE = 0xc0de;
-    bytes4 private constant NOT_VALID = TeamDollar.InvitationNotValid.selector;
+    bytes4 private constant NOT_VALID = ITeamDollar.InvitationNotValid.selector;
 
-    TeamDollar private _token;
+    ITeamDollar private _token;
     uint40 private _expiresAt;
 
     function setUp() public {
-        _token = new TeamDollar(address(this));
+        _token = _deploy();
         _expiresAt = uint40(vm.getBlockTimestamp() + 1 days);
         _token.invite(_codes(), 50, _expiresAt);
     }
@@ -23,14 +30,14 @@ contract TeamDollarTest is Test {
     function test_onlyTheMinterMintsAndInvites() public {
         _token.faucet(GUEST, 7);
         assertEq(_token.balanceOf(GUEST), 7);
-        vm.expectPartialRevert(TestDollar.FaucetCapExceeded.selector);
+        vm.expectPartialRevert(ITestDollar.FaucetCapExceeded.selector);
         _token.faucet(GUEST, 10_000e6 + 1);
 
         address[] memory codes = _codes();
         vm.startPrank(THIEF);
-        vm.expectPartialRevert(TeamDollar.NotMinter.selector);
+        vm.expectPartialRevert(ITeamDollar.NotMinter.selector);
         _token.faucet(THIEF, 1);
-        vm.expectPartialRevert(TeamDollar.NotMinter.selector);
+        vm.expectPartialRevert(ITeamDollar.NotMinter.selector);
         _token.invite(codes, 1, _expiresAt);
     }
 
@@ -51,8 +58,8 @@ contract TeamDollarTest is Test {
 
     function test_replay_failsOnAnotherTokenOrChain() public {
         bytes memory signed = _sign(GUEST);
-        TeamDollar first = _token;
-        _token = new TeamDollar(address(this));
+        ITeamDollar first = _token;
+        _token = _deploy();
         _token.invite(_codes(), 50, _expiresAt);
         _refused(GUEST, signed);
 
@@ -72,6 +79,10 @@ contract TeamDollarTest is Test {
     function test_theMinterCancelsItWithNoAmount() public {
         _token.invite(_codes(), 0, _expiresAt);
         _refused(GUEST, _sign(GUEST));
+    }
+
+    function _deploy() private returns (ITeamDollar) {
+        return ITeamDollar(vm.deployCode("TeamDollar.sol:TeamDollar", abi.encode(address(this))));
     }
 
     function _codes() private pure returns (address[] memory codes) {

@@ -39,6 +39,8 @@ public final class CoordinatorCommand {
   private CoordinatorCommand() {}
 
   public static void main(String[] args) {
+    // Log lines would spoil the output of --json. The command up starts its own log.
+    LoggingSystem.get(CoordinatorCommand.class.getClassLoader()).setLogLevel("ROOT", LogLevel.OFF);
     System.exit(commandLine().execute(args));
   }
 

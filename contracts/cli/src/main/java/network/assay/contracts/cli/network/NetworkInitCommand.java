@@ -3,7 +3,10 @@ package network.assay.contracts.cli.network;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,10 +120,12 @@ final class NetworkInitCommand implements Callable<Integer> {
     String text() {
       return "This needs about %s: %s for the contracts, and %s that the roles keep for gas. Your key has %s."
           .formatted(
-              Amounts.eth(totalWei()),
-              Amounts.eth(contractsWei),
-              Amounts.eth(rolesWei),
-              Amounts.eth(balanceWei));
+              about(totalWei()), about(contractsWei), about(rolesWei), Amounts.eth(balanceWei));
+    }
+
+    private static String about(BigInteger wei) {
+      return Amounts.eth(
+          new BigDecimal(wei).round(new MathContext(3, RoundingMode.UP)).toBigInteger());
     }
   }
 
