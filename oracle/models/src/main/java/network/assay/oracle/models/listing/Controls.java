@@ -1,6 +1,9 @@
 package network.assay.oracle.models.listing;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +15,7 @@ import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.models.hub.Hub;
+import network.assay.oracle.verify.attest.Hashes;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -34,10 +38,17 @@ record Controls(boolean isCurrent, Map<String, Supplier<Map<String, Path>>> copi
                 + source
                 + " must have other weights than the model, and the same architecture, depth and vocabulary.");
       }
-      copies.put(
-          "%.80s@%.8s".formatted(copy.name(), copy.version()), () -> copy.download(hub, progress));
+      copies.put(nameOf(copy), () -> copy.download(hub, progress));
     }
     return new Controls(true, copies);
+  }
+
+  /** The name also keys the calibration's cache, so it changes with a folder's content. */
+  private static String nameOf(PublishedFiles copy) {
+    return copy.folder().isPresent()
+        ? "the local copy "
+            + HexFormat.of().formatHex(Hashes.sha256(copy.version().getBytes(UTF_8)), 0, 4)
+        : "%.80s@%.8s".formatted(copy.name(), copy.version());
   }
 
   private static List<JsonNode> shape(PublishedFiles files) {

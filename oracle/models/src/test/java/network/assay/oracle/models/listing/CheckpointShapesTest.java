@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import network.assay.oracle.models.hub.Hub;
 import network.assay.oracle.models.hub.MockHub;
 import network.assay.oracle.models.safetensors.SafeTensors;
@@ -39,6 +41,33 @@ class CheckpointShapesTest {
 
   private void publish(String name, String text) {
     mock.files.put(name, text.getBytes(UTF_8));
+  }
+
+  @Test
+  void twoFoldersAreTwoControls() throws IOException {
+    List<String> copies = new ArrayList<>();
+    for (String name : List.of("int4", "fp4")) {
+      Path copy = Files.createDirectory(folder.resolve(name));
+      Files.writeString(copy.resolve("config.json"), "{}");
+      Files.writeString(copy.resolve("tokenizer.json"), "{}");
+      Files.writeString(copy.resolve(WEIGHTS), name);
+      copies.add(copy.toString());
+    }
+    var options =
+        new ListingOptions(
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            copies);
+    PublishedFiles model = PublishedFiles.of(hub, MockHub.REPOSITORY, _ -> {});
+
+    assertThat(Controls.of(hub, model, options, _ -> {}).copies().keySet())
+        .hasSize(2)
+        .allMatch(name -> name.matches("the local copy [0-9a-f]{8}"));
   }
 
   private void publishQuantization(String fields) {

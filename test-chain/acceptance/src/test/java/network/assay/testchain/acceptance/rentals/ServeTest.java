@@ -21,8 +21,11 @@ import network.assay.oracle.models.gguf.ByteModel;
 import network.assay.oracle.models.llama.LlamaInstallation;
 import network.assay.testchain.acceptance.RoleSettings;
 import network.assay.testchain.fixtures.TestInputs;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -34,6 +37,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("integration")
 @Tag("deep")
 @Timeout(900)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ServeTest extends ServiceNetwork {
   private static final Path SDL = TestInputs.path("consumer/sdl.yaml");
 
@@ -41,7 +45,9 @@ class ServeTest extends ServiceNetwork {
   private static final String LLAMA =
       "echo start >>/workspace/starts; exec $0 -m $1 --port 8080 --path /workspace -c 512 -b 16 -t 1 --chat-template chatml";
 
+  /** The stories that count the wallet run first, while no other story's change is on its way. */
   @Test
+  @Order(1)
   void aModelServerKeepsItsAddressAndItsVolumeWhenItsProviderIsKilled() throws Exception {
     assumeTrue(LlamaInstallation.find().isPresent(), "llama.cpp is missing.");
     String server = LlamaInstallation.require().server().toString();
@@ -99,6 +105,7 @@ class ServeTest extends ServiceNetwork {
   }
 
   @Test
+  @Order(2)
   void twoReplicasOfAnAkashFileAreUpdatedAndOutliveAProvider() throws Exception {
     Path program = Files.writeString(folder.resolve("service.py"), Shell.resource("service.py"));
     assertThat(program.toFile().setExecutable(true, false)).isTrue();
