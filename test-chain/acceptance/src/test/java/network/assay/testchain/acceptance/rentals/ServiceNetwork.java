@@ -98,10 +98,10 @@ abstract class ServiceNetwork {
         .strip();
   }
 
+  /** The list also exits with 1 if another story has left a service of another wallet. */
   static JsonNode listed(String name) {
     return market
         .assay("serve list --json")
-        .succeeded()
         .json()
         .path("services")
         .valueStream()

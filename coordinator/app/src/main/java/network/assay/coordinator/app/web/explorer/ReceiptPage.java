@@ -9,6 +9,7 @@ import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.TeeSummary;
 import network.assay.coordinator.app.explorer.MarketEvent;
 import network.assay.coordinator.app.explorer.ResponseTrail;
 import network.assay.coordinator.app.figures.FiguresService;
@@ -87,10 +88,11 @@ public class ReceiptPage {
     int opened = count(events, Set.of(MarketEventKind.SESSION_OPENED, MarketEventKind.SPARE_ADDED));
     int committed = Math.max(opened, count(events, Set.of(MarketEventKind.WINDOW_COMMITTED)));
     List<TimelineStep> steps = new ArrayList<>(TimelineStep.of(events));
-    steps.add(
-        committed,
-        TimelineStep.offChain(
-            trail.auditedS(), audit(receipt.audit().state()), "this coordinator"));
+    String audit =
+        receipt.request().message().sealed()
+            ? "The request was sealed to a TEE. " + TeeSummary.TRUST
+            : audit(receipt.audit().state());
+    steps.add(committed, TimelineStep.offChain(trail.auditedS(), audit, "this coordinator"));
     steps.addAll(opened, exchange(receipt));
     return steps;
   }

@@ -45,6 +45,10 @@ public final class AttestationOptions {
     return policy != null;
   }
 
+  public boolean isSimulated() {
+    return simulatorRoot != null;
+  }
+
   /** The rules of the policy, by chain id. */
   public LongFunction<HardwareRules> rules() {
     Path file = policy;

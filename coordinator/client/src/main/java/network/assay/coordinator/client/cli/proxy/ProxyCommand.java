@@ -207,7 +207,10 @@ public final class ProxyCommand implements Callable<Integer> {
         spec.commandLine()
             .getErr()
             .println(
-                "Prompts are sealed to TEEs that your policy accepts. They get no cache discount and no requested audit. "
+                (attestation.isSimulated()
+                        ? "Warning: the TEE is SIMULATED, and protects nothing. "
+                        : "")
+                    + "Prompts are sealed to TEEs that your policy accepts. They get no cache discount and no requested audit. "
                     + TeeSummary.TRUST);
       }
       warnOfLargeKeys();

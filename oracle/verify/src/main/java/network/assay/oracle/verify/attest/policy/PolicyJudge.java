@@ -190,7 +190,7 @@ public final class PolicyJudge {
         accepted.isEmpty() ? "no measurement is pinned" : String.join("; ", why),
         accepted.isEmpty()
             ? "a measurement pinned with `assay attest pin`"
-            : "one of " + accepted.size() + " references, whole");
+            : "all values of one reference in the policy, which has " + accepted.size());
   }
 
   /** Refuses a policy that an oracle must not use: one that compares a family with nothing. */
