@@ -37,6 +37,10 @@ final class ComposeHost implements AutoCloseable {
       DOCKER_HOST="unix://$ENGINE/socket" exec "$COMPOSE" "$@"
       """;
 
+  /** Podman's defaults are above the hard limits of some machines. */
+  private static final String LIMITS =
+      "[containers]\ndefault_ulimits = [\"nofile=4096:4096\", \"nproc=8192:8192\"]\n";
+
   private final Terminal shell;
 
   ComposeHost(Terminal shell) throws Exception {
@@ -46,6 +50,7 @@ final class ComposeHost implements AutoCloseable {
         .isTrue();
     shell
         .set("ENGINE", engine)
+        .set("CONTAINERS_CONF", Files.writeString(engine.resolve("containers.conf"), LIMITS))
         .set("PATH", engine + ":" + System.getenv("PATH"))
         .set("SCRIPT", AssayHome.find().resolve("docs/examples/image.sh"))
         .run(
