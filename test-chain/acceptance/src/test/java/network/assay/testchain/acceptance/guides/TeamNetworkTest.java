@@ -19,6 +19,7 @@ import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.service.Json;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.compose.ComposeProject;
 import network.assay.contracts.service.network.DeploymentFile;
@@ -174,7 +175,7 @@ class TeamNetworkTest {
   }
 
   private void handOver(Terminal team, AssayContracts contracts, String question) throws Exception {
-    shortenRotations(contracts);
+    shortenRotations(team, contracts);
     String keys =
         team.run(
             "./assay oracle init --folder assay-oracle --address 127.0.0.1:7801 --operator-key operator.key");
@@ -198,17 +199,17 @@ class TeamNetworkTest {
   }
 
   /** The nodes follow the wall clock, so the chain cannot skip the day that a rotation waits. */
-  private void shortenRotations(AssayContracts contracts) {
+  private void shortenRotations(Terminal team, AssayContracts contracts) throws Exception {
     String timelock = contracts.governance().timelock().hex();
     long role = GovernanceRole.ROTATOR.number();
-    ask(contracts, "anvil_impersonateAccount", timelock);
-    ask(contracts, "anvil_setBalance", timelock, "0xde0b6b3a7640000");
+    ask(team, "anvil_impersonateAccount", timelock);
+    ask(team, "anvil_setBalance", timelock, "0xde0b6b3a7640000");
     for (String data :
         List.of(
             AccessManagerAbi.revokeRole(role, key.address()).data(),
             AccessManagerAbi.grantRole(role, key.address(), ROTATION_DELAY_S).data())) {
       ask(
-          contracts,
+          team,
           "eth_sendTransaction",
           Map.of(
               "from",
@@ -224,8 +225,10 @@ class TeamNetworkTest {
         .until(() -> contracts.governance().rotationDelayS(key.address()) == ROTATION_DELAY_S);
   }
 
-  private static void ask(AssayContracts contracts, String method, Object... arguments) {
-    var _ =
-        contracts.rpc().read(method, node -> node.call(method, List.of(arguments), _ -> method));
+  private static void ask(Terminal team, String method, Object... arguments) throws Exception {
+    String request =
+        Json.write(Map.of("jsonrpc", "2.0", "id", 1, "method", method, "params", arguments));
+    assertThat(team.set("REQUEST", request).run("curl -fsS --json \"$REQUEST\" $RPC"))
+        .contains("result");
   }
 }
