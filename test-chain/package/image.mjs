@@ -16,6 +16,8 @@ const PLATFORM = { os: "linux", architecture: process.arch === "x64" ? "amd64" :
 const LOADED_LATER = /^lib(stdc\+\+|gcc_s|m|dl|rt|pthread|util|z|crypt|resolv|nss_files|nss_dns)\.so\.\d+$/;
 
 const LLAMA = [process.env.ASSAY_LLAMA_HOME || join(CACHE, "llama.cpp")].filter(fs.existsSync).map((it) => fs.realpathSync(it));
+/** conda-forge's build reports no version, so without this the roles would try to install another. */
+const LLAMA_ENV = LLAMA.length > 0 ? ["ASSAY_LLAMA_HOME=/opt/llama.cpp"] : [];
 /** Parts of a conda environment that llama.cpp does not load. */
 const LLAMA_UNUSED = ["./include", "./share", "./conda-meta", "*.a", "libmkl_gf*", "libmkl_tbb*", "libmkl_*ilp64*", "libmkl_vml*"];
 
@@ -105,7 +107,7 @@ function configuration(layers) {
       Entrypoint: ["/opt/assay/bin/assay"],
       Cmd: ["--help"],
       WorkingDir: HOME,
-      Env: ["PATH=/opt/assay/bin:/bin:/opt/llama.cpp/bin:/opt/llama.cpp", `HOME=${HOME}`, "LANG=C.UTF-8"],
+      Env: ["PATH=/opt/assay/bin:/bin:/opt/llama.cpp/bin:/opt/llama.cpp", `HOME=${HOME}`, "LANG=C.UTF-8", ...LLAMA_ENV],
       Labels: { "org.opencontainers.image.title": "Assay", "org.opencontainers.image.version": VERSION },
     },
     rootfs: { type: "layers", diff_ids: layers.map(({ digest }) => digest) },

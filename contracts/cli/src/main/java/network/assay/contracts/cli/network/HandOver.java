@@ -174,7 +174,7 @@ record HandOver(TeamFunds funds, Seat seat, NetworkFile.Oracle node) {
         seat.isPanel()
             ? ""
             : " --operator-key operator.key --stake "
-                + Units.inDollars(file.oracles().bondMin()).toPlainString();
+                + Units.inDollars(file.oracles().bondMin()).stripTrailingZeros().toPlainString();
     return new Outcome(
         "waiting",
         readyAtS,
