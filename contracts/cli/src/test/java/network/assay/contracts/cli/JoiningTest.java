@@ -139,7 +139,7 @@ class JoiningTest extends WalletNetwork {
     field("sharing", "stake pay-delegators 2", "/staked");
 
     assertThat(field("patron", "stake status --provider=" + provider, "/delegation/amount"))
-        .isEqualTo("9800000");
+        .isEqualTo("9799999"); // The value of shares is rounded down.
     assertThat(field("sharing", "wallet withdraw", "/withdrawn")).isEqualTo("200000");
   }
 
