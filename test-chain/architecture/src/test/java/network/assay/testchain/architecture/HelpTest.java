@@ -137,6 +137,9 @@ class HelpTest {
         named.addAll(Markdown.matches(command, Files.readString(file)));
       }
     }
-    assertThat(named).hasSizeGreaterThan(50).flatMap(new Commands(Modules.ROOT)::problems).isEmpty();
+    assertThat(named)
+        .hasSizeGreaterThan(50)
+        .flatMap(new Commands(Modules.ROOT)::problems)
+        .isEmpty();
   }
 }
