@@ -29,9 +29,9 @@ class InvitationTest extends WalletNetwork {
 
   @Test
   void onlyTheTeamMints() {
-    funded("stranger");
-    assertThat(error("stranger", "wallet faucet --dollars=200")).contains("wallet redeem CODE");
-    assertThat(error("stranger", "wallet invite")).contains("Only the team's account");
+    funded("outsider");
+    assertThat(error("outsider", "wallet faucet --dollars=200")).contains("wallet redeem CODE");
+    assertThat(error("outsider", "wallet invite")).contains("Only the team's account");
   }
 
   @Test

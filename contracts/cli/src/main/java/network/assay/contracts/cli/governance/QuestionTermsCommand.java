@@ -57,7 +57,7 @@ final class QuestionTermsCommand implements Callable<Integer> {
   @Option(
       names = "--provider-fee",
       paramLabel = "DOLLARS",
-      description = "For whoever buys the provider's answer.")
+      description = "For the coordinator that buys the answer.")
   private Optional<String> providerFee = Optional.empty();
 
   @Option(

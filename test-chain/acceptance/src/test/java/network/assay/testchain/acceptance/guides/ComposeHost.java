@@ -10,7 +10,7 @@ import network.assay.testchain.devnet.AssayHome;
 
 /**
  * Gives a terminal the command {@code docker}: Docker's own Compose, on a Podman with a store of
- * its own. Debian's programs stand in for the images of Caddy and Prometheus.
+ * its own. Debian's programs replace the images of Caddy and Prometheus.
  */
 final class ComposeHost implements AutoCloseable {
   /** Grafana is in no package repository that the tests use, so it does not run. */
