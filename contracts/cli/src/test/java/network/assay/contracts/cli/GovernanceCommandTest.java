@@ -32,6 +32,7 @@ import network.assay.contracts.client.testing.Abi;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.client.testing.FaultProxy;
 import network.assay.contracts.client.testing.HostedPlan;
+import network.assay.contracts.client.testing.TestSigner;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
@@ -154,6 +155,16 @@ class GovernanceCommandTest {
     assertThat(DeployedNetwork.runDeploy(network.networkFile(), network.book()))
         .contains("Already deployed")
         .endsWith("exit 0");
+  }
+
+  @Test
+  void aKeyFileCanNameARemoteSigner() throws IOException {
+    try (TestSigner signer = new TestSigner()) {
+      Path key = signer.keyFile(state.resolve("remote.key"), AnvilProcess.FUNDED_KEY);
+      assertThat(governance("propose " + SPLIT + " --key=" + key)).endsWith("exit 0");
+      assertThat(governance("ls")).contains("  waiting until ");
+      assertThat(signer.signed()).as("a probe and the transaction").isGreaterThan(1);
+    }
   }
 
   @Test

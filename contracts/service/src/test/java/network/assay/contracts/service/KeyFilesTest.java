@@ -110,4 +110,12 @@ class KeyFilesTest {
     assertThatThrownBy(() -> KeyFiles.load(Path.of("0x" + "1b".repeat(32)), Optional.empty()))
         .hasMessage(KeyFiles.KEY_INSTEAD_OF_PATH);
   }
+
+  @Test
+  void aProgramThatNeedsTheKeyItselfSaysWhyARemoteOneWillNotDo() {
+    Path file = folder.resolve("remote.key");
+    PrivateFiles.create(file, "{\"web3signer\": \"http://127.0.0.1:9000\"}");
+    assertThatThrownBy(() -> KeyFiles.load(file, Optional.empty()))
+        .hasMessageContaining("signs unattended and needs the key itself");
+  }
 }

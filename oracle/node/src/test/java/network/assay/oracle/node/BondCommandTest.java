@@ -25,6 +25,7 @@ import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.client.sign.KeySigner;
 import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.client.testing.AnvilProcess;
+import network.assay.contracts.client.testing.TestSigner;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
@@ -201,6 +202,18 @@ class BondCommandTest {
     assertThat(out.json().get("registered").asBoolean()).isFalse();
     assertThat(out.json().get("wallet").asString())
         .isEqualTo(min.add(DOLLAR.multiply(BigInteger.valueOf(7))).toString());
+  }
+
+  @Test
+  void theOperatorsKeyCanBeAtARemoteSigner() throws Exception {
+    Secp256k1.PrivateKey remote = key("remote operator");
+    anvil.fund(remote.address());
+    dollars(remote.address(), 11);
+    try (TestSigner signer = new TestSigner()) {
+      signer.keyFile(folder.resolve("remote.key"), remote);
+      Ran staked = bond(node("remote", key("remote oracle")), "remote.key", "stake", "11");
+      assertThat(staked.json().path("active").asString()).as(staked.err()).isEqualTo("11000000");
+    }
   }
 
   @Test

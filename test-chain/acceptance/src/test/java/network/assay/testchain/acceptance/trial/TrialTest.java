@@ -12,13 +12,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import network.assay.agent.app.AgentCommand;
 import network.assay.agent.app.TrialCommand;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.testing.TestSigner;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.cli.CommandLines;
 import network.assay.oracle.node.app.OracleNode;
 import network.assay.oracle.node.config.OracleConfig;
@@ -78,9 +81,12 @@ class TrialTest {
     Path key =
         config.resolveSibling(
             JsonMapper.shared().readTree(config).path("providerKeyFile").asString());
-    assertThat(
-            AgentCommand.execute(out, out, "agent", "enroll", "--config=" + config, "--key=" + key))
-        .isZero();
+    try (TestSigner signer = new TestSigner()) {
+      Path remote =
+          signer.keyFile(folder.resolve("remote.key"), KeyFiles.load(key, Optional.empty()));
+      String[] enroll = {"agent", "enroll", "--config=" + config, "--key=" + remote};
+      assertThat(AgentCommand.execute(out, out, enroll)).isZero();
+    }
     Awaitility.await("the oracles' model")
         .pollInterval(Duration.ofSeconds(1))
         .atMost(Duration.ofMinutes(2))
