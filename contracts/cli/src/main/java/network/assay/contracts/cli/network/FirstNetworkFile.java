@@ -1,7 +1,10 @@
 package network.assay.contracts.cli.network;
 
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,18 +103,34 @@ record FirstNetworkFile(
         .collect(Collectors.joining("\n", "\"" + key + "\": [\n", "\n  ],"));
   }
 
-  /** Refuses to continue a setup that began with other options. */
-  void requireSameAs(NetworkFile earlier, Path file) {
-    boolean isSame =
-        earlier.coordinator().equals(Optional.of(coordinatorUrl()))
-            && earlier.rpc().equals(rpc)
-            && earlier.publicRpc().orElse(List.of()).equals(publicRpc)
-            && earlier.models().orElse(List.of()).contains(model)
-            && earlier.minter().isEmpty() == hasFreeDollars;
-    if (!isSame) {
-      throw new ConfigProblem(
-          "%s has another address, endpoint, model or token than this command. Repeat the first command. To change only the endpoint, edit \"rpc\" in that file too."
-              .formatted(file));
+  /** Sets aside a file that has other options, unless a transaction may have been sent for it. */
+  void reconcile(TeamFolder folder) throws IOException {
+    Path file = folder.networkFile();
+    Optional<String> option = differingOption(NetworkFile.read(file));
+    if (option.isEmpty()) {
+      return;
     }
+    if (Files.exists(folder.startMarker()) || Files.exists(folder.book())) {
+      throw new ConfigProblem(
+          "%s was set up with another %s. Repeat the first command, or choose a new --folder. To change only --rpc, edit \"rpc\" in that file too."
+              .formatted(file, option.get()));
+    }
+    Files.move(
+        file,
+        file.resolveSibling(file.getFileName() + ".old"),
+        StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  private Optional<String> differingOption(NetworkFile earlier) {
+    Map<String, Boolean> isSame = new LinkedHashMap<>();
+    isSame.put("--address", earlier.coordinator().equals(Optional.of(coordinatorUrl())));
+    isSame.put("--rpc", earlier.rpc().equals(rpc));
+    isSame.put("--public-rpc", earlier.publicRpc().orElse(List.of()).equals(publicRpc));
+    isSame.put("--model", earlier.models().orElse(List.of()).contains(model));
+    isSame.put("--free-dollars", earlier.minter().isEmpty() == hasFreeDollars);
+    return isSame.entrySet().stream()
+        .filter(each -> !each.getValue())
+        .map(Map.Entry::getKey)
+        .findFirst();
   }
 }

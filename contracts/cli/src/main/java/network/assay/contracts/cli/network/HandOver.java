@@ -5,20 +5,24 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import network.assay.contracts.cli.config.DescriptionFile;
 import network.assay.contracts.cli.config.NetworkFile;
+import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.CommitteeCalls;
 import network.assay.contracts.client.governance.Proposals;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.Json;
 import network.assay.contracts.service.network.HostPort;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
@@ -29,8 +33,8 @@ import network.assay.contracts.support.ShellWords;
 import tools.jackson.databind.JsonNode;
 
 /** Gives one seat to another node. Each run takes the steps that are due. */
-record HandOver(TeamFunds funds, Seat seat, NetworkFile.Oracle node) {
-  private static final String ON_NETWORK = " --network " + TeamFolder.NETWORK_FILE;
+record HandOver(
+    TeamFunds funds, Seat seat, NetworkFile.Oracle node, List<String> governanceOptions) {
   private static final String STATE = ".assay/hand-over";
 
   /**
@@ -43,22 +47,55 @@ record HandOver(TeamFunds funds, Seat seat, NetworkFile.Oracle node) {
   record Outcome(String status, long readyAtS, String next) {}
 
   Outcome advance(Optional<Address> operator, BigInteger weiEach) throws IOException {
+    operator.ifPresent(wallet -> Recipients.require(funds.chain().deployment(), wallet));
     TeamFolder folder = funds.folder();
-    NetworkFile file = assign(folder.networkFile());
-    JsonNode proposal = propose(folder, file);
+    JsonNode proposal = assignAndPropose(folder.networkFile());
+    AtomicWriter.DURABLE.write(entryFile(seat), Json.write(node));
     cancelReplaced(folder, proposal.path("id").asString(""));
     folder.publish();
     if (!proposal.has("id")) {
       return done();
     }
-    fund(file, operator, weiEach);
+    NetworkFile file = NetworkFile.read(folder.networkFile());
+    if (!isOwn()) {
+      fund(file, operator, weiEach);
+    }
     long readyAtS = proposal.path("readyAtS").asLong(0);
     if (funds.chain().nowS() < readyAtS) {
       return waiting(file, readyAtS);
     }
-    requireReady(file);
-    folder.assay("governance execute " + proposal.path("id").asString() + ON_NETWORK);
+    for (Map.Entry<Seat, NetworkFile.Oracle> newcomer : newcomers(file).entrySet()) {
+      requireReady(file, newcomer.getKey(), newcomer.getValue());
+    }
+    governance("execute " + proposal.path("id").asString());
     return done();
+  }
+
+  private JsonNode governance(String words) throws IOException {
+    return funds.folder().assay("governance " + words, governanceOptions.toArray());
+  }
+
+  private boolean isOwn() {
+    Path key = funds.folder().root().resolve(seat.name()).resolve("oracle.key");
+    return Files.exists(key)
+        && funds.folder().account(seat.name() + "/oracle.key").equals(node.key());
+  }
+
+  /** A line that stayed after a failure would become part of the next seat's proposal. */
+  private JsonNode assignAndPropose(Path path) throws IOException {
+    String before = Files.readString(path);
+    NetworkFile file = assign(path);
+    try {
+      return propose(funds.folder(), file);
+    } catch (IOException | RuntimeException e) {
+      AtomicWriter.PRIVATE.write(path, before);
+      throw e;
+    }
+  }
+
+  /** Keeps a node's TLS pin, which the network file lacks for the panel. */
+  private Path entryFile(Seat of) {
+    return funds.folder().root().resolve(STATE).resolve(of.name() + ".json");
   }
 
   /** Replaces the seat's line in the network file. */
@@ -87,14 +124,11 @@ record HandOver(TeamFunds funds, Seat seat, NetworkFile.Oracle node) {
   /** Also adds the node to the description. A repeat proposes nothing twice. */
   private JsonNode propose(TeamFolder folder, NetworkFile file) throws IOException {
     if (!seat.isPanel()) {
-      return folder.assay("governance propose rotate" + ON_NETWORK);
+      return governance("propose rotate");
     }
     DescriptionFile _ = DescriptionFile.update(file, funds.chain().deployment(), folder.book());
-    String members =
-        file.plan(funds.team().address()).panel().stream()
-            .map(Address::hex)
-            .collect(Collectors.joining(","));
-    return folder.assay("governance propose set panel=" + members + ON_NETWORK);
+    String members = panel(file).stream().map(Address::hex).collect(Collectors.joining(","));
+    return governance("propose set panel=" + members);
   }
 
   /**
@@ -108,7 +142,7 @@ record HandOver(TeamFunds funds, Seat seat, NetworkFile.Oracle node) {
         && !earlier.equals(id)
         && proposals.findPending(Bytes32.fromHex(earlier)).isPresent()) {
       funds.progress().accept("This replaces the pending proposal " + earlier + ".");
-      folder.assay("governance cancel " + earlier + ON_NETWORK);
+      governance("cancel " + earlier);
     }
     AtomicWriter.DURABLE.write(last, id);
   }
@@ -126,10 +160,7 @@ record HandOver(TeamFunds funds, Seat seat, NetworkFile.Oracle node) {
       throws IOException {
     giveOnce(node.key(), BigInteger.ZERO, weiEach);
     if (operator.isPresent() && !seat.isPanel() && !hasStaked(file, node)) {
-      giveOnce(
-          Recipients.require(funds.chain().deployment(), operator.get()),
-          file.oracles().bondMin(),
-          weiEach);
+      giveOnce(operator.get(), file.oracles().bondMin(), weiEach);
     }
   }
 
@@ -138,35 +169,84 @@ record HandOver(TeamFunds funds, Seat seat, NetworkFile.Oracle node) {
     return staked.compareTo(file.oracles().bondMin()) >= 0;
   }
 
-  /** The other nodes would permanently remove a member without stake, and wait for a silent one. */
-  private void requireReady(NetworkFile file) {
-    CommitteeCalls calls = funds.chain().contracts().committee();
-    List<Address> seated = calls.committee(calls.currentEpoch()).keys();
-    List<NetworkFile.Oracle> newcomers =
+  /** Every seat that the proposal changes, with its new node. */
+  private Map<Seat, NetworkFile.Oracle> newcomers(NetworkFile file) throws IOException {
+    AssayContracts contracts = funds.chain().contracts();
+    CommitteeCalls calls = contracts.committee();
+    List<Address> seated =
+        seat.isPanel() ? contracts.seats().members() : calls.committee(calls.currentEpoch()).keys();
+    List<Seat> seats =
+        Seat.all().stream().filter(each -> each.isPanel() == seat.isPanel()).toList();
+    List<Address> keys =
         seat.isPanel()
-            ? List.of(node)
-            : file.committee().stream().filter(member -> !seated.contains(member.key())).toList();
-    for (NetworkFile.Oracle member : newcomers) {
-      if (!seat.isPanel() && !hasStaked(file, member)) {
-        throw notReady("The node %s has not staked yet".formatted(member.key()));
+            ? panel(file)
+            : file.committee().stream().map(NetworkFile.Oracle::key).toList();
+    if (keys.size() != seats.size()) {
+      throw new ConfigProblem(
+          "The network file has other seats than 'network init' wrote. Use assay governance execute.");
+    }
+    Map<Seat, NetworkFile.Oracle> changed = new LinkedHashMap<>();
+    for (int i = 0; i < seats.size(); i++) {
+      if (!seated.contains(keys.get(i))) {
+        changed.put(
+            seats.get(i),
+            seat.isPanel() ? panelNode(seats.get(i), keys.get(i)) : file.committee().get(i));
       }
-      if (!OracleProbe.dial(ingress(member), member.pin())) {
-        throw notReady("No node with its TLS key answers at " + ingress(member));
+    }
+    return changed;
+  }
+
+  private List<Address> panel(NetworkFile file) {
+    return file.plan(funds.team().address()).panel();
+  }
+
+  private NetworkFile.Oracle panelNode(Seat of, Address key) throws IOException {
+    if (Files.exists(entryFile(of))) {
+      var kept = Json.read(Files.readString(entryFile(of)), NetworkFile.Oracle.class, of.name());
+      if (kept.key().equals(key)) {
+        return kept;
       }
+    }
+    throw new ConfigProblem(
+        "The proposal also gives %s to %s. Run hand-over for that seat, with its ENTRY or with own."
+            .formatted(of.name(), key));
+  }
+
+  /** The other nodes would permanently remove a member without stake, and wait for a silent one. */
+  private void requireReady(NetworkFile file, Seat of, NetworkFile.Oracle member) {
+    if (!of.isPanel() && !hasStaked(file, member)) {
+      throw notReady(of, "The node %s has not staked yet".formatted(member.key()));
+    }
+    if (!OracleProbe.dial(ingress(member), member.pin())) {
+      throw notReady(of, "No node with its TLS key answers at " + ingress(member));
     }
   }
 
-  private static ConfigProblem notReady(String cause) {
+  private static ConfigProblem notReady(Seat of, String cause) {
     return new ConfigProblem(
-        cause
-            + ", so no seat has changed. Run this command again later, or give own as ENTRY to keep that seat.");
+        "%s: %s, so no seat has changed. Run this command again later, or keep that seat with: assay network hand-over %s own"
+            .formatted(of.name(), cause, of.name()));
   }
 
   private static HostPort ingress(NetworkFile.Oracle node) {
     return HostPort.parse(node.address().orElseThrow(), NetworkDescription.Oracle.DEFAULT_PORT);
   }
 
-  private Outcome waiting(NetworkFile file, long readyAtS) {
+  private Outcome waiting(NetworkFile file, long readyAtS) throws IOException {
+    String changed =
+        newcomers(file).keySet().stream().map(Seat::name).collect(Collectors.joining(" and "));
+    return new Outcome(
+        "waiting",
+        readyAtS,
+        "The change is proposed for %s. %s%nFrom %s, run the same hand-over command again%s."
+            .formatted(
+                changed,
+                isOwn() ? ownNode() : newcomersStep(file),
+                Instant.ofEpochSecond(readyAtS),
+                seat.isPanel() ? "" : ", within a week"));
+  }
+
+  private String newcomersStep(NetworkFile file) {
     NetworkDescription description =
         NetworkAddress.parse(funds.folder().description().toString()).load();
     String network = ShellWords.quote(file.coordinator().orElseThrow() + "#" + description.id());
@@ -175,27 +255,21 @@ record HandOver(TeamFunds funds, Seat seat, NetworkFile.Oracle node) {
             ? ""
             : " --operator-key operator.key --stake "
                 + Units.inDollars(file.oracles().bondMin()).stripTrailingZeros().toPlainString();
-    return new Outcome(
-        "waiting",
-        readyAtS,
-        """
-        The change is proposed. The newcomer now runs this, and starts its node:
-          ./assay oracle init --folder assay-oracle --address %s --network %s%s
-        From %s, run the same hand-over command again%s.\
-        """
-            .formatted(
-                ShellWords.quote(ingress(node)),
-                network,
-                stake,
-                Instant.ofEpochSecond(readyAtS),
-                seat.isPanel() ? "" : ", within a week"));
+    return """
+    The newcomer now runs this, with the --folder that has the key %s, and starts its node:
+      ./assay oracle init --folder assay-oracle --address %s --network %s%s\
+    """
+        .formatted(node.key(), ShellWords.quote(ingress(node)), network, stake);
+  }
+
+  private String ownNode() {
+    return seat.name() + " is assigned to your own node, which must keep running.";
   }
 
   private Outcome done() {
-    return new Outcome(
-        "done",
-        0,
+    String handedOver =
         "%s belongs to %s. Before you stop its former node, see docs/operate/testnet.md#retire-your-node."
-            .formatted(seat.name(), node.key()));
+            .formatted(seat.name(), node.key());
+    return new Outcome("done", 0, isOwn() ? ownNode() : handedOver);
   }
 }

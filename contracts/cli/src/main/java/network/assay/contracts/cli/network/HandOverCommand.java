@@ -1,10 +1,14 @@
 package network.assay.contracts.cli.network;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import network.assay.contracts.cli.config.NetworkFile;
+import network.assay.contracts.cli.config.SignerChoice;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
@@ -59,6 +63,24 @@ final class HandOverCommand implements Callable<Integer> {
       description = "The folder of 'network init'. Default: ${DEFAULT-VALUE}.")
   private Path root = Path.of("");
 
+  @Option(
+      names = "--deployment",
+      paramLabel = "FILE",
+      description = "The address book in use. It is needed after an upgrade of the contracts.")
+  private Optional<Path> book = Optional.empty();
+
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description = "The team's key. Default: the one that 'network init' was given.")
+  private Optional<Path> key = Optional.empty();
+
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description = "File with the password of --key. Default: $ASSAY_KEY_PASSWORD.")
+  private Optional<Path> password = Optional.empty();
+
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
@@ -67,7 +89,7 @@ final class HandOverCommand implements Callable<Integer> {
     Seat seat = Seat.named(seatName);
     Optional<Address> wallet = operator.map(Units::address);
     NetworkFile file = NetworkFile.read(root.resolve(TeamFolder.NETWORK_FILE));
-    TeamFolder folder = new TeamFolder(root, file.chainId());
+    TeamFolder folder = folder(file.chainId());
     NetworkFile.Oracle node =
         entry.equals("own")
             ? folder.node(seat, file.coordinator().orElseThrow().getHost())
@@ -77,13 +99,42 @@ final class HandOverCommand implements Callable<Integer> {
           new TeamFunds(
               folder,
               rpc,
-              file.signer().open(System.getenv()),
+              key.map(given -> SignerChoice.openFile(given, password.orElse(null)))
+                  .orElseGet(() -> file.signer().open(System.getenv())),
               line -> spec.commandLine().getErr().println("  " + line));
       HandOver.Outcome outcome =
-          new HandOver(funds, seat, node).advance(wallet, funds.weiEach(eth));
+          new HandOver(funds, seat, node, governanceOptions(folder))
+              .advance(wallet, funds.weiEach(eth));
       spec.commandLine().getOut().println(json ? Json.write(outcome) : outcome.next());
     }
     return 0;
+  }
+
+  /**
+   * An upgrade's address book is written before its timelock ends, so only the team knows which is
+   * in use.
+   */
+  private TeamFolder folder(long chainId) {
+    TeamFolder first = new TeamFolder(root, chainId);
+    Path upgraded = first.book().resolveSibling(chainId + "-upgraded.json");
+    if (book.isEmpty() && Files.exists(upgraded)) {
+      throw new ConfigProblem(
+          upgraded + " exists. Name the address book in use with --deployment.");
+    }
+    return book.map(given -> new TeamFolder(root, given)).orElse(first);
+  }
+
+  /** The governance commands run in the team's folder, so their paths are absolute. */
+  private List<String> governanceOptions(TeamFolder folder) {
+    if (password.isPresent() && key.isEmpty()) {
+      throw new ConfigProblem("--password-file needs --key.");
+    }
+    List<String> options = new ArrayList<>();
+    options.add("--network=" + TeamFolder.NETWORK_FILE);
+    options.add("--deployment=" + folder.book().toAbsolutePath());
+    key.ifPresent(file -> options.add("--key=" + file.toAbsolutePath()));
+    password.ifPresent(file -> options.add("--password-file=" + file.toAbsolutePath()));
+    return options;
   }
 
   private NetworkFile.Oracle newcomer() {

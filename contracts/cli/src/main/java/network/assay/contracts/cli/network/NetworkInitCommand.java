@@ -14,14 +14,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import network.assay.contracts.cli.config.NetworkFile;
+import network.assay.contracts.client.assay.CheckResult;
+import network.assay.contracts.client.check.DeploymentCheck;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.NewFiles;
 import network.assay.contracts.service.compose.ComposeProject;
+import network.assay.contracts.service.network.DeploymentFile;
 import network.assay.contracts.service.network.HostPort;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
@@ -92,7 +96,7 @@ final class NetworkInitCommand implements Callable<Integer> {
       names = "--eth",
       paramLabel = "AMOUNT",
       description =
-          "The ETH for each node's gas. The provider gets three times that, and the coordinator six. Default: by the gas price.")
+          "The ETH for each node's gas. The provider gets three times that, and the coordinator six. Repeating the command with this option refills them. Default: by the gas price.")
   private Optional<String> eth = Optional.empty();
 
   @Option(
@@ -140,6 +144,7 @@ final class NetworkInitCommand implements Callable<Integer> {
     }
     FirstNetworkFile wanted = wanted();
     long chainId = RpcEndpoints.askChainId(rpc.getFirst());
+    publicRpc.forEach(url -> requireSameChain(url, chainId));
     try (RpcEndpoints chain = RpcEndpoints.open(RpcConfig.of(rpc, chainId))) {
       if (planOnly) {
         plan(wanted, chain);
@@ -148,6 +153,22 @@ final class NetworkInitCommand implements Callable<Integer> {
       }
     }
     return 0;
+  }
+
+  /** The roles never use a published endpoint, so only users would notice a wrong one. */
+  private static void requireSameChain(URI url, long chainId) {
+    long published;
+    try {
+      published = RpcEndpoints.askChainId(url);
+    } catch (RpcException e) {
+      throw new ConfigProblem(
+          "--public-rpc %s does not answer. %s".formatted(url, e.getMessage()), e);
+    }
+    if (published != chainId) {
+      throw new ConfigProblem(
+          "--public-rpc %s is on chain %d, but --rpc is on chain %d."
+              .formatted(url, published, chainId));
+    }
   }
 
   private FirstNetworkFile wanted() {
@@ -180,23 +201,51 @@ final class NetworkInitCommand implements Callable<Integer> {
   private void setUp(FirstNetworkFile wanted, RpcEndpoints chain) throws IOException {
     TeamFolder folder = new TeamFolder(root, chain.chainId());
     if (Files.exists(folder.networkFile())) {
-      wanted.requireSameAs(NetworkFile.read(folder.networkFile()), folder.networkFile());
+      wanted.reconcile(folder);
+    }
+    if (Files.exists(folder.book())) {
+      requireDeployed(folder, chain);
     }
     if (!Files.exists(root.resolve(ComposeProject.FILE))) {
-      Files.createDirectories(root);
-      // A mistyped model fails here, before the network file names it.
-      String name = folder.assay("models prepare", "--", wanted.model()).path("name").asString();
+      create(folder, wanted, chain);
+    } else {
       NetworkSetup setup = prepare(folder, wanted, chain);
-      Cost cost = cost(setup);
-      if (cost.totalWei().compareTo(cost.balanceWei()) > 0) {
-        throw new ConfigProblem(
-            "%s Send ETH to %s, or lower --eth, and run the command again."
-                .formatted(cost.text(), setup.funds().team().address()));
+      if (eth.isPresent()) {
+        setup.giveGas();
       }
-      progress(cost.text());
-      setup.run(name);
     }
     report(folder, wanted);
+  }
+
+  private void requireDeployed(TeamFolder folder, RpcEndpoints chain) {
+    if (DeploymentCheck.identity(chain, DeploymentFile.read(folder.book())).stream()
+        .anyMatch(CheckResult.Rejected.class::isInstance)) {
+      throw new ConfigProblem(
+          "This chain does not have the contracts of %s, as after a restart of Anvil. Choose a new --folder."
+              .formatted(root));
+    }
+  }
+
+  private void create(TeamFolder folder, FirstNetworkFile wanted, RpcEndpoints chain)
+      throws IOException {
+    Files.createDirectories(root);
+    // A mistyped model fails here, before the network file names it.
+    JsonNode prepared = folder.assay("models prepare", "--", wanted.model());
+    JsonNode manifest = Json.mapper().readTree(prepared.path("manifest").asString());
+    if (manifest.required("kind").asString().endsWith("checkpoint")) {
+      throw new ConfigProblem(
+          "%s needs vLLM, which these containers do not have. Start with a model that llama.cpp runs, and list this one later: docs/operate/protocol-team.md."
+              .formatted(model));
+    }
+    NetworkSetup setup = prepare(folder, wanted, chain);
+    Cost cost = cost(setup);
+    if (cost.totalWei().compareTo(cost.balanceWei()) > 0) {
+      throw new ConfigProblem(
+          "%s Send ETH to %s, or lower --eth, and run the command again."
+              .formatted(cost.text(), setup.funds().team().address()));
+    }
+    progress(cost.text());
+    setup.run(prepared.path("name").asString());
   }
 
   private NetworkSetup prepare(TeamFolder folder, FirstNetworkFile wanted, RpcEndpoints chain) {
@@ -229,7 +278,7 @@ final class NetworkInitCommand implements Callable<Integer> {
     print(
         new Ready(address, compose.toString(), ONE_PARTY),
         """
-        The network is set up in %s. Back that folder up: it has every role's keys.
+        The network is set up in %s. Back it up: it has every role's keys. Also back up your own key, which mints and governs.
         %s
         Start it with:  docker compose --project-directory %s up --detach --wait
         Users join it:  export ASSAY_NETWORK=%s\

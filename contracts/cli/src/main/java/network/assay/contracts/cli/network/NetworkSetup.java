@@ -17,6 +17,7 @@ import network.assay.contracts.service.compose.ComposeProject;
 import network.assay.contracts.service.network.HostPort;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.wallet.Chain;
+import network.assay.contracts.support.AtomicWriter;
 
 /** The steps from a network file to folders that are ready to start. Each can be repeated. */
 record NetworkSetup(
@@ -47,6 +48,7 @@ record NetworkSetup(
   }
 
   void run(String modelName) throws IOException {
+    AtomicWriter.DURABLE.write(folder.startMarker(), "");
     step("Deploying the contracts, and listing the model.");
     folder.assay("deploy --yes --network " + TeamFolder.NETWORK_FILE);
     step("Funding the accounts.");
@@ -101,11 +103,17 @@ record NetworkSetup(
             .map(member -> chain.contracts().oracleStake().bond(member.key()).active())
             .map(staked -> file.oracles().bondMin().subtract(staked).max(BigInteger.ZERO))
             .reduce(BigInteger.ZERO, BigInteger::add);
-    funds.topUp(nodes(), BigInteger.ZERO, weiEach);
-    funds.topUp(List.of(operator()), unstaked, weiEach);
-    funds.topUp(List.of(provider()), PROVIDER_DOLLARS, shares(PROVIDER_SHARES));
-    funds.topUp(List.of(coordinatorAccount()), BigInteger.ZERO, shares(COORDINATOR_SHARES));
+    giveGas();
+    funds.topUp(List.of(operator()), unstaked, BigInteger.ZERO);
+    funds.topUp(List.of(provider()), PROVIDER_DOLLARS, BigInteger.ZERO);
     funds.topUp(List.of(funds.team().address()), TEAM_DOLLARS, BigInteger.ZERO);
+  }
+
+  void giveGas() {
+    funds.topUp(nodes(), BigInteger.ZERO, weiEach);
+    funds.topUp(List.of(operator()), BigInteger.ZERO, weiEach);
+    funds.topUp(List.of(provider()), BigInteger.ZERO, shares(PROVIDER_SHARES));
+    funds.topUp(List.of(coordinatorAccount()), BigInteger.ZERO, shares(COORDINATOR_SHARES));
   }
 
   private void setUp(Seat seat) throws IOException {

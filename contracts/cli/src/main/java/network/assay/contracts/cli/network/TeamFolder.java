@@ -25,7 +25,7 @@ import network.assay.contracts.service.compose.ComposeProject;
 import tools.jackson.databind.JsonNode;
 
 /** The folder of a network that one team runs: its files, and the commands that work in it. */
-record TeamFolder(Path root, long chainId) {
+record TeamFolder(Path root, Path book) {
   static final String DEFAULT = "assay-network";
   static final String NETWORK_FILE = "network.jsonc";
   static final String OPERATOR_KEY = "operator.key";
@@ -37,12 +37,18 @@ record TeamFolder(Path root, long chainId) {
 
   private static final int OUTPUT_BYTES_MAX = 1 << 22;
 
+  /** With the address book of the first deployment. */
+  TeamFolder(Path root, long chainId) {
+    this(root, root.resolve("deployments").resolve(chainId + ".json"));
+  }
+
   Path networkFile() {
     return root.resolve(NETWORK_FILE);
   }
 
-  Path book() {
-    return root.resolve("deployments").resolve(chainId + ".json");
+  /** Exists from just before the first transaction. */
+  Path startMarker() {
+    return root.resolve(".assay/started");
   }
 
   Path description() {

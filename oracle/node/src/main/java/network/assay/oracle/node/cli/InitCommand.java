@@ -186,6 +186,9 @@ public final class InitCommand implements Callable<Integer> {
     Optional<HostPort> given =
         Optional.ofNullable(address).map(text -> HostPort.parse(text, Oracle.DEFAULT_PORT));
     Optional<CheckedNetwork> checked = Optional.ofNullable(network).map(this::check);
+    if (staked.isPresent() && given.isPresent() && !Files.exists(folder.resolve("oracle.key"))) {
+      requireNoNewcomerAt(given.get(), checked.orElseThrow());
+    }
     Optional<Path> password = Optional.ofNullable(passwordFile);
     Address key =
         SigningKeys.openOrGenerate(
@@ -220,6 +223,17 @@ public final class InitCommand implements Callable<Integer> {
     }
     print(key, pin, operator, member, checked.map(CheckedNetwork::description), next);
     return 0;
+  }
+
+  /** In the wrong folder, the stake would be locked for a new key that gets no seat. */
+  private void requireNoNewcomerAt(HostPort at, CheckedNetwork checked) {
+    for (Oracle expected : checked.description().oracles()) {
+      if (expected.ingress().equals(at) && !checked.committee().keys().contains(expected.key())) {
+        throw new ConfigProblem(
+            "The network expects the key %s at %s, but %s has no key. Give the --folder in which you created it."
+                .formatted(expected.key(), at, folder));
+      }
+    }
   }
 
   private CheckedNetwork check(String location) {

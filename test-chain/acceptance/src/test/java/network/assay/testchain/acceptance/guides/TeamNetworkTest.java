@@ -109,13 +109,15 @@ class TeamNetworkTest {
     assertThat(team.run(init.replace("--yes", "--plan")))
         .contains("This needs about", "Nothing was sent");
     assertThat(team.file("assay-network")).doesNotExist();
+    assertThat(team.run("! " + init + " --free-dollars --eth 1000000")).contains("lower --eth");
     team.start("setsid sh -c 'echo $$ >init.pid; exec " + init + "'", "Setting up oracle-3");
     team.run("kill -9 -$(cat init.pid)");
 
     String output = team.run(init);
     assertThat(output).contains("You hold every seat");
     team.set("NETWORK", find("ASSAY_NETWORK='(.+)'", output));
-    assertThat(team.run("! " + init + " --free-dollars")).contains("Repeat the first command");
+    assertThat(team.run("! " + init + " --free-dollars")).contains("another --free-dollars");
+    assertThat(team.run(init + " --eth 0.5")).contains("Sending");
     ComposeHost.useLocalImages(team.file("assay-network"));
     team.runLong(page.take("2. Start it").getFirst(), Duration.ofMinutes(10));
   }
@@ -163,14 +165,17 @@ class TeamNetworkTest {
     team.set("ENTRY", find("(\\{.*})", keys));
     String proposals = "cd assay-network; ../assay governance ls --network network.jsonc";
     String command = "./assay network hand-over panel-2 \"$ENTRY\"";
-    assertThat(team.run(command))
-        .contains("The change is proposed", "Sending")
+    team.run("./assay wallet new --key other.key");
+    team.run("! ./assay network hand-over panel-1 \"$ENTRY\" --key other.key");
+    assertThat(team.run(command + " --key team.key"))
+        .contains("The change is proposed for panel-2.", "Sending")
         .doesNotContain("--stake");
     assertThat(team.run(command + " --eth 1")).doesNotContain("Sending");
     assertThat(team.run(proposals)).contains("waiting until");
     eventually(team, "curl -fsS http://127.0.0.1:8480/network.json", "127.0.0.1:7811");
 
-    assertThat(team.run("./assay network hand-over panel-2 own")).contains("replaces the pending");
+    assertThat(team.run("./assay network hand-over panel-2 own"))
+        .contains("replaces the pending", "must keep running");
     assertThat(team.run(proposals)).doesNotContain("waiting until");
   }
 
@@ -184,6 +189,7 @@ class TeamNetworkTest {
     String join = find("(./assay oracle init .*)", team.run(command));
     eventually(team, question + "; ! " + command, "has not staked yet");
 
+    assertThat(team.run("! " + join.replace("assay-oracle", "elsewhere"))).contains("has no key");
     String start = find("(docker compose .*)", team.run(join + " --compose"));
     assertThat(team.run("! " + command)).contains("No node with its TLS key answers");
     team.run(start + " --wait oracle");
