@@ -73,7 +73,7 @@ class TeamNetworkTest {
         String question = buy(team);
         assertMonitored(team);
         assertCaddyServes(team);
-        invite(team);
+        invite(team, chain.kind());
         proposeAndKeepAPanelSeat(team);
         if (chain.kind() == TestChain.Kind.ANVIL) {
           AssayContracts contracts =
@@ -148,12 +148,14 @@ class TeamNetworkTest {
     eventually(team, "curl -fsS --insecure https://$PUBLIC/network.json", "TeamDollar");
   }
 
-  private void invite(Terminal team) throws Exception {
+  private void invite(Terminal team, TestChain.Kind chain) throws Exception {
     team.set("CODE", find("(invite-\\w+)", team.run(page, "Invite users")))
         .run("./assay wallet new --key guest.key");
     String redeem = "./assay wallet redeem $CODE --key guest.key";
     assertThat(team.run("! ./assay wallet faucet --key guest.key")).contains("wallet redeem CODE");
-    assertThat(team.run(redeem)).contains("Asking the coordinator", "has $50.00");
+    // Gas is free on the tests' Besu, so a wallet without ETH sends the transaction itself.
+    String sender = chain == TestChain.Kind.BESU ? "Redeeming the" : "Asking the coordinator";
+    assertThat(team.run(redeem)).contains(sender, "has $50.00");
     assertThat(team.run("! " + redeem)).contains("used, expired");
   }
 
