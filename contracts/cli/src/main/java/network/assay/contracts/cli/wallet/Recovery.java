@@ -14,7 +14,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import network.assay.contracts.bindings.abi.InferenceMarketAbi.SessionOpened;
-import network.assay.contracts.cli.wallet.Holding.Kind;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.client.send.TxOutcome;
@@ -26,6 +25,12 @@ import network.assay.contracts.protocol.inference.SessionClose;
 import network.assay.contracts.service.BoundedHttp;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.service.holdings.Balance;
+import network.assay.contracts.service.holdings.Escrows;
+import network.assay.contracts.service.holdings.Holding;
+import network.assay.contracts.service.holdings.Holding.Kind;
+import network.assay.contracts.service.holdings.Holdings;
+import network.assay.contracts.service.holdings.SearchDepth;
 import network.assay.contracts.service.wallet.Chain;
 import network.assay.contracts.service.wallet.Operation;
 import network.assay.contracts.service.wallet.Vault;
@@ -79,7 +84,8 @@ final class Recovery {
     this.chain = operation.chain();
     this.signer = signer;
     this.coordinator = chain.coordinator();
-    this.holdings = Holdings.search(chain, signer.address(), searchAll);
+    this.holdings =
+        Holdings.search(chain, signer.address(), searchAll ? SearchDepth.ALL : SearchDepth.USUAL);
   }
 
   Outcome run(Address recipient) {

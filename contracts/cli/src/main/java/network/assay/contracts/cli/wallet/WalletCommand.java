@@ -16,6 +16,9 @@ import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.SigningKeys;
+import network.assay.contracts.service.holdings.Balance;
+import network.assay.contracts.service.holdings.Holdings;
+import network.assay.contracts.service.holdings.SearchDepth;
 import network.assay.contracts.service.wallet.Chain;
 import network.assay.contracts.service.wallet.KeyOptions;
 import network.assay.contracts.service.wallet.RecipientOption;
@@ -82,7 +85,10 @@ public final class WalletCommand {
       @Parameters(arity = "0..1", paramLabel = "ADDRESS", description = "Default: your wallet.")
           @Nullable String address) {
     Address account = options.account(address);
-    Balance balance = options.read(chain -> Balance.read(chain, account, searchAll));
+    Balance balance =
+        options.read(chain ->
+            Balance.read(
+                Holdings.of(chain, account, searchAll ? SearchDepth.ALL : SearchDepth.USUAL)));
     options.print(new Result(balance, balance.text()));
   }
 

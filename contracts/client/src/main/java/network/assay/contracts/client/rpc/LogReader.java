@@ -62,9 +62,14 @@ public final class LogReader {
 
   /** Like {@link #all}, but empty if a narrow range limit would take over 2,000 requests. */
   public Optional<List<ChainLog>> allIfAffordable(LogFilter filter, long from) {
+    return allIfAffordable(filter, from, AFFORDABLE_REQUESTS);
+  }
+
+  /** The same with another limit. */
+  public Optional<List<ChainLog>> allIfAffordable(LogFilter filter, long from, long requestsMax) {
     Scan scan = new Scan(filter, from, Long.MAX_VALUE, false);
     while (scan.hasNext()) {
-      if (scan.isTooLong()) {
+      if (scan.isTooLong(requestsMax)) {
         return Optional.empty();
       }
       var _ = scan.next();
@@ -130,8 +135,10 @@ public final class LogReader {
     }
 
     /** Every endpoint has had its turn before a scan is judged. */
-    boolean isTooLong() {
-      return requests > 2L * rpc.size() && pageBlocks < WIDE_BLOCKS && !isAffordable(pageBlocks);
+    boolean isTooLong(long requestsMax) {
+      return requests > 2L * rpc.size()
+          && pageBlocks < WIDE_BLOCKS
+          && (high - low) / pageBlocks >= requestsMax;
     }
 
     private boolean isAffordable(long blocksEach) {

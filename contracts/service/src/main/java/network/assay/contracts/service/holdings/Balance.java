@@ -1,4 +1,4 @@
-package network.assay.contracts.cli.wallet;
+package network.assay.contracts.service.holdings;
 
 import static network.assay.contracts.service.Amounts.dollars;
 import static network.assay.contracts.service.Amounts.eth;
@@ -17,7 +17,7 @@ import network.assay.contracts.service.wallet.Chain;
  * @param total the wallet's dollars and all holdings
  * @param notSearched what the total may lack
  */
-record Balance(
+public record Balance(
     @JsonUnwrapped AccountBalance account,
     Optional<SessionEscrow> sessionEscrow,
     Optional<JobEscrow> jobEscrow,
@@ -28,16 +28,17 @@ record Balance(
   private static final int READS_MAX = 3;
 
   /** Money that moves between two requests would be counted twice or missed, so it reads again. */
-  static Balance read(Chain chain, Address account, boolean isUnlimited) {
+  public static Balance read(Holdings search) {
+    Chain chain = search.chain();
+    Address account = search.account();
     AccountBalance before = chain.balance(account);
-    Holdings search = Holdings.search(chain, account, isUnlimited);
     for (int reads = 1; ; reads++) {
+      search.history().refresh();
       List<Holding> held = search.read();
       AccountBalance after = chain.balance(account);
       if (!after.equals(before)) {
         if (reads < READS_MAX) {
           before = after;
-          search.history().refresh();
           continue;
         }
         search.history().addGap("payments during this command, so the total may be inexact.");
@@ -54,7 +55,7 @@ record Balance(
     }
   }
 
-  String text() {
+  public String text() {
     return """
     address       %s
     wallet        %s
@@ -79,7 +80,7 @@ record Balance(
             details(holdings, notSearched, chainTimeS));
   }
 
-  static String details(List<Holding> holdings, List<String> notSearched, long nowS) {
+  public static String details(List<Holding> holdings, List<String> notSearched, long nowS) {
     StringBuilder text = new StringBuilder();
     if (!holdings.isEmpty()) {
       text.append("\n\nThe contracts hold ").append(dollars(Holding.sum(holdings))).append(':');

@@ -1,20 +1,20 @@
-package network.assay.contracts.cli.wallet;
+package network.assay.contracts.service.holdings;
 
 import static network.assay.contracts.service.Amounts.dollars;
 
 import java.math.BigInteger;
 import java.util.List;
-import network.assay.contracts.cli.wallet.Holding.Kind;
+import network.assay.contracts.service.holdings.Holding.Kind;
 
 /** The summary of a consumer's open inference sessions. */
-record SessionEscrow(BigInteger amount, List<Session> sessions) {
+public record SessionEscrow(BigInteger amount, List<Session> sessions) {
   /**
    * An open session.
    *
    * @param balance the budget that no committed window has charged yet
    * @param refundableAfter the chain time after which anyone can return the balance to the wallet
    */
-  record Session(String id, BigInteger balance, long refundableAfter) {}
+  public record Session(String id, BigInteger balance, long refundableAfter) {}
 
   static SessionEscrow of(List<Holding> all) {
     List<Holding> held = all.stream().filter(each -> each.kind() == Kind.SESSION).toList();

@@ -1,19 +1,19 @@
-package network.assay.contracts.cli.wallet;
+package network.assay.contracts.service.holdings;
 
 import static network.assay.contracts.service.Amounts.dollars;
 
 import java.math.BigInteger;
 import java.util.List;
-import network.assay.contracts.cli.wallet.Holding.Kind;
+import network.assay.contracts.service.holdings.Holding.Kind;
 
 /** The summary of a consumer's jobs and rentals that have no verdict yet. */
-record JobEscrow(BigInteger amount, List<Job> jobs) {
+public record JobEscrow(BigInteger amount, List<Job> jobs) {
   /**
    * A job with funds in escrow.
    *
    * @param refundableAfter the chain time after which anyone can refund it, unless it has advanced
    */
-  record Job(String id, BigInteger escrow, long refundableAfter) {}
+  public record Job(String id, BigInteger escrow, long refundableAfter) {}
 
   static JobEscrow of(List<Holding> all) {
     List<Holding> held =

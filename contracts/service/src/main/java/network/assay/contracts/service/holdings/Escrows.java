@@ -1,4 +1,4 @@
-package network.assay.contracts.cli.wallet;
+package network.assay.contracts.service.holdings;
 
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -12,7 +12,6 @@ import network.assay.contracts.bindings.abi.InsurancePoolAbi.CoverBought;
 import network.assay.contracts.bindings.abi.JobMarketAbi.JobFunded;
 import network.assay.contracts.bindings.abi.JobMarketAbi.JobOpened;
 import network.assay.contracts.bindings.abi.RateMarketAbi.RateJobOpened;
-import network.assay.contracts.cli.wallet.Holding.Kind;
 import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
@@ -31,9 +30,10 @@ import network.assay.contracts.protocol.JobCard;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.answers.ModelAnswer;
+import network.assay.contracts.service.holdings.Holding.Kind;
 
 /** What the markets hold for a consumer's purchases. */
-record Escrows(AccountHistory history, Address account, long nowS) {
+public record Escrows(AccountHistory history, Address account, long nowS) {
   private static final Set<JobState> HOLDING = EnumSet.range(JobState.FUNDED, JobState.COMMITTED);
   private static final Set<JobState> NEVER_RAN =
       Set.of(JobState.NONE, JobState.EXPIRED, JobState.CANCELLED);
@@ -61,7 +61,7 @@ record Escrows(AccountHistory history, Address account, long nowS) {
                 state.endsAt() + market.params().noticeS() + 1, id -> market.close(id, session)));
   }
 
-  static boolean isRunning(InferenceCalls market, Bytes32 session, long nowS) {
+  public static boolean isRunning(InferenceCalls market, Bytes32 session, long nowS) {
     boolean isSettled = market.params().clears() && market.clearing().isSettled(session);
     return !isSettled && nowS < market.session(session).endsAt();
   }

@@ -1,4 +1,4 @@
-package network.assay.contracts.cli.wallet;
+package network.assay.contracts.service.holdings;
 
 import static network.assay.contracts.service.Amounts.dollars;
 
@@ -19,14 +19,14 @@ import network.assay.contracts.client.send.TxIntent;
  * @param returnsAt the chain time from which it can be recovered, if that is known
  * @param release builds the transaction that recovers it then
  */
-record Holding(
+public record Holding(
     Kind kind,
     String id,
     BigInteger amount,
     String advice,
     Optional<Long> returnsAt,
     @JsonIgnore Optional<Function<String, TxIntent>> release) {
-  enum Kind {
+  public enum Kind {
     CREDIT,
     CLAIMABLE,
     PENDING,
@@ -48,7 +48,7 @@ record Holding(
     REWARD;
 
     /** Whether a running network sends the transaction that releases it. */
-    boolean isAutomatic() {
+    public boolean isAutomatic() {
       return EnumSet.of(CLAIMABLE, SESSION, JOB, METERED_JOB, QUESTION).contains(this);
     }
   }
@@ -65,11 +65,11 @@ record Holding(
     return new Holding(kind, id, amount, advice, Optional.of(timeS), Optional.of(transaction));
   }
 
-  boolean isDueAt(long nowS) {
+  public boolean isDueAt(long nowS) {
     return release.isPresent() && returnsAt.orElseThrow() <= nowS;
   }
 
-  String name() {
+  public String name() {
     return (kind.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + id).strip();
   }
 

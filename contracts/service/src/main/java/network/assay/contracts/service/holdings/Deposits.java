@@ -1,4 +1,4 @@
-package network.assay.contracts.cli.wallet;
+package network.assay.contracts.service.holdings;
 
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -12,7 +12,6 @@ import network.assay.contracts.bindings.abi.ModelRegistryAbi;
 import network.assay.contracts.bindings.abi.ModelRegistryAbi.ModelRegistered;
 import network.assay.contracts.bindings.abi.OracleStakeAbi.OracleRegistered;
 import network.assay.contracts.bindings.abi.StakeManagerAbi.Delegated;
-import network.assay.contracts.cli.wallet.Holding.Kind;
 import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.assay.DelegationCalls;
 import network.assay.contracts.client.assay.MoneyCalls;
@@ -20,6 +19,7 @@ import network.assay.contracts.client.assay.OracleStakeCalls;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.service.holdings.Holding.Kind;
 import network.assay.contracts.service.wallet.Chain;
 
 /** An account's stakes, deposits and bonds. */

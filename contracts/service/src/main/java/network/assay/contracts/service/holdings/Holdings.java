@@ -1,4 +1,4 @@
-package network.assay.contracts.cli.wallet;
+package network.assay.contracts.service.holdings;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -6,22 +6,29 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import network.assay.contracts.cli.wallet.Holding.Kind;
 import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.reports.RewardCalls;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.holdings.Holding.Kind;
 import network.assay.contracts.service.wallet.Chain;
 
 /** Everything that the network's contracts hold for one account. No two holdings overlap. */
-record Holdings(Chain chain, AccountHistory history, Address account) {
-  static Holdings search(Chain chain, Address account, boolean isUnlimited) {
-    return new Holdings(chain, new AccountHistory(chain, account, isUnlimited), account);
+public record Holdings(Chain chain, AccountHistory history, Address account) {
+  /** Reads nothing yet. Each {@link Balance#read} then searches only the new blocks. */
+  public static Holdings of(Chain chain, Address account, SearchDepth depth) {
+    return new Holdings(chain, new AccountHistory(chain, account, depth), account);
+  }
+
+  public static Holdings search(Chain chain, Address account, SearchDepth depth) {
+    Holdings holdings = of(chain, account, depth);
+    holdings.history.refresh();
+    return holdings;
   }
 
   /** Their current state. */
-  List<Holding> read() {
+  public List<Holding> read() {
     long nowS = chain.nowS();
     Escrows escrows = new Escrows(history, account, nowS);
     Payouts payouts = new Payouts(history, account, nowS);

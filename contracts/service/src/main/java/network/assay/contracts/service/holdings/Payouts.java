@@ -1,11 +1,10 @@
-package network.assay.contracts.cli.wallet;
+package network.assay.contracts.service.holdings;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import network.assay.contracts.bindings.abi.InferenceMarketAbi.WindowQueued;
-import network.assay.contracts.cli.wallet.Holding.Kind;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.assay.SettlementCalls;
@@ -13,6 +12,7 @@ import network.assay.contracts.client.reports.Distributor;
 import network.assay.contracts.client.reports.RewardCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.holdings.Holding.Kind;
 import network.assay.contracts.service.rewards.AccountRewards;
 
 /** Pay, refunds and rewards that are on their way to an account's credit. */
@@ -35,8 +35,12 @@ record Payouts(AccountHistory history, Address account, long nowS) {
     InferenceState.Account seller = market.account(account);
     List<Holding> all = new ArrayList<>();
     if (seller.windowsHeld() > 0) {
-      history.search("held inference pay", 2, WindowQueued.TYPE).reversed().stream()
-          .flatMap(log -> window(market, log.decode(WindowQueued.TYPE).orElseThrow().id()).stream())
+      history
+          .events(market.domain().verifyingContract(), WindowQueued.TYPE)
+          .toList()
+          .reversed()
+          .stream()
+          .flatMap(queued -> window(market, queued.id()).stream())
           .limit(seller.windowsHeld())
           .forEach(all::add);
     }
