@@ -13,6 +13,7 @@ export default defineConfig({
     rollupOptions: {
       input: {
         page: "src/page.ts",
+        account: "src/account/main.ts",
         buy: "src/buy.ts",
         chat: "src/chat/main.ts",
         conversation: "src/chat/conversation.css",

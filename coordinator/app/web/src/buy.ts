@@ -11,7 +11,7 @@ import { packFiles, plainName, type Files } from "./protocol/files";
 import { containerText, specText, type Command } from "./protocol/spec";
 import { signerOf, type Text } from "./protocol/structs";
 import { recall, store } from "./storage";
-import { NO_SIGNATURE, WalletProblem, accountOf, findWallets, isDeclined, isUnsupported, look, requireChain, send, signTyped, walletButtons, type Wallet } from "./wallets";
+import { NO_SIGNATURE, WalletProblem, accountOf, isDeclined, isUnsupported, look, requireChain, send, signTyped, walletAppLinks, walletButtons, type Wallet } from "./wallets";
 
 const form = one<HTMLFormElement>("#wish");
 const text = one<HTMLTextAreaElement>("#text");
@@ -169,7 +169,7 @@ function choose(): void {
     void pay(wallet);
   });
   if (buttons.length === 0) {
-    return say(told, "wait", "No wallet in this browser.", "Install one that you trust, such as Rabby or MetaMask, and load this page again: your text is kept. Or pay from the command line: ./assay job submit.");
+    return say(told, "wait", "No wallet in this browser.", "Install one that you trust, such as Rabby or MetaMask, and load this page again: your text is kept. Or pay from the command line: ./assay job submit.", walletAppLinks());
   }
   dialog.querySelector(".choices")!.replaceChildren(...buttons);
   dialog.showModal();
@@ -278,7 +278,6 @@ function showMine(): void {
 
 restoreDraft();
 fillFromMarket();
-findWallets();
 showMine();
 show();
 form.addEventListener("input", () => {

@@ -1,6 +1,8 @@
 // Elements without inline markup: text is always text.
 type Child = Node | string | null;
 
+const COPIED_MS = 2000;
+
 export function make<K extends keyof HTMLElementTagNameMap>(
   tag: K,
   attributes: Record<string, string> = {},
@@ -26,4 +28,18 @@ export function say(where: Element, kind: "good" | "bad" | "wait" | "plain", tit
 export function download(name: string, type: string, content: BlobPart): HTMLAnchorElement {
   const href = URL.createObjectURL(new Blob([content], { type }));
   return make("a", { class: "button", href, download: name }, name);
+}
+
+export function copyButton(label: string, text: string): HTMLElement {
+  const button = make("button", { class: "button", type: "button" }, label);
+  button.addEventListener("click", async () => {
+    try {
+      await navigator.clipboard.writeText(text);
+      button.textContent = "Copied";
+    } catch {
+      button.textContent = "The browser refused to copy";
+    }
+    setTimeout(() => button.replaceChildren(label), COPIED_MS);
+  });
+  return button;
 }

@@ -15,7 +15,7 @@ import { readNetwork } from "./network";
 import { offerBack, waits } from "./refund";
 import { openEmbeddings, openLine, openOutcome, openReported, short } from "./result";
 import { store } from "./storage";
-import { WalletProblem, accountOf, findWallets, requireChain, signTyped, walletButtons, type Wallet } from "./wallets";
+import { WalletProblem, accountOf, requireChain, signTyped, walletButtons, type Wallet } from "./wallets";
 
 const orderHash = one("#content").dataset["order"]!;
 const told = one("#say");
@@ -263,7 +263,6 @@ async function start(): Promise<void> {
   await credit();
 }
 
-findWallets();
 document.body.addEventListener("htmx:afterSettle", () => void judge().then(open).then(leftover).then(credit));
 // The window for challenges closes without an event: the chain's clock alone says it.
 setInterval(() => {

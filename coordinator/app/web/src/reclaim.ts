@@ -1,10 +1,9 @@
 // The Reclaim page: what a transfer paid and no order took, found again by what the chain remembers of it.
-import { offerCredit } from "./credit";
 import { depositIn, type Deposit, type Log } from "./deposit";
 import { make, one, say } from "./dom";
 import { readNetwork } from "./network";
 import { giveBack, waits } from "./refund";
-import { WalletProblem, accountOf, ask, findWallets, requireChain, walletButtons, type Wallet } from "./wallets";
+import { WalletProblem, ask, requireChain, walletAppLinks, walletButtons, type Wallet } from "./wallets";
 
 const told = one("#say");
 const network = readNetwork();
@@ -35,23 +34,13 @@ async function reclaim(wallet: Wallet, transaction: string): Promise<void> {
   }
 }
 
-async function showCredit(where: HTMLElement, wallet: Wallet): Promise<void> {
-  try {
-    if (!(await offerCredit(where, await accountOf(wallet)))) say(where, "wait", "This account has no credit there.");
-  } catch (e) {
-    say(where, "bad", e instanceof WalletProblem ? e.title : "That did not work.", (e as Error).message);
-  }
-}
-
 /** The wallets of this browser, to choose from. */
 function choose(where: HTMLElement, action: string, chosen: (wallet: Wallet) => void): void {
   const buttons = walletButtons(action, chosen);
-  if (buttons.length === 0) return say(where, "wait", "No wallet in this browser.", "Open this page in the browser that has the paying wallet.");
+  if (buttons.length === 0) return say(where, "wait", "No wallet in this browser.", "Open this page in the browser that has the paying wallet.", walletAppLinks());
   say(where, "wait", "Choose the wallet that paid.", "", make("div", { class: "choices" }, ...buttons));
 }
 
-findWallets();
-one("#look").addEventListener("click", () => choose(one("#credit"), "Look up the credit", (wallet) => void showCredit(one("#credit"), wallet)));
 one("#reclaim").addEventListener("submit", (event) => {
   event.preventDefault();
   const transaction = one<HTMLInputElement>("#transaction").value.trim();

@@ -3,7 +3,7 @@ import type { Hex } from "./protocol/bytes";
 import { say } from "./dom";
 import { WalletProblem, ask, type Wallet } from "./wallets";
 
-const AGAIN_MS = 2_000;
+export const AGAIN_MS = 2_000;
 const LONG_MS = 60_000;
 
 /** Whether the chain undid it. A wallet of several owners answers with a hash of its own, of which no chain knows. */

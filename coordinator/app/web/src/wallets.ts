@@ -1,10 +1,13 @@
 // Wallets of this browser: found by EIP-6963 or as `window.ethereum`, spoken to by EIP-1193.
 import { make } from "./dom";
 import type { WalletCall } from "./deposit";
-import type { Hex } from "./protocol/bytes";
+import { request } from "./http";
+import { type Hex, toHex, utf8 } from "./protocol/bytes";
+import { recall, store } from "./storage";
 
 export interface Provider {
-  request(call: { method: string; params?: unknown[] }): Promise<unknown>;
+  request(call: { method: string; params?: object }): Promise<unknown>;
+  on?(event: "accountsChanged", listener: () => void): void;
 }
 
 export interface Wallet {
@@ -12,19 +15,28 @@ export interface Wallet {
   provider: Provider;
 }
 
+export const TEST_WALLET = "The test wallet";
+
+/** The storage entry with the name of the wallet that was last used, and the event for its change. */
+export const CHOSEN = "assay:wallet";
+
 const found = new Map<string, Wallet>();
 
-/** Wallets announce themselves when asked, and when they come later. */
-export function findWallets(): void {
-  window.addEventListener("eip6963:announceProvider", (event) => {
-    const wallet = (event as CustomEvent<Wallet>).detail;
-    found.set(wallet.info.uuid, wallet);
-  });
-  window.dispatchEvent(new Event("eip6963:requestProvider"));
+// Wallets announce themselves when asked, and when they load later.
+window.addEventListener("eip6963:announceProvider", (event) => {
+  const wallet = (event as CustomEvent<Wallet>).detail;
+  found.set(wallet.info.uuid, wallet);
+  if (wallet.info.name === recall("localStorage", CHOSEN)) window.dispatchEvent(new Event(CHOSEN));
+});
+window.dispatchEvent(new Event("eip6963:requestProvider"));
+
+export function rememberWallet(name: string): void {
+  store("localStorage", CHOSEN, name);
+  window.dispatchEvent(new Event(CHOSEN));
 }
 
 /** Older wallets do not announce themselves, and only set `window.ethereum`. */
-function wallets(): Wallet[] {
+export function wallets(): Wallet[] {
   const injected = (window as { ethereum?: Provider }).ethereum;
   if (found.size > 0 || !injected) return [...found.values()];
   return [{ info: { uuid: "injected", name: "this browser's wallet", icon: "" }, provider: injected }];
@@ -38,6 +50,18 @@ export function walletButtons(action: string, chosen: (wallet: Wallet) => void):
     button.addEventListener("click", () => chosen(wallet));
     return button;
   });
+}
+
+/** A phone's browser has no extensions, so these links open the page in a wallet's own browser. */
+export function walletAppLinks(): HTMLElement | null {
+  if (!matchMedia("(pointer: coarse)").matches) return null;
+  const page = encodeURIComponent(location.href);
+  const links = {
+    MetaMask: `https://link.metamask.io/dapp/${location.href.replace(/^https?:\/\//, "")}`,
+    "Coinbase Wallet": `https://go.cb-w.com/dapp?cb_url=${page}`,
+    "Trust Wallet": `https://link.trustwallet.com/open_url?coin_id=60&url=${page}`,
+  };
+  return make("div", { class: "choices" }, ...Object.entries(links).map(([name, href]) => make("a", { class: "button", href }, `Open in ${name}`)));
 }
 
 /** A refusal with words that say what to do. */
@@ -54,7 +78,6 @@ export class WalletProblem extends Error {
 export const NO_SIGNATURE = `0x${"0".repeat(128)}1b`;
 
 const DECLINED = 4001;
-const UNKNOWN_CHAIN = 4902;
 
 /** EIP-1193's and JSON-RPC's word for a method that the wallet does not have. */
 const UNSUPPORTED = [4200, -32601];
@@ -65,7 +88,7 @@ export const isUnsupported = (problem: unknown): boolean => UNSUPPORTED.includes
 const codeOf = (problem: unknown): number => (problem as { code?: number }).code ?? 0;
 
 /** One call; declining is no error of ours and loses nothing. */
-export async function ask(wallet: Wallet, method: string, params: unknown[], declined: string): Promise<unknown> {
+export async function ask(wallet: Wallet, method: string, params: object, declined: string): Promise<unknown> {
   try {
     return await wallet.provider.request({ method, params });
   } catch (e) {
@@ -77,37 +100,58 @@ export async function ask(wallet: Wallet, method: string, params: unknown[], dec
 }
 
 export async function accountOf(wallet: Wallet): Promise<Hex> {
-  const accounts = (await ask(wallet, "eth_requestAccounts", [], "Allow this page to see one account, then pay again. This moves no funds.")) as Hex[];
-  if (!accounts[0]) throw new WalletProblem("The wallet shows no account.", "Unlock it and choose one, then pay again.");
+  const accounts = (await ask(wallet, "eth_requestAccounts", [], "Allow this page to see one account, then try again. This moves no funds.")) as Hex[];
+  if (!accounts[0]) throw new WalletProblem("The wallet shows no account.", "Unlock it and choose one, then try again.");
+  // A chat with test money must not disconnect the user's own wallet.
+  if (wallet.info.name !== TEST_WALLET || !recall("localStorage", CHOSEN)) rememberWallet(wallet.info.name);
   return accounts[0].toLowerCase() as Hex;
 }
 
-/** Asks the wallet to change to the chain where the money is; the token's signature counts nowhere else. */
+/** Asks the wallet to switch to the network's chain, and to add it if necessary. */
 export async function requireChain(wallet: Wallet, chainId: number): Promise<void> {
   const now = async () => Number(await ask(wallet, "eth_chainId", [], ""));
   const got = await now();
   if (got === chainId) return;
-  const advice = `It is on chain ${got}, and you pay on chain ${chainId}. Switch the wallet to chain ${chainId}, then pay again. Nothing is signed.`;
+  const advice = `It is on chain ${got}, and this network is on chain ${chainId}. Switch the wallet to it, then try again. Nothing is signed.`;
+  const switchChain = () => ask(wallet, "wallet_switchEthereumChain", [{ chainId: `0x${chainId.toString(16)}` }], advice);
   try {
-    await ask(wallet, "wallet_switchEthereumChain", [{ chainId: `0x${chainId.toString(16)}` }], advice);
+    await switchChain();
   } catch (e) {
-    if (codeOf(e) === UNKNOWN_CHAIN) {
-      throw new WalletProblem(
-        "Your wallet does not know this chain.",
-        `Add chain ${chainId} in the wallet's settings, with an RPC address from whoever runs this network, then pay again. Nothing is signed.`,
-      );
-    }
-    throw new WalletProblem("Your wallet is on another chain.", advice);
+    if (isDeclined(e)) throw new WalletProblem("Your wallet is on another chain.", advice);
+    // Wallets report an unknown chain with different codes.
+    await addChain(wallet, chainId);
+    if ((await now()) !== chainId) await switchChain();
   }
   if ((await now()) !== chainId) throw new WalletProblem("Your wallet is on another chain.", advice);
 }
 
-/** The account's signature of EIP-712 data; some wallets end it with 0 or 1 instead of 27 or 28. */
+async function addChain(wallet: Wallet, chainId: number): Promise<void> {
+  const { rpc } = await request<{ rpc: string[] }>("/network.json").catch(() => ({ rpc: [] }));
+  const rpcUrls = rpc.filter((url) => url.startsWith("http"));
+  const chain = { chainId: `0x${chainId.toString(16)}`, chainName: `Chain ${chainId}`, rpcUrls, nativeCurrency: { name: "Ether", symbol: "ETH", decimals: 18 } };
+  const endpoint = rpcUrls[0] ? `the RPC endpoint ${rpcUrls[0]}` : "an RPC endpoint of your choice, because this network publishes none";
+  const problem = new WalletProblem("Your wallet does not know this chain.", `Add chain ${chainId} in the wallet's settings, with ${endpoint}. Then try again.`);
+  if (rpcUrls.length === 0) throw problem;
+  await ask(wallet, "wallet_addEthereumChain", [chain], "The chain was not added.").catch((e: unknown) => {
+    throw isDeclined(e) ? e : problem;
+  });
+}
+
+/** The account's signature of a text (EIP-191). */
+export async function signText(wallet: Wallet, account: Hex, text: string, declined: string): Promise<string> {
+  return normalised((await ask(wallet, "personal_sign", [toHex(utf8(text)), account], declined)) as string);
+}
+
+/** Some wallets end a key's signature with 0 or 1 instead of 27 or 28. */
+function normalised(signature: string): string {
+  const v = signature.length === 132 ? { "00": "1b", "01": "1c" }[signature.slice(-2)] : undefined;
+  return (v ? signature.slice(0, -2) + v : signature).toLowerCase();
+}
+
+/** The account's signature of EIP-712 data. */
 export async function signTyped(wallet: Wallet, account: Hex, typedData: unknown, declined: string): Promise<string> {
   const signature = (await ask(wallet, "eth_signTypedData_v4", [account, JSON.stringify(typedData)], declined)) as string;
-  const end = signature.slice(-2);
-  const fixed = end === "00" ? "1b" : end === "01" ? "1c" : end;
-  return signature.length === 132 ? (signature.slice(0, -2) + fixed).toLowerCase() : NO_SIGNATURE;
+  return signature.length === 132 ? normalised(signature) : NO_SIGNATURE;
 }
 
 /** Has the account make a call of its own; the hash is no proof that it was made, and may come hours before it is. */

@@ -97,29 +97,32 @@ async function firstVisit(browser) {
   return { clicks: clicks(), order, kept };
 }
 
-/** What came back of orders is credit in the vault; the page of one that is over brings it to the wallet, and so does /reclaim. */
+/** What came back of orders is credit in the vault; the page of one that is over brings it to the wallet, with gas only if the coordinator refuses. */
 async function takeCredit(browser, order, storageState) {
   const { context, page, wallet } = await stranger(browser, { storageState });
   const account = async () => (await fetch(`${url}/v1/accounts/${wallet.account}`)).json();
   const { token, vault } = await (await fetch(`${url}/v1/network`)).json();
   const before = await account();
-  for (const path of [`/jobs/${order}`, "/reclaim"]) {
+  for (const isRelayed of [true, false]) {
     await putCredit({ key, rpc, token: token.address, vault, money: 250_000n });
     assert.equal((await account()).credit, "250000");
-    await page.goto(url + path);
-    if (path === "/reclaim") {
-      await page.click("#look");
-      await page.click("#credit .wallet");
-    }
+    await page.goto(`${url}/jobs/${order}`);
     await said(page, "You have credit in the network's vault. Withdraw the $0.25 to your wallet");
-    await look(page, `credit-${path.split("/")[1]}`);
-    const { execute } = wallet;
-    wallet.execute = ({ to }) => execute({ to, data: encodeFunctionData({ abi: VAULT, functionName: "withdraw", args: [wallet.account, 250_001n] }), gas: 200_000n });
-    await page.click("#credit .wallet");
-    await said(page, "The chain undid your transaction.");
-    wallet.execute = execute;
-    await page.click("#credit .wallet");
+    await look(page, "credit-jobs");
+    if (isRelayed) {
+      await page.click("#credit .wallet");
+    } else {
+      await page.route("**/v1/withdrawals", (route) => route.fulfill({ status: 409, json: { error: { code: "NO_MODULE" } } }));
+      const { execute } = wallet;
+      wallet.execute = ({ to }) => execute({ to, data: encodeFunctionData({ abi: VAULT, functionName: "withdraw", args: [wallet.account, 250_001n] }), gas: 200_000n });
+      await page.click("#credit .wallet");
+      await page.click("text=Withdraw with your own ETH");
+      await said(page, "The chain undid your transaction.");
+      wallet.execute = execute;
+      await page.click("text=Withdraw with your own ETH");
+    }
     await said(page, "The funds are in your wallet.");
+    assert.equal(wallet.asked.includes("eth_sendTransaction"), !isRelayed);
     assert.deepEqual(await account(), before);
   }
   await context.close();
@@ -420,7 +423,7 @@ async function byKeyboard(browser) {
 /** Every page on a small dark screen; `look` judges them. */
 async function smallPages(browser, order, storageState) {
   const { context, page } = await stranger(browser, { ...SMALL, storageState });
-  const paths = { buy: "/", market: "/market", job: `/jobs/${order}`, "job-unknown": `/jobs/0x${"7".repeat(64)}`, verify: "/verify", reclaim: "/reclaim", network: "/network", nodes: "/nodes", explorer: "/explorer", audits: "/explorer/audits", committee: "/explorer/committee", "empty-account": `/explorer/accounts/0x${"7".repeat(40)}`, "not-found": "/explorer/search?q=nothing", faucet: "/faucet", problem: "/jobs/nonsense" };
+  const paths = { buy: "/", market: "/market", job: `/jobs/${order}`, "job-unknown": `/jobs/0x${"7".repeat(64)}`, verify: "/verify", reclaim: "/reclaim", account: "/account", network: "/network", nodes: "/nodes", explorer: "/explorer", audits: "/explorer/audits", committee: "/explorer/committee", "empty-account": `/explorer/accounts/0x${"7".repeat(40)}`, "not-found": "/explorer/search?q=nothing", faucet: "/faucet", problem: "/jobs/nonsense" };
   for (const [name, path] of Object.entries(paths)) {
     await page.goto(url + path, { waitUntil: "load" });
     if (name === "buy") await page.waitForSelector("#pay");

@@ -86,17 +86,39 @@ async function runsNoScriptAndLoadsNoImage() {
   assert.ok(!loaded.includes(TRACKER));
 }
 
+async function twoTabsKeepBothAnswers() {
+  Object.assign(device, { reasoning: "", content: "Yes.", overcharges: false, forgets: false });
+  const other = await context.newPage();
+  await other.goto(`${url}/chat`);
+  await ask("From the first tab.");
+  await other.getByText("From the first tab.").waitFor();
+  await other.fill("#question", "From the second tab.");
+  await other.click("#send");
+  await page.getByText("From the second tab.").waitFor();
+  await page.reload();
+  assert.deepEqual((await page.locator(".question").allTextContents()).slice(-2), ["From the first tab.", "From the second tab."]);
+  await other.click("#clear");
+  await page.locator("#turns > li").first().waitFor({ state: "detached" });
+}
+
 try {
+  const late = await context.newPage();
+  await late.goto(`${url}/chat`);
+  await late.click("#start button");
   await page.goto(`${url}/chat`);
   await page.click("#start button");
   assert.equal(await page.locator("main").getByText("test money").count(), 0, "this network has no faucet");
   await page.click(".wallet");
+  await late.getByText("The session is open.").waitFor();
+  assert.equal(await late.locator(".wallet").count(), 0, "a second tab cannot pay for another session");
+  await late.close();
   await page.click("#instructions summary");
   await page.fill("#system", "Be brief.");
   await rendersAndCopiesMarkdown();
   await continuesAndRetriesAtTheCachedPrice();
   await checksTheDiscount();
   await runsNoScriptAndLoadsNoImage();
+  await twoTabsKeepBothAnswers();
 } finally {
   await browser.close();
 }

@@ -7,13 +7,14 @@ import { privateKeyToAccount } from "viem/accounts";
  *
  * `state` can be changed while the story goes on: `declines` (everything, or the one type of data that it names), `signs` (whether it can at all), `chainId`,
  * `switches` (whether it changes the chain when asked), `account` and `execute` (another one's: see safe.mjs). `asked` lists
- * what pages called, `sent` is the hash of the newest transaction.
+ * what pages called, `sent` is the hash of the newest transaction. With `knowsChain` false, the chain must be added first.
+ * `added` has the chain and the token that pages added.
  */
 export async function putWallet(context, { key, chainId, rpc }) {
   const account = privateKeyToAccount(key);
   const client = createWalletClient({ account, transport: http(rpc) });
   const execute = (call) => client.sendTransaction({ chain: null, ...call });
-  const state = { account: account.address, execute, chainId, declines: false, signs: true, switches: true, asked: [], sent: null };
+  const state = { account: account.address, execute, chainId, declines: false, signs: true, switches: true, knowsChain: true, added: {}, asked: [], sent: null };
   const refuse = (code, message) => ({ error: { code, message } });
   const answers = {
     eth_requestAccounts: () => [state.account],
@@ -29,9 +30,22 @@ export async function putWallet(context, { key, chainId, rpc }) {
     },
     wallet_switchEthereumChain: ([wanted]) => {
       if (!state.switches) return refuse(4001, "User rejected the request.");
+      // MetaMask's phone app reports an unknown chain as an internal error.
+      if (!state.knowsChain) return refuse(-32603, "Unrecognized chain ID.");
       state.chainId = Number(wanted.chainId);
       return null;
     },
+    wallet_addEthereumChain: ([chain]) => {
+      state.added.chain = chain;
+      state.knowsChain = true;
+      return null;
+    },
+    wallet_watchAsset: ({ options }) => {
+      state.added.token = options;
+      return true;
+    },
+    eth_call: (params) => client.request({ method: "eth_call", params }),
+    personal_sign: ([raw]) => account.signMessage({ message: { raw } }),
     eth_signTypedData_v4: async ([address, text]) => {
       if (!state.signs) return refuse(4200, "no signatures here");
       if ([true, JSON.parse(text).primaryType].includes(state.declines)) return refuse(4001, "User rejected the request.");

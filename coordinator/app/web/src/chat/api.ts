@@ -1,4 +1,5 @@
 // The coordinator's inference routes.
+import { accepted, ApiError, post, request } from "../http";
 import type { Hex } from "../protocol/bytes";
 
 export interface Offer {
@@ -41,34 +42,12 @@ export interface Result {
   output: string;
 }
 
-/** The coordinator's refusal. */
-export class ApiError extends Error {
-  readonly code: string | undefined;
-
-  constructor(
-    readonly status: number,
-    body: { error?: { message?: string; code?: string } },
-  ) {
-    super(body.error?.message ?? `The server answered with HTTP ${status}.`);
-    this.code = body.error?.code;
-  }
-}
-
-async function send(path: string, body?: object, signal?: AbortSignal): Promise<Response> {
-  const post = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body), signal };
-  const response = await fetch(`/v1/inference/${path}`, body ? post : {});
-  if (!response.ok) throw new ApiError(response.status, await response.json().catch(() => ({})));
-  return response;
-}
-
 /** GET, or POST if there is a body. */
-export async function call<T>(path: string, body?: object): Promise<T> {
-  return (await (await send(path, body)).json()) as T;
-}
+export const call = <T>(path: string, body?: object): Promise<T> => request<T>(`/v1/inference/${path}`, body);
 
 /** Sends a request and passes on its text. Aborting the signal stops the generation. */
 export async function stream(body: object, signal: AbortSignal, onText: (text: string) => void): Promise<Result> {
-  const reader = (await send("requests", body, signal)).body?.pipeThrough(new TextDecoderStream()).getReader();
+  const reader = (await accepted(await post("/v1/inference/requests", body, {}, signal))).body?.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "";
   for (let read = await reader?.read(); read && !read.done; read = await reader?.read()) {
     const events = (rest + read.value).split("\n\n");

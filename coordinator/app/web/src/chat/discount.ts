@@ -1,7 +1,8 @@
 // What a request signs to get the cached price; see docs/design/protocol/conversations.md.
+import { randomHex } from "../protocol/bytes";
 import { INFERENCE_RESPONSE } from "../protocol/inference";
 import { parseOutput } from "./answer";
-import { randomHex, type Session } from "./session";
+import type { Session } from "./session";
 import type { Turn } from "./turn";
 
 const RUN_TURNS_MAX = 32;

@@ -1,15 +1,16 @@
 // The Chat page.
 import { make, one, say } from "../dom";
+import { ApiError } from "../http";
 import { baseUnits } from "../money";
-import { INFERENCE_OFFER } from "../protocol/inference";
-import { findWallets, type Wallet, WalletProblem, walletButtons } from "../wallets";
-import { ApiError, call, type Listing, type Offer, type Receipt, type SessionState, stream } from "./api";
+import { fundedTestWallet } from "../test-wallet";
+import { type Wallet, walletAppLinks, walletButtons, WalletProblem } from "../wallets";
+import { call, type Listing, type Offer, type Receipt, type SessionState, stream } from "./api";
 import { type Discount, nextDiscount } from "./discount";
+import { offerPrices, priceWords, showModels } from "./models";
 import { chatOffers, endSession, type Session, signSession, termsOf } from "./session";
-import { acceptReceipt, followOtherTabs, save, saveSystemPrompt, state } from "./state";
-import { fundedTestWallet } from "./test-wallet";
+import { acceptReceipt, deleteTurns, followOtherTabs, save, saveSystemPrompt, saveTurn, state } from "./state";
 import { type Prompt, signedText, signTurn, type Turn } from "./turn";
-import { dollars, elementOf, priceWords, showTurn, showTurnSoon } from "./view";
+import { dollars, elementOf, showTurn, showTurnSoon } from "./view";
 
 const POLL_MS = 2000;
 const RECEIPT_WAIT_MS = 5 * 60_000;
@@ -30,7 +31,6 @@ const hasTestMoney = document.querySelector("#test-money") !== null;
 let offers = new Map<string, Offer>();
 let answering: AbortController | null = null;
 
-const offerPrices = (offer: Offer): string => priceWords(INFERENCE_OFFER.parse(offer.offer), offer.cachedPrice);
 const chosenBudget = (): bigint => baseUnits(one<HTMLInputElement>("#budget").value);
 
 function show(): void {
@@ -52,6 +52,12 @@ function show(): void {
   one("#audit-price").textContent = `(${1 + session.auditFactor} times the price)`;
 }
 
+function showAll(): void {
+  one("#turns").replaceChildren();
+  state.turns.forEach(showTurn);
+  show();
+}
+
 /** Runs a step that the user started, and shows its error. */
 function act(failure: string, step: () => Promise<void>): void {
   step()
@@ -61,9 +67,8 @@ function act(failure: string, step: () => Promise<void>): void {
 
 async function loadOffers(): Promise<Listing> {
   const listing = await call<Listing>("offers");
-  const chosen = models.value;
   offers = await chatOffers(listing);
-  models.replaceChildren(...[...offers.values()].map(({ name, precision }) => new Option(`${name} (${precision})`, name, false, name === chosen)));
+  showModels(models, offers);
   if (offers.size === 0 && !state.session) await explainNoOffer();
   return listing;
 }
@@ -100,17 +105,25 @@ function chooseWallet(): void {
   testMoney?.addEventListener("click", startWithTestMoney);
   if (buttons.length > 0) say(status, "wait", "Choose a wallet.", "", ...buttons, testMoney);
   else if (hasTestMoney) startWithTestMoney();
-  else say(status, "wait", "This browser has no wallet.", "Install one that you trust and reload this page, or use ./assay proxy.");
+  else say(status, "wait", "This browser has no wallet.", "Install one that you trust and reload this page, or use ./assay proxy.", walletAppLinks());
+}
+
+/** Another tab or click may have opened one while the wallet was asked. A second would replace its key. */
+function requireNoSession(): void {
+  if (state.session) throw new Error("Another session is already open. Nothing was paid.");
 }
 
 async function start(wallet: Wallet): Promise<void> {
-  const [name, shownPrices] = [models.value, one("#prices").textContent];
+  const [model, shownPrices] = [models.value, one("#prices").textContent];
   const listing = await loadOffers();
-  const offer = offers.get(name);
+  const offer = offers.get(model);
   const budget = chosenBudget();
   if (!offer || offerPrices(offer) !== shownPrices) throw new Error("The offer has changed. Check it and start again.");
   if (budget < BigInt(listing.depositMin)) throw new Error(`The smallest budget is ${dollars(listing.depositMin)}.`);
-  state.session = await signSession(wallet, listing, offer, budget);
+  requireNoSession();
+  const signed = await signSession(wallet, listing, offer, budget);
+  requireNoSession();
+  state.session = signed;
   if (!save()) {
     state.session = null;
     throw new Error("This browser does not let the page store the session's key. Nothing was paid.");
@@ -167,7 +180,7 @@ async function updateReceipt(turn: Turn): Promise<void> {
   const receipt = await call<Receipt>(`receipts/${turn.id}`);
   if (receipt.audit.state === turn.receipt?.audit.state || !state.turns.includes(turn)) return;
   await acceptReceipt(turn, receipt);
-  save();
+  saveTurn(turn);
   showTurn(turn);
   show();
 }
@@ -199,8 +212,8 @@ async function receiveAnswer(session: Session, turn: Turn, body: object, signal:
 /** Returns the turn, and the code of the refusal if there was one. */
 async function attempt(session: Session, prompt: Prompt, discount: Discount | undefined, signal: AbortSignal): Promise<[Turn, string]> {
   const [turn, body] = await signTurn(session, prompt, discount);
-  state.turns = [...prompt.earlier, turn];
-  save();
+  state.turns = [...state.turns, turn];
+  saveTurn(turn);
   if (question.value === turn.question) question.value = "";
   let code = "";
   await receiveAnswer(session, turn, body, signal).catch((e: Error) => {
@@ -208,7 +221,7 @@ async function attempt(session: Session, prompt: Prompt, discount: Discount | un
     Object.assign(turn, { state: "failed", problem: ADVICE[code] ?? e.message, answer: "" });
     question.value ||= turn.question;
   });
-  save();
+  saveTurn(turn);
   showTurn(turn);
   return [turn, code];
 }
@@ -221,6 +234,7 @@ async function ask(session: Session, text: string): Promise<void> {
     const prompt = { system: state.system, earlier: state.turns, question: text, audit: one<HTMLInputElement>("#audit").checked };
     const [turn, code] = await attempt(session, prompt, nextDiscount(session, state.turns), signal);
     if (code === "NOT_CACHED") {
+      deleteTurns((each) => each.id === turn.id);
       elementOf(turn)?.remove();
       await attempt(session, prompt, nextDiscount(session, []), signal);
     }
@@ -233,6 +247,7 @@ async function retry(session: Session): Promise<void> {
   const last = state.turns.at(-1);
   if (!last) return;
   last.replaced = true;
+  saveTurn(last);
   showTurn(last);
   await ask(session, last.question);
 }
@@ -252,10 +267,8 @@ on("#system", "input", () => saveSystemPrompt(system.value));
 on("#stop", "click", () => answering?.abort());
 on("#close", "click", (session) => session && act("The session was not closed.", async () => applySessionState(session, await endSession(session))));
 on("#clear", "click", () => {
-  state.turns = [];
-  one("#turns").replaceChildren();
-  save();
-  show();
+  deleteTurns(() => true);
+  showAll();
 });
 question.addEventListener("keydown", (event) => {
   if (event.key !== "Enter" || event.shiftKey || event.isComposing) return;
@@ -265,9 +278,11 @@ question.addEventListener("keydown", (event) => {
 
 system.value = state.system;
 one<HTMLDetailsElement>("#instructions").open = state.system !== "";
-findWallets();
-followOtherTabs(show);
-state.turns.forEach(showTurn);
-show();
+followOtherTabs((before) => {
+  if (state.session?.state === "open" && before?.state !== "open") say(status, "good", "The session is open.");
+  else if (!state.session && before) status.replaceChildren();
+  showAll();
+});
+showAll();
 showOffers();
 void poll();

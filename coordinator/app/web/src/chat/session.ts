@@ -2,7 +2,7 @@
 import { generatePrivateKey, privateKeyToAddress, sign } from "viem/accounts";
 import { money } from "../money";
 import { readNetwork } from "../network";
-import { type Hex, toHex } from "../protocol/bytes";
+import { type Hex, randomHex } from "../protocol/bytes";
 import { INFERENCE_OFFER, INFERENCE_SESSION, SESSION_CLOSE } from "../protocol/inference";
 import { assayDomain, type Domain, PAYMENT, signerOf } from "../protocol/structs";
 import { accountOf, look, requireChain, signTyped, type Wallet, WalletProblem } from "../wallets";
@@ -41,20 +41,20 @@ export const termsOf = (session: Session): ReturnType<typeof INFERENCE_SESSION.p
 
 export const signDigest = (session: Session, hash: Hex): Promise<Hex> => sign({ hash, privateKey: session.key, to: "hex" });
 
-export const randomHex = (bytes: number): Hex => toHex(crypto.getRandomValues(new Uint8Array(bytes)));
 
 const domainOf = (listing: Listing): Domain => assayDomain(readNetwork().chainId, listing.market);
 
 const ruleFlags = ({ rules, tier }: Offer): number => (Math.min(rules, RULES_VERSION_MAX) << 4) | (tier === "full" ? FULL_TIER << 2 : 0);
 
-/** The cheapest chat offer of each model, among those that their device signed. */
+/** The cheapest chat offer of each model, by its id, among those that their device signed. */
 export async function chatOffers(listing: Listing): Promise<Map<string, Offer>> {
   const offers = new Map<string, Offer>();
   for (const offer of listing.offers) {
-    if (!CHAT_KINDS.includes(offer.kind) || offers.has(offer.name)) continue;
+    if (!CHAT_KINDS.includes(offer.kind)) continue;
     const terms = INFERENCE_OFFER.parse(offer.offer);
+    if (offers.has(terms.model)) continue;
     const signer = await signerOf(INFERENCE_OFFER.digest(terms, domainOf(listing)), offer.signature);
-    if (signer === terms.device) offers.set(offer.name, offer);
+    if (signer === terms.device) offers.set(terms.model, offer);
   }
   return offers;
 }
@@ -64,7 +64,7 @@ async function payingAccount(wallet: Wallet, budget: bigint): Promise<Hex> {
   await requireChain(wallet, Number(readNetwork().chainId));
   const { balance, paysBySignature } = await look(account);
   if (!paysBySignature) throw new WalletProblem("This account cannot pay by signature.", "Choose an ordinary account in the wallet.");
-  if (balance < budget) throw new WalletProblem("This account has insufficient funds.", `It holds ${money(balance)}. Lower the budget.`);
+  if (balance < budget) throw new WalletProblem("This account has insufficient funds.", `It holds ${money(balance)}. Lower the budget, or get dollars on the Account page.`);
   return account;
 }
 

@@ -1,4 +1,4 @@
-// The session and the conversation, which this browser keeps across reloads.
+// The session and the conversation, which this browser keeps across reloads and shares between its tabs.
 import { recall, store } from "../storage";
 import type { Receipt } from "./api";
 import type { Session } from "./session";
@@ -10,11 +10,13 @@ const ENDED = "assay:chat:ended";
 const TURNS = "assay:chat:turns";
 const SYSTEM = "assay:chat:system";
 
+const storedTurns = (): Turn[] => JSON.parse(recall("localStorage", TURNS) ?? "[]");
+
 /** `ended` holds the sessions whose refund has not arrived yet. */
 export const state: { session: Session | null; ended: Session[]; turns: Turn[]; system: string } = {
   session: JSON.parse(recall("localStorage", SESSION) ?? "null"),
   ended: JSON.parse(recall("localStorage", ENDED) ?? "[]"),
-  turns: JSON.parse(recall("localStorage", TURNS) ?? "[]"),
+  turns: storedTurns(),
   system: recall("localStorage", SYSTEM) ?? "",
 };
 
@@ -24,8 +26,36 @@ for (const turn of state.turns) if (turn.state === "streaming") turn.state = "in
 export function save(): boolean {
   const stored = store("localStorage", SESSION, JSON.stringify(state.session));
   store("localStorage", ENDED, JSON.stringify(state.ended));
-  store("localStorage", TURNS, JSON.stringify(state.turns));
   return stored;
+}
+
+/** Changes only this turn in the storage, where other tabs keep theirs. */
+export function saveTurn(turn: Turn): void {
+  const turns = storedTurns();
+  const index = turns.findIndex((each) => each.id === turn.id);
+  // Another tab may have taken this turn for an interrupted one, and fetched its receipt.
+  if (turns[index]?.state === "verified" && turn.state !== "verified") return;
+  turns[index < 0 ? turns.length : index] = turn;
+  store("localStorage", TURNS, JSON.stringify(turns));
+}
+
+export function deleteTurns(isDeleted: (turn: Turn) => boolean): void {
+  state.turns = state.turns.filter((turn) => !isDeleted(turn));
+  store("localStorage", TURNS, JSON.stringify(storedTurns().filter((turn) => !isDeleted(turn))));
+}
+
+/** Takes over what another tab changed, and keeps what is only here. Its answers appear once they are complete. */
+function adoptTurns({ oldValue, newValue }: StorageEvent): void {
+  const texts = (stored: string | null): Map<string, string> => new Map((JSON.parse(stored ?? "[]") as Turn[]).map((turn) => [turn.id, JSON.stringify(turn)]));
+  const [before, after] = [texts(oldValue), texts(newValue)];
+  const turns = new Map(state.turns.map((turn) => [turn.id as string, turn]));
+  for (const id of new Set([...before.keys(), ...after.keys()])) {
+    if (before.get(id) === after.get(id) || turns.get(id)?.state === "streaming") continue;
+    const turn: Turn | null = JSON.parse(after.get(id) ?? "null");
+    if (turn === null) turns.delete(id);
+    else if (turn.state !== "streaming") turns.set(id, turn);
+  }
+  state.turns = [...turns.values()].sort((a, b) => a.askedAtMs - b.askedAtMs);
 }
 
 export function saveSystemPrompt(text: string): void {
@@ -40,13 +70,17 @@ export async function acceptReceipt(turn: Turn, receipt: Receipt): Promise<void>
   const { session } = state;
   if (!turn.receipt && session?.id === turn.sessionId) session.spent = String(BigInt(session.spent) + costOf(receipt));
   turn.receipt = receipt;
+  save();
 }
 
-/** Calls back when another tab has opened, changed or closed the session. */
-export function followOtherTabs(changed: () => void): void {
+/** Calls back when another tab has changed the session or the conversation. */
+export function followOtherTabs(changed: (before: Session | null) => void): void {
   window.addEventListener("storage", (event) => {
-    if (event.key !== SESSION) return;
-    state.session = JSON.parse(event.newValue ?? "null");
-    changed();
+    const before = state.session;
+    if (event.key === SESSION) state.session = JSON.parse(event.newValue ?? "null");
+    else if (event.key === ENDED) state.ended = JSON.parse(event.newValue ?? "[]");
+    else if (event.key === TURNS) adoptTurns(event);
+    else return;
+    changed(before);
   });
 }

@@ -1,11 +1,11 @@
 // One question and its answer: the signed request, and the checks of what the device signed.
-import { fromBase64, type Hex, hash, toBytes, toHex, utf8 } from "../protocol/bytes";
+import { fromBase64, type Hex, hash, randomHex, toBytes, toHex, utf8 } from "../protocol/bytes";
 import { AUDIT_FLAG, amountOf, FULL_TIER_FLAGS, INFERENCE_REQUEST, INFERENCE_RESPONSE, INFERENCE_SESSION, INFERENCE_TURN } from "../protocol/inference";
 import { type Domain, signerOf } from "../protocol/structs";
 import { agreesWithStream, answerOf, parseOutput, partsOf } from "./answer";
 import type { Receipt, Result } from "./api";
 import type { Discount } from "./discount";
-import { randomHex, type Session, signDigest, termsOf } from "./session";
+import { type Session, signDigest, termsOf } from "./session";
 
 /** A checkpoint's answer could otherwise fill its context, and reserve more than a usual budget. */
 const CHECKPOINT_TOKENS_MAX = 4096;

@@ -1,13 +1,12 @@
 // Shows the conversation. Text from the model is set as text, or goes through markdown.ts.
-import { make, one } from "../dom";
+import { copyButton, make, one } from "../dom";
 import { money } from "../money";
-import { INFERENCE_RESPONSE, type Prices } from "../protocol/inference";
+import { INFERENCE_RESPONSE } from "../protocol/inference";
 import { parseOutput, partsOf } from "./answer";
 import type { AuditState, Receipt } from "./api";
 import { renderMarkdown } from "./markdown";
 import { cachedTokens, costOf, type Turn } from "./turn";
 
-const COPIED_MS = 2000;
 const RENDER_MS = 50;
 
 const AUDIT_WORDS: Record<AuditState, [kind: string, words: string]> = {
@@ -20,11 +19,6 @@ const AUDIT_WORDS: Record<AuditState, [kind: string, words: string]> = {
 };
 
 export const dollars = (units: bigint | string): string => money(BigInt(units));
-
-export function priceWords({ inputPrice, outputPrice }: Prices, cachedPrice?: string): string {
-  const cached = cachedPrice ? ` (${dollars(cachedPrice)} if cached)` : "";
-  return `${dollars(inputPrice)} per million input tokens${cached}, ${dollars(outputPrice)} per million output tokens.`;
-}
 
 const tag = (kind: string, words: string): HTMLElement => make("span", { class: `tag ${kind}` }, words);
 
@@ -50,20 +44,6 @@ function facts(turn: Turn): HTMLElement[] {
   const { state, unrefunded } = turn.receipt.audit;
   const audit = unrefunded ? tag("bad", "Audited: it failed, but was not refunded") : tag(...(AUDIT_WORDS[state] ?? AUDIT_WORDS.pending));
   return [...notes, audit, cost, receiptLink(turn, turn.receipt)];
-}
-
-function copyButton(label: string, text: string): HTMLElement {
-  const button = make("button", { class: "button", type: "button" }, label);
-  button.addEventListener("click", async () => {
-    try {
-      await navigator.clipboard.writeText(text);
-      button.textContent = "Copied";
-    } catch {
-      button.textContent = "The browser refused to copy";
-    }
-    setTimeout(() => button.replaceChildren(label), COPIED_MS);
-  });
-  return button;
 }
 
 export const elementOf = (turn: Turn): HTMLElement | null => document.getElementById(`turn-${turn.id}`);

@@ -28,6 +28,8 @@ export function toHex(bytes: Uint8Array): Hex {
   return out as Hex;
 }
 
+export const randomHex = (bytes: number): Hex => toHex(crypto.getRandomValues(new Uint8Array(bytes)));
+
 export function toBytes(text: Hex): Uint8Array {
   const out = new Uint8Array((text.length - 2) / 2);
   for (let i = 0; i < out.length; i++) out[i] = parseInt(text.slice(2 + 2 * i, 4 + 2 * i), 16);

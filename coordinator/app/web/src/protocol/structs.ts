@@ -127,6 +127,11 @@ export const ORDER = new Struct(
 export const PAYMENT = new Struct(
   "ReceiveWithAuthorization(address from,address to,uint256 value,uint256 validAfter,uint256 validBefore,bytes32 nonce)",
 );
+export const TRANSFER = new Struct(
+  "TransferWithAuthorization(address from,address to,uint256 value,uint256 validAfter,uint256 validBefore,bytes32 nonce)",
+);
+export const WITHDRAWAL = new Struct("Withdrawal(address account,address recipient,uint256 amount,bytes32 nonce,uint40 deadline)");
+export const REDEMPTION = new Struct("Redemption(address recipient)");
 export const PERMIT = new Struct("Permit(address owner,address spender,uint256 value,uint256 nonce,uint256 deadline)");
 export const QUOTE = new Struct(
   "Quote(bytes32 specHash,bytes32 offerHash,address device,uint8 grade,uint96 price,uint64 salt,uint40 validUntil)",

@@ -102,11 +102,13 @@ class ChainConfiguration {
     return new ContractsChain(rpc, contracts, reasons, key.address(), wallets, sender::gas);
   }
 
-  /** Only the development chain has a faucet. */
   @Bean
   @Nullable Faucet faucet(
       AssayContracts contracts, TransactionSender sender, LongSupplier clockMs) {
-    return Faucet.on(at.chainId(), contracts.money()::faucet, sender::submit, clockMs).orElse(null);
+    int perHour = Faucet.perHour(at, config.faucetPerHour());
+    return perHour > 0
+        ? new Faucet(at.chainId(), perHour, contracts.money()::faucet, sender::submit, clockMs)
+        : null;
   }
 
   @Bean

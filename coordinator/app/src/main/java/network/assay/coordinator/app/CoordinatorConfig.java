@@ -50,6 +50,7 @@ public record CoordinatorConfig(
     @DefaultValue("20000000") long complaintBondsMax,
     @DefaultValue List<String> walletFactories,
     @DefaultValue("200") long withdrawalsPerDay,
+    Optional<Integer> faucetPerHour,
     Optional<Long> receiptRetentionS,
     @DefaultValue HttpLimits limits,
     Optional<ServicesConfig> services,
@@ -77,6 +78,7 @@ public record CoordinatorConfig(
     requireAtLeast("sessionDepositMin", sessionDepositMin, 0);
     requireAtLeast("complaintBondsMax", complaintBondsMax, 0);
     requireAtLeast("withdrawalsPerDay", withdrawalsPerDay, 0);
+    faucetPerHour.ifPresent(count -> requireAtLeast("faucetPerHour", count, 0));
   }
 
   /** Loads the file and applies the variables. Throws {@code ConfigProblem} for a bad setting. */

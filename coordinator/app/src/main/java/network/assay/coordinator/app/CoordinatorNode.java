@@ -122,7 +122,7 @@ public final class CoordinatorNode implements AutoCloseable {
     boolean metrics = config.managementListen().isPresent();
     return Map.of(
         HttpConfiguration.FAUCET,
-        at.chainId() == Faucet.CHAIN_ID && !Invitations.exist(at),
+        Faucet.perHour(at, config.faucetPerHour()) > 0,
         HttpConfiguration.INVITATIONS,
         Invitations.exist(at),
         HttpConfiguration.X402,

@@ -1,5 +1,6 @@
 package network.assay.coordinator.app;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -47,6 +48,7 @@ import network.assay.coordinator.app.orders.TopUpService;
 import network.assay.coordinator.app.pay.PaidRequests;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.uploads.Payers;
+import network.assay.coordinator.app.web.AccountPage;
 import network.assay.coordinator.app.web.BuyPage;
 import network.assay.coordinator.app.web.ChatPage;
 import network.assay.coordinator.app.web.FaucetPage;
@@ -67,10 +69,14 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.thymeleaf.autoconfigure.ThymeleafAutoConfiguration;
 import org.springframework.boot.tomcat.TomcatConnectorCustomizer;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.Ordered;
 import org.springframework.util.function.SingletonSupplier;
+import org.springframework.web.cors.CorsConfiguration;
+import org.springframework.web.filter.CorsFilter;
 
 /** The HTTP API and the web pages. Spring injects the constructors of the imported classes. */
 @Configuration(proxyBeanMethods = false)
@@ -94,6 +100,7 @@ import org.springframework.util.function.SingletonSupplier;
   ProblemHandler.class,
   QuoteController.class,
   StreamController.class,
+  AccountPage.class,
   ChatPage.class,
   ExplorerConfiguration.class,
   FiguresPages.class,
@@ -147,6 +154,24 @@ public class HttpConfiguration {
   @Bean
   TomcatConnectorCustomizer encodedSlashes() {
     return connector -> connector.setEncodedSolidusHandling("passthrough");
+  }
+
+  /**
+   * Any page may call the API: it has no cookies, so a page can do only what any program can. This
+   * filter comes first, so that a page can also read why a limit refused it.
+   */
+  @Bean
+  FilterRegistrationBean<CorsFilter> crossOrigin() {
+    CorsConfiguration any = new CorsConfiguration();
+    any.addAllowedOrigin(CorsConfiguration.ALL);
+    any.addAllowedMethod(CorsConfiguration.ALL);
+    any.addAllowedHeader(CorsConfiguration.ALL);
+    any.addExposedHeader(CorsConfiguration.ALL);
+    any.setMaxAge(Duration.ofDays(1));
+    var filter = new FilterRegistrationBean<>(new CorsFilter(_ -> any));
+    filter.addUrlPatterns("/v1/*", "/x402/*", "/network.json");
+    filter.setOrder(Ordered.HIGHEST_PRECEDENCE);
+    return filter;
   }
 
   @Bean

@@ -135,6 +135,7 @@ final class InitCommand implements Runnable {
         "network",
         NetworkAddress.parse(network).isUrl() ? followed : written(home, Path.of(followed)));
     config.put("receiptRetentionS", Duration.ofDays(30).toSeconds());
+    config.put("faucetPerHour", 100);
     // One wallet has room for several volumes of the default size, beside its inputs.
     config.put(
         "objects", new TreeMap<>(Map.of("bytesMax", 1L << 40, "consumerBytesMax", 256L << 30)));

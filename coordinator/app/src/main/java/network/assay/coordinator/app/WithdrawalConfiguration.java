@@ -4,6 +4,7 @@ import java.time.Duration;
 import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.TransactionSender;
+import network.assay.coordinator.app.account.AccountController;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.chain.JournalledSender;
 import network.assay.coordinator.app.scheduling.PeriodicTask;
@@ -15,9 +16,11 @@ import network.assay.coordinator.app.withdrawals.WithdrawalModule;
 import network.assay.coordinator.app.withdrawals.WithdrawalSender;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
-/** Withdrawals without gas. */
+/** Accounts' balances, and withdrawals without gas. */
 @Configuration(proxyBeanMethods = false)
+@Import(AccountController.class)
 class WithdrawalConfiguration {
   private final Database database;
   private final Chain chain;

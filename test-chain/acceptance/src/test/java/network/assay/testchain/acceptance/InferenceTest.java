@@ -303,6 +303,7 @@ class InferenceTest extends ConsumerStories {
               .map(topic ->
                   client.complete(chat(FOUR_BIT, "Tell me about " + topic + ".").audited()))
               .toList();
+      story.theAccountPageListsTheOpenSessions();
 
       for (Completion answer : answers) {
         assertThat(audited(client, answer).audit().state()).isEqualTo(AuditState.FAILED);

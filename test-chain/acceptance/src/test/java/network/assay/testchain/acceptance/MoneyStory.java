@@ -89,6 +89,25 @@ final class MoneyStory {
                 .asString());
   }
 
+  /** The network's RPC plan is too narrow for a search of its logs. */
+  void theAccountPageListsTheOpenSessions() {
+    Steps.polling("the account page's sessions")
+        .untilAsserted(() -> {
+          JsonNode shown =
+              JsonMapper.shared()
+                  .readTree(views.page("/v1/accounts/" + key.address() + "/balance"));
+          assertThat(
+                  shown
+                      .path("holdings")
+                      .valueStream()
+                      .filter(each -> each.path("kind").asString().equals("SESSION"))
+                      .map(each -> each.path("id")))
+              .isNotEmpty()
+              .containsExactlyInAnyOrderElementsOf(
+                  views.openSessions(key.address()).stream().map(each -> each.path("id")).toList());
+        });
+  }
+
   /** Call it once every session of the wallet has been asked to close. */
   void everyViewShowsTheChainsAmounts(Bytes32 failedRequest) throws Exception {
     List<Bytes32> sessions =
@@ -151,6 +170,14 @@ final class MoneyStory {
         .containsEntry("Refunded after audits", dollars(refunded))
         .containsEntry("In escrow", "$0.00")
         .containsEntry("Spent on jobs", dollars(job));
+    List<JsonNode> days =
+        JsonMapper.shared()
+            .readTree(views.page("/v1/accounts/" + key.address() + "/spending"))
+            .required("days")
+            .valueStream()
+            .toList();
+    assertThat(List.of(MoneyViews.sum(days, "inference"), MoneyViews.sum(days, "jobs")))
+        .containsExactly(inference, job);
   }
 
   private void theProviderSees(String name) throws IOException {

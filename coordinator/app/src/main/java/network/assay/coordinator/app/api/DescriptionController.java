@@ -44,13 +44,17 @@ public class DescriptionController {
     List<NetworkDescription.Oracle> oracles =
         followed.map(source -> source.published()).orElse(List.of());
     NetworkDescription description =
-        DescribedOracles.read(file)
-            .filter(found -> found.deployment().equals(deployment))
+        served()
             .map(found -> oracles.isEmpty() ? found : found.withOracles(oracles))
             .orElseThrow(() ->
                 RefusedException.notFound(
                     "NO_DESCRIPTION",
                     "This coordinator has no network.json for its contracts in its data folder."));
     return ResponseEntity.ok().contentType(MediaType.APPLICATION_JSON).body(description.toJson());
+  }
+
+  /** Empty if the data folder has none for this coordinator's contracts. */
+  public Optional<NetworkDescription> served() {
+    return DescribedOracles.read(file).filter(found -> found.deployment().equals(deployment));
   }
 }

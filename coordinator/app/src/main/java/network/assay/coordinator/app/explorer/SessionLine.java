@@ -49,6 +49,13 @@ public record SessionLine(
         .list();
   }
 
+  /** The newest sessions that still hold money. */
+  public static List<SessionLine> open(Transaction tx, Span span, Address consumer) {
+    String open =
+        "AND o.amount + later.spare > later.charged + later.returned ORDER BY o.at_s DESC LIMIT 1000";
+    return tx.sql(OF_CONSUMER + open, consumer, span.fromS()).query((row, _) -> read(row)).list();
+  }
+
   private static SessionLine read(ResultSet row) throws SQLException {
     return new SessionLine(
         Bytes32.of(row.getBytes("session")),

@@ -3,6 +3,7 @@ package network.assay.coordinator.app.explorer;
 import java.math.BigInteger;
 import java.util.List;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.coordinator.app.figures.Span;
 import network.assay.coordinator.app.figures.Sums;
 import network.assay.coordinator.app.store.Transaction;
@@ -14,6 +15,7 @@ import network.assay.coordinator.app.store.Transaction;
  * @param refunded for failed responses. The chain's event names no consumer, so this counts only
  *     the receipts that this coordinator holds.
  * @param escrow what those sessions still hold
+ * @param running the newest orders that have not ended
  */
 public record Spending(
     long sessions,
@@ -21,6 +23,7 @@ public record Spending(
     BigInteger refunded,
     BigInteger escrow,
     Sums jobs,
+    List<Bytes32> running,
     List<SessionLine> newest) {
   private static final String TOTALS =
       "SELECT count(*) AS sessions, coalesce(sum(charged), 0) AS charged,"
@@ -36,12 +39,18 @@ public record Spending(
       WHERE e.kind IN ('RESPONSE_FAILED', 'CHARGE_REFUNDED') AND o.account=? AND o.at_s>=?
       """;
 
+  private static final String RUNNING =
+      "SELECT order_hash FROM network_jobs WHERE consumer=? AND ended_s IS NULL"
+          + " AND order_hash IS NOT NULL ORDER BY begun_s DESC LIMIT 50";
+
   public static Spending of(Transaction tx, Span span, Address consumer) {
     BigInteger refunded =
         tx.sql(REFUNDED, consumer, span.fromS())
             .query((row, _) -> Rows.amount(row, "refunded"))
             .single();
     Sums jobs = Sums.orderedBy(tx, span, consumer);
+    List<Bytes32> running =
+        tx.sql(RUNNING, consumer).query((row, _) -> Bytes32.of(row.getBytes("order_hash"))).list();
     List<SessionLine> newest = SessionLine.newest(tx, span, consumer);
     return tx.sql(TOTALS, consumer, span.fromS())
         .query((row, _) ->
@@ -51,12 +60,13 @@ public record Spending(
                 refunded,
                 Rows.amount(row, "escrow"),
                 jobs,
+                running,
                 newest))
         .single();
   }
 
   public boolean isEmpty() {
-    return sessions == 0 && jobs.jobs() == 0;
+    return sessions == 0 && jobs.jobs() == 0 && running.isEmpty();
   }
 
   /** What inference cost after refunds. */

@@ -1,24 +1,24 @@
 package network.assay.coordinator.app.faucet;
 
 import java.math.BigInteger;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.client.send.TxOutcome;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.wallet.Invitations;
 import network.assay.coordinator.app.problem.RefusedException;
 
-/**
- * Gives a fresh address test money, and coins for gas. There is none but on a development chain:
- * whoever wants one must ask {@link #on}, which knows no other chain.
- */
+/** Mints test dollars where anyone may. Only on a development chain does it also give gas. */
 public final class Faucet {
   /** That of Anvil and of our Besu; no public chain has it. */
   public static final long CHAIN_ID = 31_337;
@@ -31,8 +31,11 @@ public final class Faucet {
 
   private static final long HOUR_MS = 3_600_000;
 
-  /** The coins are the coordinator's own gas money: one of its hundred an hour at most. */
-  private static final int GIFTS_AN_HOUR_MAX = 100;
+  /** A development chain's default. Its coins are a hundredth of the coordinator's gas money. */
+  private static final int DEVELOPMENT_PER_HOUR = 100;
+
+  /** On other chains, one caller gets this part of an hour's addresses. */
+  private static final int CALLER_SHARES = 10;
 
   private static final long TIMEOUT_S = 30;
 
@@ -48,21 +51,36 @@ public final class Faucet {
     TxIntent make(String id, Address to, BigInteger amount);
   }
 
+  private final boolean givesGas;
   private final Mint money;
   private final Submit sender;
   private final LongSupplier clockMs;
-  private final Set<Address> given = new HashSet<>();
+  private final int perHour;
+
+  /** The caller that asked for each of this hour's addresses. */
+  private final Map<Address, String> given = new HashMap<>();
+
   private long hour;
 
-  private Faucet(Mint money, Submit sender, LongSupplier clockMs) {
+  public Faucet(long chainId, int perHour, Mint money, Submit sender, LongSupplier clockMs) {
+    this.givesGas = chainId == CHAIN_ID;
+    this.perHour = perHour;
     this.money = money;
     this.sender = sender;
     this.clockMs = clockMs;
   }
 
-  /** The faucet of a development chain; none on any other. */
-  public static Optional<Faucet> on(long chainId, Mint money, Submit sender, LongSupplier clockMs) {
-    return chainId == CHAIN_ID ? Optional.of(new Faucet(money, sender, clockMs)) : Optional.empty();
+  /** The most addresses that get dollars in an hour; 0 where there is no faucet. */
+  public static int perHour(Deployment at, Optional<Integer> configured) {
+    boolean isDevelopment = at.chainId() == CHAIN_ID;
+    if (Invitations.exist(at) || !(isDevelopment || at.hasTestToken())) {
+      return 0;
+    }
+    return configured.orElse(isDevelopment ? DEVELOPMENT_PER_HOUR : 0);
+  }
+
+  public boolean givesGas() {
+    return givesGas;
   }
 
   /**
@@ -71,28 +89,39 @@ public final class Faucet {
    * @return the transactions' hashes, money first
    * @throws RefusedException FAUCET_EMPTY, NOT_YET_INCLUDED, NOT_GIVEN
    */
-  public List<String> give(Address to) {
+  public List<String> give(Address to, boolean withGas, String caller) {
+    if (withGas && !givesGas) {
+      throw RefusedException.notFound(
+          "NO_SUCH_PAGE", "Only a development chain gives gas. Ask with dollarsOnly.");
+    }
     long now = clockMs.getAsLong() / HOUR_MS;
-    count(to, now);
+    count(to, caller, now);
     String gift = " " + to.hex() + " " + now;
     CompletableFuture<TxOutcome> dollars =
         sender.submit(money.make("faucet money" + gift, to, MONEY));
+    if (!withGas) {
+      return List.of(hash(dollars));
+    }
     CompletableFuture<TxOutcome> coins =
         sender.submit(TxIntent.pay("faucet coins" + gift, to, COINS));
     return List.of(hash(dollars), hash(coins));
   }
 
-  private synchronized void count(Address to, long now) {
+  private synchronized void count(Address to, String caller, long now) {
     if (now != hour) {
       hour = now;
       given.clear();
     }
-    if (given.size() >= GIFTS_AN_HOUR_MAX && !given.contains(to)) {
+    int perCaller = givesGas ? perHour : Math.ceilDiv(perHour, CALLER_SHARES);
+    boolean isEmpty =
+        given.size() >= perHour || Collections.frequency(given.values(), caller) >= perCaller;
+    if (isEmpty && !given.containsKey(to)) {
       throw RefusedException.unavailable(
           "FAUCET_EMPTY",
-          "The faucet funds at most " + GIFTS_AN_HOUR_MAX + " addresses an hour. Retry later.");
+          "The faucet funds at most %d addresses an hour, and %d for one caller. Retry later."
+              .formatted(perHour, perCaller));
     }
-    given.add(to);
+    given.putIfAbsent(to, caller);
   }
 
   static String hash(CompletableFuture<TxOutcome> outcome) {

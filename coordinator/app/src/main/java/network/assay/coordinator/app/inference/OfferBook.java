@@ -67,6 +67,13 @@ public final class OfferBook {
       return !precisionEnforced.orElse(true);
     }
 
+    public boolean suitsChatPage() {
+      return model.listed().manifest().modelKind().isChat()
+          && !offer.isAsleep()
+          && !isSealedOnly()
+          && offer.rules().tier() != InferenceTier.REDUCED;
+    }
+
     public boolean isSealedOnly() {
       return model.listed().manifest().modelKind().isSealedOnly();
     }

@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import network.assay.coordinator.app.account.AccountController;
 import network.assay.coordinator.app.api.AcceptanceController;
 import network.assay.coordinator.app.api.BackupController;
 import network.assay.coordinator.app.api.BooksController;
@@ -72,6 +73,7 @@ public final class OpenApiDocument {
       List.of(
           OpenApiController.class,
           NetworkController.class,
+          AccountController.class,
           DescriptionController.class,
           FiguresController.class,
           ReportsController.class,

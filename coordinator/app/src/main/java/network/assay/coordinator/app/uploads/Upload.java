@@ -149,6 +149,11 @@ public final class Upload implements AutoCloseable {
     }
   }
 
+  /** The sender's address, also behind a trusted proxy. */
+  public String client() {
+    return address;
+  }
+
   public boolean isPaid() {
     return payer != null;
   }

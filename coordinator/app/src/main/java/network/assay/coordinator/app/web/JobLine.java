@@ -5,9 +5,11 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
+import java.util.Set;
 import java.util.regex.Pattern;
 import network.assay.contracts.protocol.VerdictCode;
 import tools.jackson.databind.JsonNode;
@@ -23,38 +25,56 @@ public record JobLine(String at, boolean proved, String source, String text, Str
   static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("HH:mm:ss").withZone(ZoneOffset.UTC);
 
-  private static final Pattern AMOUNT = Pattern.compile(" at ([0-9]{1,30})$");
-
+  private static final Pattern CODES = Pattern.compile("^([A-Z_]{4,}: )+");
   private static final Pattern ADDRESS = Pattern.compile("(0x[0-9a-f]{8})[0-9a-f]{32}\\b");
 
-  /** What an agent says of itself while it works. */
+  /** The consumer's words for notes, by their phase. They replace a coordinator's own text. */
   private static final Map<String, String> PHASES =
       Map.of(
-          "ACCEPTED", "it took the job",
-          "EXECUTING", "it computes",
-          "EVIDENCE", "it is sending its evidence to the oracles",
-          "OPENING", "it is opening the samples that the oracles drew",
-          "DONE", "it is done");
+          "TAKEN", "the coordinator received your order",
+          "MATCHED", "a provider was chosen",
+          "PASSED_ON", "the provider did not accept, so another was chosen",
+          "EXECUTING", "the provider started the work",
+          "EVIDENCE", "the provider sent its evidence to the oracles",
+          "OPENING", "the oracles are checking samples of the work");
+
+  /** Notes that only repeat an event of the chain. */
+  private static final Set<String> REPEATED = Set.of("PROMISED", "ACCEPTED", "DONE");
+
+  private static final Set<String> OF_VERIFICATION =
+      Set.of("EVIDENCE", "OPENING", "LockHeld", "LockReleased");
+
+  /** Events that changed nothing for the consumer. */
+  private static final Set<String> INTERNAL = Set.of("VoucherSkipped", "VerdictSkipped");
 
   /** The time line of an attempt; blocks know whole seconds, so within one they come last. */
-  static List<JobLine> of(JsonNode attempt) {
+  static List<JobLine> of(JsonNode attempt, JobKind kind) {
+    Set<String> said = new HashSet<>();
     return attempt
         .path("timeline")
         .valueStream()
+        .filter(line -> isShown(line.path("what").asString(""), kind))
         .sorted(
             Comparator.comparingLong((JsonNode line) -> atMs(line) / 1_000)
                 .thenComparing(JobLine::isProved))
-        .map(JobLine::line)
+        .map(line -> line(line, kind))
+        .filter(line -> line.proved() || said.add(line.source() + line.text()))
         .toList();
   }
 
-  private static JobLine line(JsonNode line) {
+  private static boolean isShown(String what, JobKind kind) {
+    return !REPEATED.contains(what)
+        && !INTERNAL.contains(what)
+        && (kind == JobKind.VERIFIED || !OF_VERIFICATION.contains(what));
+  }
+
+  private static JobLine line(JsonNode line, JobKind kind) {
     boolean chain = isProved(line);
     return new JobLine(
         TIME.format(Instant.ofEpochMilli(atMs(line))),
         chain,
-        line.path("source").asString(""),
-        chain ? event(line) : said(line),
+        line.path("source").asString("").replace("agent", "provider"),
+        chain ? event(line, kind) : said(line),
         line.path("tx").asString(""));
   }
 
@@ -66,31 +86,35 @@ public record JobLine(String at, boolean proved, String source, String text, Str
     return line.path("source").asString("").equals("chain");
   }
 
-  /** Notes name amounts in base units. */
   private static String said(JsonNode note) {
     String text = note.path("text").asString("");
     String what = note.path("what").asString("");
-    return text.isBlank()
-        ? PHASES.getOrDefault(what, what)
-        : AMOUNT
-            .matcher(ADDRESS.matcher(text).replaceAll("$1…"))
-            .replaceAll(
-                m -> Matcher.quoteReplacement(" at " + Money.text(new BigInteger(m.group(1)))));
+    boolean isCoordinators = note.path("source").asString("").equals("coordinator");
+    if (text.isBlank()) {
+      return PHASES.getOrDefault(what, what.toLowerCase(Locale.ROOT));
+    }
+    return isCoordinators && PHASES.containsKey(what)
+        ? PHASES.get(what)
+        : ADDRESS.matcher(CODES.matcher(text).replaceFirst("")).replaceAll("$1…");
   }
 
-  private static String event(JsonNode line) {
+  private static String event(JsonNode line, JobKind kind) {
     JsonNode values = line.path("values");
     String name = line.path("what").asString("");
     return switch (name) {
       case "JobFunded" -> money(values, "amount") + " paid into escrow";
-      case "JobOpened", "RateJobOpened" ->
-          money(values, "price") + " paid into escrow; a provider accepted the job";
+      case "JobOpened" -> money(values, "price") + " paid into escrow; a provider accepted the job";
       case "JobAssigned" -> "assigned to a provider";
       case "JobAccepted" -> "the provider accepted the job; its stake is locked";
       case "WorkCommitted" -> "the provider committed to its result";
       case "ReportTimeExtended" -> "the oracles got more time";
       case "JobReported" ->
-          "a quorum of oracles reported; %s goes to the provider".formatted(money(values, "paid"));
+          "%s; %s goes to the provider"
+              .formatted(
+                  kind == JobKind.VERIFIED
+                      ? "the oracles gave their verdict"
+                      : "the oracles settled the job",
+                  money(values, "paid"));
       case "JobRefunded" -> money(values, "amount") + " is refunded to you";
       case "JobExpired" -> "its time ran out";
       case "JobCancelled" -> "cancelled by you";
@@ -101,6 +125,25 @@ public record JobLine(String at, boolean proved, String source, String text, Str
       case "JobSlashed" ->
           "the provider's stake was slashed by %s, of which %s go to you"
               .formatted(money(values, "taken"), money(values, "compensation"));
+      default -> metered(name, values, kind);
+    };
+  }
+
+  private static String metered(String name, JsonNode values, JobKind kind) {
+    String purchase = kind == JobKind.RENTAL ? "rental" : "job";
+    return switch (name) {
+      case "RateJobOpened" ->
+          "%s paid into escrow; a provider accepted the %s"
+              .formatted(money(values, "funded"), purchase);
+      case "ToppedUp" -> money(values, "amount") + " added to the escrow";
+      case "VoucherPaid" -> money(values, "amount") + " paid to the provider for the time used";
+      case "JobStopping" -> "the %s was stopped".formatted(purchase);
+      case "RateVerdict" ->
+          "the oracles gave their verdict; %s goes to the provider"
+              .formatted(money(values, "paid"));
+      case "RateJobClosed" ->
+          "the %s ended, and cost %s in all".formatted(purchase, money(values, "paid"));
+      case "RateJobSlashed" -> "the provider's stake was slashed by " + money(values, "taken");
       default -> disputed(name, values);
     };
   }

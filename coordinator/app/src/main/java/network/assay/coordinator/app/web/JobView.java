@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobSpec;
@@ -15,7 +16,7 @@ import tools.jackson.databind.JsonNode;
 /**
  * An order as its page tells it: where it stands, where the money is, and everything that happened.
  *
- * @param stage how far it is, of {@link #STAGES}; those before it are done
+ * @param stage the index of its current stage; those before it are done
  * @param over whether nothing more will happen by itself
  * @param good whether it has a verified result; only then there is one to open
  * @param container whether it may have said something itself
@@ -27,6 +28,7 @@ public record JobView(
     int attempt,
     String headline,
     String explanation,
+    List<String> stages,
     int stage,
     boolean over,
     boolean good,
@@ -36,8 +38,9 @@ public record JobView(
     String paid,
     String refunded,
     List<JobLine> lines) {
-  public static final List<String> STAGES =
-      List.of("Sent", "Placed", "Running", "Checked", "Settled");
+  private static final Set<String> ENDED_WITHOUT_VERDICT =
+      Set.of("UNPLACED", "REFUNDED", "CANCELLED", "EXPIRED");
+  private static final Set<String> ACCEPTED = Set.of("JobAccepted", "JobOpened", "RateJobOpened");
 
   /** What a state means for its consumer. */
   private record Telling(int stage, boolean over, String headline, String explanation) {}
@@ -49,6 +52,7 @@ public record JobView(
         1,
         "Not here yet",
         "This coordinator has no such order. If you signed it in this browser, it is sent now.",
+        List.of("Sent"),
         0,
         false,
         false,
@@ -96,11 +100,11 @@ public record JobView(
             : overturned && !state.equals("DISPUTED")
                 ? overturned(state, verdict, ready)
                 : delivered ? delivered(newest) : telling(state, verdict, ready, byBuyer);
-    if (telling.stage() >= 2
-        && isRental(text(job, "spec"))
-        && newest.at("/metered/runUntilS").asLong(0) > 0) {
-      telling = rental(telling.over());
+    JobKind kind = kind(text(job, "spec"), byBuyer);
+    if (kind == JobKind.RENTAL && newest.at("/metered/runUntilS").asLong(0) > 0) {
+      telling = rental(telling.over(), newest.at("/metered/billing").asBoolean(true));
     }
+    List<String> stages = stages(kind, newest);
     List<JsonNode> decided =
         attempts.stream()
             .filter(each -> judgedAfterRefund || !text(each, "state").equals("DISPUTED"))
@@ -110,15 +114,36 @@ public record JobView(
         newest.path("attempt").asInt(1),
         telling.headline(),
         telling.explanation() + (delivered ? "" : meanwhile(newest, state)),
-        telling.stage(),
+        stages,
+        Math.min(telling.stage(), stages.size() - 1),
         telling.over(),
         ready,
         text(job, "spec").contains("\"workload\":\"container\""),
         delivered,
-        Money.text(judgedAfterRefund ? BigInteger.ZERO : escrow(state, number(newest, "amount"))),
+        Money.text(judgedAfterRefund ? BigInteger.ZERO : escrow(state, newest)),
         Money.text(sum(decided, "paid")),
         Money.text(sum(decided, "refunded")),
-        attempts.stream().flatMap(attempt -> JobLine.of(attempt).stream()).toList());
+        attempts.stream().flatMap(attempt -> JobLine.of(attempt, kind).stream()).toList());
+  }
+
+  private static JobKind kind(String spec, boolean byBuyer) {
+    if (isRental(spec)) {
+      return JobKind.RENTAL;
+    }
+    return byBuyer ? JobKind.UNVERIFIED : JobKind.VERIFIED;
+  }
+
+  /** An order that ended early shows only the stages that it reached. */
+  private static List<String> stages(JobKind kind, JsonNode attempt) {
+    if (!ENDED_WITHOUT_VERDICT.contains(text(attempt, "state"))) {
+      return kind.stages();
+    }
+    return attempt
+            .path("timeline")
+            .valueStream()
+            .anyMatch(line -> ACCEPTED.contains(text(line, "what")))
+        ? List.of("Sent", "Placed", "Running", "Ended")
+        : List.of("Sent", "Ended");
   }
 
   /**
@@ -139,13 +164,17 @@ public record JobView(
               2,
               false,
               "A provider is running the job",
-              "Your payment is in escrow until the work is verified.");
+              byBuyer
+                  ? "Your payment is in escrow. No oracle checks what it computes."
+                  : "Your payment is in escrow until the work is verified.");
       case "COMMITTED" ->
           new Telling(
               2,
               false,
-              "Being verified",
-              "The work is done, and the oracles are checking its evidence.");
+              byBuyer ? "Being delivered" : "Being verified",
+              byBuyer
+                  ? "The work is done, and the oracles are confirming its delivery."
+                  : "The work is done, and the oracles are checking its evidence.");
       case "DISPUTED" ->
           new Telling(
               3,
@@ -159,8 +188,7 @@ public record JobView(
               4,
               true,
               "Refunded as credit",
-              "The work did not come to a verified result. What was in escrow is your credit in the"
-                  + " network's vault, from which you take it to your wallet.");
+              "The job ended without a result. Withdraw the refund on the Account page.");
     };
   }
 
@@ -177,7 +205,7 @@ public record JobView(
           + (waitMs < 0 ? "." : "; about %d s remain.".formatted((waitMs + 999) / 1_000));
     }
     JsonNode metered = attempt.path("metered");
-    return metered.isObject() && state.equals("RUNNING")
+    return metered.isObject() && state.equals("RUNNING") && metered.path("billing").asBoolean(true)
         ? " It costs %s a second. So far %s of %s are used; all of it lasts until %s (UTC)."
             .formatted(
                 Money.text(number(metered, "paidPerSecond")),
@@ -199,13 +227,20 @@ public record JobView(
     }
   }
 
-  private static Telling rental(boolean over) {
+  private static Telling rental(boolean over, boolean billing) {
     String terms =
         "It is paid for the time in which it is reachable. Its computation is not verified.";
-    return over
-        ? new Telling(
-            4, true, "The rental has ended", terms + " The rest of its escrow is your credit.")
-        : new Telling(2, false, "A rented machine", terms);
+    if (over) {
+      return new Telling(
+          3, true, "The rental has ended", terms + " The rest of its escrow was refunded.");
+    }
+    return billing
+        ? new Telling(2, false, "A rented machine", terms)
+        : new Telling(
+            2,
+            false,
+            "The rental is ending",
+            "Billing has ended. The rest of its escrow is refunded when it closes on chain.");
   }
 
   private static Telling delivered(JsonNode attempt) {
@@ -253,7 +288,9 @@ public record JobView(
           end && ready,
           (byBuyer ? "Delivered" : "Verified") + (ready ? "" : "; the receipt is on its way"),
           end
-              ? "The verdict is final and the provider is paid."
+              ? (byBuyer
+                  ? "The provider is paid."
+                  : "The verdict is final and the provider is paid.")
               : "The provider is paid when the challenge window ends.");
     }
     return new Telling(
@@ -264,7 +301,12 @@ public record JobView(
   }
 
   /** Ended jobs hold nothing; a report has said whose the money is. */
-  private static BigInteger escrow(String state, BigInteger amount) {
+  private static BigInteger escrow(String state, JsonNode attempt) {
+    // A metered job's amount is the price of one second.
+    BigInteger amount =
+        attempt.path("metered").isObject()
+            ? number(attempt.path("metered"), "funded").subtract(number(attempt, "paid"))
+            : number(attempt, "amount");
     return switch (state) {
       case "FUNDED", "ASSIGNED", "RUNNING", "CHECKPOINTED", "COMMITTED", "DISPUTED" -> amount;
       default -> BigInteger.ZERO;

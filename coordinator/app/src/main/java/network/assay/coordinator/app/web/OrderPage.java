@@ -50,7 +50,7 @@ public class OrderPage {
     model.addAttribute("job", view);
     model.addAttribute("loss", view.container() ? loss(view.jobId()).orElse(null) : null);
     model.addAttribute("command", job.flatMap(known -> JobCommand.of(known.spec())).orElse(null));
-    model.addAttribute("stages", JobView.STAGES);
+    model.addAttribute("stages", view.stages());
   }
 
   private Optional<Plot> loss(String jobId) {

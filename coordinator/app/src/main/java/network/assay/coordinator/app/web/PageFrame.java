@@ -1,7 +1,12 @@
 package network.assay.coordinator.app.web;
 
 import java.util.Map;
+import java.util.Optional;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.service.wallet.Invitations;
+import network.assay.contracts.support.ShellWords;
+import network.assay.coordinator.app.api.DescriptionController;
 import network.assay.coordinator.app.orders.Deposits;
 import network.assay.coordinator.pay.DepositAddresses;
 import org.jspecify.annotations.Nullable;
@@ -13,9 +18,12 @@ import org.springframework.web.bind.annotation.ModelAttribute;
 @ControllerAdvice(basePackageClasses = PageFrame.class)
 public class PageFrame {
   private final Deployment deployment;
+  private final DescriptionController description;
   private final ObjectProvider<FaucetPage> faucet;
 
-  public PageFrame(Deployment deployment, ObjectProvider<FaucetPage> faucet) {
+  public PageFrame(
+      Deployment deployment, ObjectProvider<FaucetPage> faucet, DescriptionController description) {
+    this.description = description;
     this.deployment = deployment;
     this.faucet = faucet;
   }
@@ -38,8 +46,34 @@ public class PageFrame {
     return faucet.getIfAvailable() != null;
   }
 
+  @ModelAttribute("hasFreeDollar")
+  boolean hasFreeDollar() {
+    return deployment.hasTestToken() && !hasInvitations();
+  }
+
+  @ModelAttribute("hasInvitations")
+  boolean hasInvitations() {
+    return Invitations.exist(deployment);
+  }
+
+  /** The value of {@code --network}, quoted for a shell; empty if no description is served. */
+  @ModelAttribute("networkAddress")
+  String networkAddress() {
+    return description.served().flatMap(PageFrame::address).map(ShellWords::quote).orElse("");
+  }
+
+  /** What a command needs to reach this network, with a leading space. */
+  @ModelAttribute("networkOption")
+  String networkOption(@ModelAttribute(name = "networkAddress", binding = false) String address) {
+    return address.isEmpty() ? "" : " --network " + address;
+  }
+
+  private static Optional<String> address(NetworkDescription network) {
+    return network.coordinator().map(url -> url + "#" + network.id());
+  }
+
   /** What the frame alone needs, for pages of problems: Spring adds nothing to those. */
   Map<String, Object> bare() {
-    return Map.of("deployment", deployment(), "hasFaucet", hasFaucet());
+    return Map.of("deployment", deployment());
   }
 }

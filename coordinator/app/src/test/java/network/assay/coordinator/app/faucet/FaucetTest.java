@@ -31,14 +31,16 @@ public class FaucetTest {
   /** One whose transactions are mined at once; the journal knows each id once. */
   public static Optional<Faucet> on(
       long chainId, Set<String> journal, java.util.function.LongSupplier clockMs) {
-    return Faucet.on(
-        chainId,
-        (id, to, amount) -> TxIntent.call(id, to, "0x"),
-        intent -> {
-          journal.add(intent.id());
-          return CompletableFuture.completedFuture(included(intent));
-        },
-        clockMs);
+    return Optional.of(
+        new Faucet(
+            chainId,
+            100,
+            (id, to, amount) -> TxIntent.call(id, to, "0x"),
+            intent -> {
+              journal.add(intent.id());
+              return CompletableFuture.completedFuture(included(intent));
+            },
+            clockMs));
   }
 
   private static TxOutcome included(TxIntent intent) {
@@ -48,21 +50,24 @@ public class FaucetTest {
   }
 
   @Test
-  void thereIsNoneOnAnyOtherChain() {
-    assertThat(on(31_337)).isPresent();
+  void everyOtherChainGetsDollarsAndNoGas() {
     for (long chain : new long[] {0, 1, 10, 137, 1_337, 8_453, 42_161, 11_155_111, 313_370}) {
-      assertThat(on(chain)).as("chain " + chain).isEmpty();
+      Faucet faucet = on(chain).orElseThrow();
+      assertThatThrownBy(() -> faucet.give(TestParties.address(1), true, "caller"))
+          .hasMessageContaining("Only a development chain gives gas");
+      assertThat(faucet.give(TestParties.address(1), false, "caller")).hasSize(1);
     }
+    assertThat(sent).singleElement().asString().startsWith("faucet money");
   }
 
   @Test
   void anAddressGetsItOnceAnHour() {
     Faucet faucet = on(31_337).orElseThrow();
-    assertThat(faucet.give(TestParties.address(1))).hasSize(2);
-    assertThat(faucet.give(TestParties.address(1))).hasSize(2);
+    assertThat(faucet.give(TestParties.address(1), true, "caller")).hasSize(2);
+    assertThat(faucet.give(TestParties.address(1), true, "caller")).hasSize(2);
     assertThat(sent).as("money and coins").hasSize(2);
     clockMs.addAndGet(HOUR_MS);
-    assertThat(faucet.give(TestParties.address(1))).hasSize(2);
+    assertThat(faucet.give(TestParties.address(1), true, "caller")).hasSize(2);
     assertThat(sent).hasSize(4);
   }
 
@@ -70,14 +75,27 @@ public class FaucetTest {
   void aHundredAddressesEmptyItForAnHour() {
     Faucet faucet = on(31_337).orElseThrow();
     for (int i = 1; i <= 100; i++) {
-      assertThat(faucet.give(TestParties.address(i))).hasSize(2);
+      assertThat(faucet.give(TestParties.address(i), true, "caller")).hasSize(2);
     }
-    assertThatThrownBy(() -> faucet.give(TestParties.address(101)))
+    assertThatThrownBy(() -> faucet.give(TestParties.address(101), true, "caller"))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("100 addresses");
-    assertThat(faucet.give(TestParties.address(7))).as("who has it already").hasSize(2);
+    assertThat(faucet.give(TestParties.address(7), true, "caller"))
+        .as("who has it already")
+        .hasSize(2);
     assertThat(sent).hasSize(200);
     clockMs.addAndGet(HOUR_MS);
-    assertThat(faucet.give(TestParties.address(101))).hasSize(2);
+    assertThat(faucet.give(TestParties.address(101), true, "caller")).hasSize(2);
+  }
+
+  @Test
+  void oneCallerCannotEmptyAPublicChainsFaucet() {
+    Faucet faucet = on(11_155_111).orElseThrow();
+    for (int i = 1; i <= 10; i++) {
+      assertThat(faucet.give(TestParties.address(i), false, "greedy")).hasSize(1);
+    }
+    assertThatThrownBy(() -> faucet.give(TestParties.address(11), false, "greedy"))
+        .hasMessageContaining("10 for one caller");
+    assertThat(faucet.give(TestParties.address(11), false, "newcomer")).hasSize(1);
   }
 }

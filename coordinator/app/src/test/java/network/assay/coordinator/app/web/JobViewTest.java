@@ -25,8 +25,38 @@ class JobViewTest {
     assertThat(said("RUNNING", "\"amount\": \"5\"")).doesNotContain("queue", "a second");
   }
 
+  @Test
+  void aMeteredJobShowsWhatWasFundedAndNotThePriceOfASecond() {
+    JobView job =
+        view(
+            "RUNNING",
+            """
+            "amount": "100", "paid": "6000", "metered": {"funded": "300000"}, "timeline": [
+              {"source": "coordinator", "what": "MATCHED", "text": "attempt 1 of 3 matched at 100"},
+              {"source": "coordinator", "what": "PROMISED", "text": "one transaction pays, joins and accepts"},
+              {"source": "chain", "what": "RateJobOpened", "values": {"price": "100", "funded": "300000"}},
+              {"source": "chain", "what": "VoucherPaid", "values": {"amount": "6000"}}]
+            """);
+    assertThat(job.escrow()).isEqualTo("$0.294");
+    assertThat(job.lines())
+        .extracting(JobLine::text)
+        .containsExactly(
+            "a provider was chosen",
+            "$0.30 paid into escrow; a provider accepted the job",
+            "$0.006 paid to the provider for the time used");
+  }
+
+  @Test
+  void anOrderThatNobodyTookWasNeverRunningOrChecked() {
+    assertThat(view("UNPLACED", "\"amount\": \"5\"").stages()).containsExactly("Sent", "Ended");
+  }
+
   private static String said(String state, String more) {
+    return view(state, more).explanation();
+  }
+
+  private static JobView view(String state, String more) {
     String json = "{\"attempts\": [{\"state\": \"%s\", %s}]}".formatted(state, more);
-    return JobView.of(JsonMapper.shared().readTree(json)).explanation();
+    return JobView.of(JsonMapper.shared().readTree(json));
   }
 }

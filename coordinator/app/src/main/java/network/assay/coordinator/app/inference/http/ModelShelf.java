@@ -18,6 +18,7 @@ import network.assay.coordinator.app.inference.DeviceOffer;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.ModelDirectory;
 import network.assay.coordinator.app.inference.OfferBook;
+import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.models.embeddings.RerankWorkload;
@@ -58,6 +59,7 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
       int sleeping,
       AuditRecords.Counts audits,
       String request,
+      boolean inChatPage,
       TokenPrices prices) {}
 
   ModelShelf(InferenceModule inference) {
@@ -110,25 +112,16 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
         .toList();
   }
 
-  /** A manifest's name has no character that a shell or JSON would interpret. */
   private Row row(List<OfferBook.Available> offers) {
     DeviceOffer cheapest = offers.getFirst().offer();
     ModelDirectory.Loaded model = offers.getFirst().model();
     Manifest manifest = model.listed().manifest();
     Bytes32 id = model.listed().id();
-    String name =
-        inference.models().find(manifest.name()).filter(named -> named.id().equals(id)).isPresent()
-            ? manifest.name()
-            : id.hex();
     boolean chats = manifest.modelKind().isChat();
     int sleeping = (int) offers.stream().filter(each -> each.offer().isAsleep()).count();
-    String request =
-        proxyHint(offers.getFirst())
-            + "curl http://127.0.0.1:8484%s \\\n  -d '{\"model\": \"%s\", %s}'"
-                .formatted(model.workload().route(), name, example(manifest.kind(), chats));
     return new Row(
         id,
-        name,
+        name(inference, model.listed()),
         manifest.kind(),
         dollars(cheapest.terms().inputPrice()),
         cheapest.cache().map(cache -> dollars(cache.price())).orElse("no discount"),
@@ -138,8 +131,30 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
         offers.size() - sleeping,
         sleeping,
         inference.auditRecords().of(id),
-        request,
+        request(inference, offers.getFirst()),
+        offers.stream().anyMatch(OfferBook.Available::suitsChatPage),
         new TokenPrices(cheapest.terms().inputPrice(), cheapest.terms().outputPrice()));
+  }
+
+  /** The id if the name leads to another model. */
+  private static String name(InferenceModule inference, ListedModel model) {
+    String name = model.manifest().name();
+    return inference.models().find(name).filter(named -> named.id().equals(model.id())).isPresent()
+        ? name
+        : model.id().hex();
+  }
+
+  /**
+   * A command that buys from this offer. A manifest's name needs no quoting for a shell or JSON.
+   */
+  public static String request(InferenceModule inference, OfferBook.Available offer) {
+    ListedModel model = offer.model().listed();
+    return proxyHint(offer)
+        + "curl http://127.0.0.1:8484%s \\\n  -d '{\"model\": \"%s\", %s}'"
+            .formatted(
+                offer.model().workload().route(),
+                name(inference, model),
+                example(model.manifest().kind(), model.manifest().modelKind().isChat()));
   }
 
   private static String promise(OfferBook.Available available) {

@@ -20,6 +20,7 @@ import network.assay.coordinator.app.figures.FiguresService;
 import network.assay.coordinator.app.inference.DeviceOffer;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.OfferBook;
+import network.assay.coordinator.app.inference.http.ModelShelf;
 import network.assay.coordinator.app.web.PageFormats;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.Manifest;
@@ -90,6 +91,9 @@ public class ModelPage {
     model.addAttribute("offers", shown.stream().map(offer -> row(offer, activity)).toList());
     model.addAttribute("hasSleeping", shown.stream().anyMatch(each -> each.offer().isAsleep()));
     model.addAttribute("hasUnenforced", shown.stream().anyMatch(OfferBook.Available::isUnenforced));
+    model.addAttribute("inChatPage", offers.stream().anyMatch(OfferBook.Available::suitsChatPage));
+    model.addAttribute(
+        "request", offers.isEmpty() ? null : ModelShelf.request(market, offers.getFirst()));
     model.addAttribute("activity", activity);
     model.addAttribute("means", figures.recent(new Means(id), (tx, _) -> MeanRatio.of(tx, id)));
     model.addAttribute("hasRatios", RatioLimits.of(listed.manifest()).isPresent());

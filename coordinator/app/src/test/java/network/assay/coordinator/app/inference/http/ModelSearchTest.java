@@ -30,6 +30,7 @@ class ModelSearchTest {
         0,
         new AuditRecords.Counts(0, 0),
         "",
+        false,
         new TokenPrices(input, output));
   }
 

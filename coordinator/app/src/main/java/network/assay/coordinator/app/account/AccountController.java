@@ -1,0 +1,93 @@
+package network.assay.coordinator.app.account;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.holdings.Balance;
+import network.assay.contracts.service.wallet.Chain;
+import network.assay.coordinator.app.explorer.DaySpending;
+import network.assay.coordinator.app.explorer.SessionLine;
+import network.assay.coordinator.app.figures.FiguresService;
+import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.coordinator.app.uploads.Upload;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.RestController;
+
+/** An account's balance, spending and stake. All of it is public on the chain. */
+@RestController
+public class AccountController {
+  private final Chain chain;
+  private final Balances balances;
+  private final FiguresService figures;
+
+  public AccountController(AssayContracts contracts, FiguresService figures, LongSupplier clockMs) {
+    this.chain = new Chain(contracts.rpc(), contracts.deployment(), Optional.empty());
+    this.balances = new Balances(chain, clockMs);
+    this.figures = figures;
+  }
+
+  record SpendingResponse(List<DaySpending> days) {}
+
+  private record SessionsOf(Address account) {}
+
+  private record SpendingOf(Address account) {}
+
+  @Operation(summary = "Everything that the wallet and the contracts hold for an account")
+  @GetMapping("/v1/accounts/{address}/balance")
+  BalanceResponse balance(@PathVariable("address") String address, HttpServletRequest request)
+      throws InterruptedException {
+    Address account = Address.fromHex(address);
+    try {
+      Balance balance = balances.read(account, Upload.of(request).client());
+      return BalanceResponse.of(
+          balance, balance.notSearched().isEmpty() ? List.of() : indexedSessions(account));
+    } catch (RpcException _) {
+      throw chainUnavailable();
+    }
+  }
+
+  /**
+   * A free RPC plan is too narrow for a search, and a wallet must still be able to close its
+   * sessions.
+   */
+  private List<SessionLine> indexedSessions(Address account) {
+    return figures.recent(
+        new SessionsOf(account), (tx, span) -> SessionLine.open(tx, span, account));
+  }
+
+  @Operation(summary = "What an account paid on each of the last 30 days")
+  @GetMapping("/v1/accounts/{address}/spending")
+  SpendingResponse spending(@PathVariable("address") String address) {
+    Address account = Address.fromHex(address);
+    return new SpendingResponse(
+        figures.recent(new SpendingOf(account), (tx, span) -> DaySpending.of(tx, span, account)));
+  }
+
+  @Operation(summary = "An account's stake, and the terms for changing it")
+  @GetMapping("/v1/accounts/{address}/stake")
+  StakeResponse stake(
+      @PathVariable("address") String address,
+      @Parameter(description = "Adds the delegation to this provider") @RequestParam("provider")
+          Optional<String> provider) {
+    Address account = Address.fromHex(address);
+    try {
+      return StakeResponse.read(chain, account, provider.map(Address::fromHex));
+    } catch (RpcException _) {
+      throw chainUnavailable();
+    }
+  }
+
+  /** The cause can contain the endpoint's address, which may have an API key. */
+  private static RefusedException chainUnavailable() {
+    return RefusedException.unavailable(
+        "CHAIN_UNAVAILABLE", "The chain is not responding. Try again shortly.");
+  }
+}

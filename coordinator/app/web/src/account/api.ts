@@ -1,0 +1,68 @@
+// The coordinator's routes about an account. Amounts are token base units.
+import type { WalletCall } from "../deposit";
+import { request } from "../http";
+import type { Hex } from "../protocol/bytes";
+
+export interface Holding {
+  kind: string;
+  id: string;
+  amount: string;
+  returnsAtS?: number;
+  release?: WalletCall;
+}
+
+export interface Balance {
+  wallet: string;
+  gasWei: string;
+  withdrawable: string;
+  pending: string;
+  staked: string;
+  total: string;
+  holdings: Holding[];
+  notSearched: string[];
+  chainTimeS: number;
+}
+
+export interface Order {
+  orderHash: Hex;
+  jobId: string;
+  state: string;
+  kind: "JOB" | "RENTAL" | "SERVICE" | "CLUSTER";
+  service: string;
+  metered?: { spent: string; paidPerSecond: string; billing: boolean };
+}
+
+export interface Day {
+  day: string;
+  inference: string;
+  jobs: string;
+  questions: string;
+}
+
+export interface Stake {
+  manager: Hex;
+  unbondingMaxS: number;
+  allowance: string;
+  staked: string;
+  unbondable: string;
+  unbonding: string;
+  delegation?: { providerStake: string; room: string; commissionBps: number; shares: string; amount: string };
+}
+
+const ORDER_PAGES_MAX = 10;
+
+export const readBalance = (account: Hex): Promise<Balance> => request(`/v1/accounts/${account}/balance`);
+export const readSpending = (account: Hex): Promise<{ days: Day[] }> => request(`/v1/accounts/${account}/spending`);
+export const readStake = (account: Hex, provider = ""): Promise<Stake> => request(`/v1/accounts/${account}/stake${provider && `?provider=${provider}`}`);
+
+export async function readOpenOrders(account: Hex): Promise<Order[]> {
+  const orders: Order[] = [];
+  let before = "";
+  for (let page = 0; page < ORDER_PAGES_MAX; page++) {
+    const { jobs, next } = await request<{ jobs: Order[]; next: string }>(`/v1/jobs?consumer=${account}&open=true&limit=100${before}`);
+    orders.push(...jobs);
+    if (!next) break;
+    before = `&before=${next}`;
+  }
+  return orders;
+}
