@@ -260,8 +260,8 @@ public final class RequestRelay {
       return new Delivery(
           receipt,
           submission.payload(),
-          result.getOutput().toByteArray(),
-          result.getTranscript().toByteArray(),
+          check.output(),
+          check.transcript(),
           truncation(model, submission));
     } catch (RequestRefused e) {
       LOG.warn("Device {}: {}", session.device(), e.getMessage());

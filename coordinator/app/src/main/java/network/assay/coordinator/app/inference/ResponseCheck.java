@@ -28,6 +28,8 @@ final class ResponseCheck {
   private final MarketTerms market;
   private final ModelDirectory.Loaded model;
   private final InferenceResult result;
+  private final byte[] output;
+  private final byte[] transcript;
   private final InferenceReceipt receipt;
   private final InferenceRequest request;
   private final InferenceResponse response;
@@ -45,6 +47,8 @@ final class ResponseCheck {
     this.market = market;
     this.model = model;
     this.result = result;
+    this.output = result.getOutput().toByteArray();
+    this.transcript = result.getTranscript().toByteArray();
     this.request = submission.request().message();
     Eip712Domain domain = market.domain();
     SignedMessage<InferenceResponse> signed =
@@ -73,6 +77,14 @@ final class ResponseCheck {
         .map(signed -> new Countersignature(enclave, signed.signature()));
   }
 
+  byte[] output() {
+    return output;
+  }
+
+  byte[] transcript() {
+    return transcript;
+  }
+
   InferenceReceipt receipt() {
     return receipt;
   }
@@ -97,12 +109,12 @@ final class ResponseCheck {
 
   /** Checks that output and transcript are the signed ones. Otherwise they prove nothing. */
   Optional<String> hashes(Payload payload) {
-    if (result.getOutput().size() + result.getTranscript().size() > Answer.BYTES_MAX) {
+    if (output.length + transcript.length > Answer.BYTES_MAX) {
       return Optional.of("It is larger than " + Answer.BYTES_MAX + " bytes.");
     }
-    return payload.commit(result.getOutput().toByteArray()).equals(response.outputHash())
+    return payload.commit(output).equals(response.outputHash())
             && payload
-                .commit(result.getTranscript().toByteArray())
+                .commit(transcript)
                 .equals(response.transcriptHash())
         ? Optional.empty()
         : Optional.of("Its output or transcript is not the one that the device signed.");
@@ -116,8 +128,8 @@ final class ResponseCheck {
             request,
             response,
             payload,
-            result.getOutput().toByteArray(),
-            result.getTranscript().toByteArray());
+            output,
+            transcript);
     var size =
         new PromptSample.Size(payload.body().length, response.inputTokens(), answer.cachedTokens());
     boolean renders = sample.includes(request, size);
@@ -154,7 +166,7 @@ final class ResponseCheck {
                   new ResponseFormat.Header(receipt.id().hex(), "", request.issuedAt()),
                   request.rules());
       var _ = format.delta(streamed);
-      var _ = format.finish(result.getOutput().toByteArray(), usage());
+      var _ = format.finish(output, usage());
       return Optional.empty();
     } catch (ModelException e) {
       return Optional.of("The streamed text differs from the signed output.");

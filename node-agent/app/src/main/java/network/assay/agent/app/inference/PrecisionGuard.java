@@ -147,6 +147,7 @@ final class PrecisionGuard {
   void requireUnfailed(HostedModel model, InferenceRequest request, Call call) {
     if (applies(model)
         && isAuditedAtFull(model.listing(), request)
+        && store.hasFailures()
         && store.hasFailed(PromptHash.of(model, call))) {
       throw Refusals.invalid(
           "PROMPT_REFUSED",

@@ -165,12 +165,13 @@ final class RequestServer {
       throws InterruptedException {
     Optional<ModelEnclave> enclave = offers.enclave(model);
     Payload payload = call.payload(enclave);
-    Call.Serving serving = serving(call, payload, model);
+    Bytes32 scope = CacheScope.of(payload.body());
+    Call.Serving serving = serving(call, scope, model);
     Call work = new Call(payload.body(), call.id(), call.request().rules(), serving);
     Optional<TurnBilling> turn =
         call.request()
             .turn()
-            .map(_ -> new TurnBilling(model, call, payload, context.monotonicMs()));
+            .map(_ -> new TurnBilling(model, call, payload, scope, context.monotonicMs()));
     budgets
         .reserve(call.request().session(), call.session().budget(), costMax(call, ONE_TOKEN))
         .close();
@@ -235,7 +236,7 @@ final class RequestServer {
   /** A response that oracles refuse would be forfeited, or slash the bond. */
   private void requireAcceptable(SignedAnswer unsigned, Call work, HostedModel model) {
     Optional<ResponseIntake.Fault> fault =
-        ResponseIntake.check(
+        ResponseIntake.checkOwn(
             unsigned, context.params(), work.serving().contextTokens(), model.engine().codec());
     if (fault.isPresent()) {
       throw new IllegalStateException(
@@ -247,13 +248,12 @@ final class RequestServer {
    * Each consumer has its own prompt cache, so that none can test guesses about another's prompts.
    * A scope divides it further, for the people who share a wallet.
    */
-  private Call.Serving serving(SignedCall call, Payload payload, HostedModel model) {
+  private Call.Serving serving(SignedCall call, Bytes32 scope, HostedModel model) {
     byte[] wallet = call.session().consumer().toArray();
-    byte[] scope = CacheScope.of(payload.body()).toArray();
     // A TEE's host can fake the chain, and so a session of any wallet. It cannot fake the signer.
     byte[] signer = call.request().sealed() ? call.session().signer().toArray() : new byte[0];
     return new Call.Serving(
-        Keccak.hash(cacheSecret, wallet, scope, signer), offers.contextTokens(model));
+        Keccak.hash(cacheSecret, wallet, scope.toArray(), signer), offers.contextTokens(model));
   }
 
   private HostedModel admit(SignedCall call) throws InterruptedException {

@@ -8,7 +8,6 @@ import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.oracle.inference.chat.ChatOutput;
 import network.assay.oracle.inference.chat.Transcript;
-import network.assay.oracle.inference.conversation.internal.CacheScope;
 import network.assay.oracle.inference.conversation.internal.PrefixChain;
 import network.assay.oracle.inference.conversation.internal.TurnOutput;
 import network.assay.oracle.inference.workload.Answer;
@@ -29,14 +28,14 @@ final class TurnBilling {
   /**
    * @throws RequestRefused if the device does not owe the discount
    */
-  TurnBilling(HostedModel model, SignedCall call, Payload payload, long nowMs) {
+  TurnBilling(HostedModel model, SignedCall call, Payload payload, Bytes32 scope, long nowMs) {
     this.turns =
         model
             .turns()
             .orElseThrow(() -> Refusals.sessionEnded("The device has no price for cached input."));
     this.call = call;
     this.payload = payload;
-    this.scope = CacheScope.of(payload.body());
+    this.scope = scope;
     this.images = PromptHash.images(model.listing(), payload.body());
     this.predecessor = turns.admit(call, scope, images, nowMs);
   }

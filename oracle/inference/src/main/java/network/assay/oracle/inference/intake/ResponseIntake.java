@@ -15,8 +15,8 @@ import network.assay.oracle.verify.Finding;
 
 /**
  * The conditions under which oracles certify a response and accept its opening. A response that
- * breaks one is unpaid or counts as withheld, so a device runs {@link #check} on the final bytes.
- * Add a new condition here, and never in an oracle alone.
+ * breaks one is unpaid or counts as withheld, so a device runs {@link #checkOwn} on the final
+ * bytes. Add a new condition here, and never in an oracle alone.
  */
 public final class ResponseIntake {
   /** The reason of a fault that may lie in the checking node, such as a renderer that is down. */
@@ -35,11 +35,22 @@ public final class ResponseIntake {
   /** Everything that oracles check before they run the model, apart from the signatures. */
   public static Optional<Fault> check(
       SignedAnswer signed, InferenceParams params, int contextTokens, RequestCodec codec) {
-    return checkTerms(signed.session(), signed.request(), signed.response(), params)
-        .or(() -> checkContext(signed.request(), signed.response(), contextTokens))
-        .or(() -> checkSize(signed.output().length, signed.transcript().length))
+    return checkLimits(signed, params, contextTokens)
         .or(() -> checkHashes(signed))
         .or(() -> checkExactly(signed, codec));
+  }
+
+  /** The same for a device, which has just computed the hashes from these bytes. */
+  public static Optional<Fault> checkOwn(
+      SignedAnswer signed, InferenceParams params, int contextTokens, RequestCodec codec) {
+    return checkLimits(signed, params, contextTokens).or(() -> checkExactly(signed, codec));
+  }
+
+  private static Optional<Fault> checkLimits(
+      SignedAnswer signed, InferenceParams params, int contextTokens) {
+    return checkTerms(signed.session(), signed.request(), signed.response(), params)
+        .or(() -> checkContext(signed.request(), signed.response(), contextTokens))
+        .or(() -> checkSize(signed.output().length, signed.transcript().length));
   }
 
   public static Optional<Fault> checkTerms(

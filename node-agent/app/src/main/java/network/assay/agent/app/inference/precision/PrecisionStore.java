@@ -80,6 +80,11 @@ public final class PrecisionStore {
         .orElse(0);
   }
 
+  /** Most providers have none, which saves hashing each prompt. */
+  public boolean hasFailures() {
+    return db.first("SELECT 1 FROM failed_prompt LIMIT 1", (_, _) -> true).isPresent();
+  }
+
   public boolean hasFailed(Bytes32 prompt) {
     return db.first("SELECT 1 FROM failed_prompt WHERE prompt=?", (_, _) -> true, prompt.hex())
         .isPresent();
