@@ -25,7 +25,7 @@ export const SHARDS = {
   install: { about: "package, Kubernetes, backups and released programs", classes: /\.(install|operations)\./ },
   renderer: {
     about: "a hostile consumer against vLLM's renderer, and the reference server",
-    classes: /\.(RealRenderer|ReferenceServer)Test/,
+    classes: /\.(RealRenderer|ReferenceServer|CachedTokens|Speculation)Test/,
   },
   vllm: { about: "a real vLLM server on the CPU", classes: /\.vllm\.|\.(Tuned|Sealed)?CheckpointsTest/ },
   clients: { about: "coding agents, frameworks and the x402 examples", classes: /\.(OtherClients|X402Examples)Test/ },

@@ -126,7 +126,12 @@ public final class Engines {
                     "A checkpoint needs a vLLM server. Give its URL as vllm.url, or to agent init as --vllm. "
                         + start));
     RenderingCodec rendering =
-        new RenderingCodec(model, server.renderer(), RENDER_TIMEOUT, LOG::info);
+        new RenderingCodec(
+            model,
+            server.renderer(),
+            RENDER_TIMEOUT,
+            LOG::info,
+            RenderingCodec.Tokenising.ONLY_NEW);
     try {
       return new ChatEngine(rendering, codec -> new CheckpointBackend(manifest, codec, options));
     } catch (ModelException e) {

@@ -39,6 +39,7 @@ public final class CheckpointBackend extends VllmServer {
 
   @Override
   public EngineProfile identify() {
+    requireSeededSpeculation();
     engine = new TokenEngine(server, manifest.name());
     int[] prompt =
         codec.prompt(CalibrationPrompts.all(codec, false, TEST_TOKENS).getFirst()).tokens();

@@ -38,6 +38,7 @@ public final class VllmBackend extends VllmServer {
 
   @Override
   public EngineProfile identify() {
+    requireSeededSpeculation();
     ServedModel served = ServedModel.find(http, server.model(), manifest.name());
     servedName = served.name();
     Sampler sampler = sampler();

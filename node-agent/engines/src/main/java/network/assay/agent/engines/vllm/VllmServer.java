@@ -31,9 +31,13 @@ import network.assay.oracle.models.vllm.VllmHttp;
  * sampler.
  */
 abstract class VllmServer implements ChatBackend {
+  private static final String SPECULATION_ADVICE =
+      "For speculative decoding, install Assay's plug-in, and leave VLLM_PLUGINS unset"
+          + " (docs/provide/engines.md#speculative-decoding). Or remove --speculative-config.";
   private static final String UNKNOWN_SAMPLER =
-      "vLLM has an unknown sampler, so its answers would fail audits. Turn off speculative decoding and"
-          + " logits processors, and keep the default --logprobs-mode. On a GPU, use vLLM 0.36.0.";
+      "vLLM has an unknown sampler, so its answers would fail audits. Turn off logits processors, and keep"
+          + " the default --logprobs-mode. On a GPU, use vLLM 0.36.0. "
+          + SPECULATION_ADVICE;
   static final int TEST_TOKENS = 24;
   private static final long POLL_S = 2;
 
@@ -66,6 +70,16 @@ abstract class VllmServer implements ChatBackend {
     } catch (ModelException down) {
       up = false;
       outages.incrementAndGet();
+    }
+  }
+
+  /** A short test may propose no draft, and every later answer with one would go unsigned. */
+  void requireSeededSpeculation() {
+    String metrics = http.metrics();
+    if (metrics.contains("vllm:spec_decode_num_drafts")
+        && !metrics.contains("assay_seeded_speculation")) {
+      throw new ModelException(
+          "vLLM speculates by a rule that oracles cannot replay. " + SPECULATION_ADVICE);
     }
   }
 

@@ -35,6 +35,7 @@ final class Recording implements AutoCloseable {
   private static final Path FILE = Path.of("src/test/resources/vllm-streams.json.gz");
 
   volatile boolean down;
+  volatile String metrics = "";
   volatile UnaryOperator<String> edit = UnaryOperator.identity();
 
   volatile UnaryOperator<String> editRequest = UnaryOperator.identity();
@@ -73,6 +74,7 @@ final class Recording implements AutoCloseable {
           switch (exchange.getRequestURI().getPath()) {
             case "/v1/completions" -> edit.apply(stream(exchange.getRequestBody().readAllBytes()));
             case "/v1/models" -> "{\"data\":[{\"id\":\"" + MODEL + "\",\"max_model_len\":4096}]}";
+            case "/metrics" -> metrics;
             default -> "";
           };
       exchange.sendResponseHeaders(200, 0);

@@ -97,6 +97,7 @@ abstract class VllmCases {
   void restore() {
     server.edit = UnaryOperator.identity();
     server.editRequest = UnaryOperator.identity();
+    server.metrics = "";
   }
 
   private EngineOptions options(String key) throws IOException {
@@ -226,6 +227,18 @@ abstract class VllmCases {
         .hasMessageContaining("unknown sampler");
     assertThatThrownBy(() -> audited(call("\"top_p\":0.8")))
         .hasMessageContaining("unknown sampler");
+  }
+
+  @Test
+  void aServerThatSpeculatesQualifiesOnlyWithThePlugIn() throws IOException {
+    String drafts = "vllm:spec_decode_num_drafts_total{engine=\"0\"} 0.0\n";
+    server.metrics = drafts;
+    assertThatThrownBy(() -> Engines.open(model, options(Recording.KEY)))
+        .hasMessageContainingAll("cannot replay", "plug-in", "remove --speculative-config");
+    server.metrics = drafts + "assay_seeded_speculation 1.0\n";
+    try (var opened = Engines.open(model, options(Recording.KEY))) {
+      assertThat(opened.profile()).isPresent();
+    }
   }
 
   @Test

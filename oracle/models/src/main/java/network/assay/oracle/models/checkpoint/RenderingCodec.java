@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.telemetry.Delivery;
 import network.assay.oracle.inference.chat.ChatOutput;
 import network.assay.oracle.inference.chat.Grounding;
@@ -42,6 +43,16 @@ public final class RenderingCodec implements PromptCodec {
   public static final Finding PARSER_FAILED =
       Finding.inconclusive("The model's parsers fail on these tokens.");
 
+  /** Both give the same tokens. */
+  public enum Tokenising {
+    /** For oracles, so that no verdict depends on a cache. */
+    WHOLE,
+
+    /** For an agent, whose consumers repeat most of each prompt. */
+    ONLY_NEW
+  }
+
+  private final Tokenising tokenising;
   private final CheckpointCodec basic;
   private final RendererServer server;
   private final Renderer renderer;
@@ -60,6 +71,16 @@ public final class RenderingCodec implements PromptCodec {
    */
   public RenderingCodec(
       LocalModel model, Optional<String> attached, Duration timeout, Consumer<String> progress) {
+    this(model, attached, timeout, progress, Tokenising.WHOLE);
+  }
+
+  public RenderingCodec(
+      LocalModel model,
+      Optional<String> attached,
+      Duration timeout,
+      Consumer<String> progress,
+      Tokenising tokenising) {
+    this.tokenising = tokenising;
     this.basic = new CheckpointCodec(model);
     this.controls = new ControlTokens(basic.vocabulary(), basic.settings());
     this.server = RendererServer.acquire(basic.settings().rendererOf(model), attached, progress);
@@ -107,23 +128,26 @@ public final class RenderingCodec implements PromptCodec {
 
   @Override
   public Prompt prompt(Call call) {
-    return rendered(call.body()).prompt();
+    return rendered(call).prompt();
   }
 
   public EnginePrompt enginePrompt(Call call) {
-    return rendered(call.body()).forEngine();
+    return rendered(call).forEngine();
   }
 
-  private Rendered rendered(byte[] body) {
-    return renderings.get(body, this::render);
+  private Rendered rendered(Call call) {
+    Optional<Bytes32> scope =
+        Optional.of(call.serving().cacheKey())
+            .filter(key -> tokenising == Tokenising.ONLY_NEW && !key.equals(Bytes32.ZERO));
+    return renderings.get(call.body(), body -> render(body, scope));
   }
 
-  private Rendered render(byte[] body) {
+  private Rendered render(byte[] body, Optional<Bytes32> cacheScope) {
     CheckpointRequest request = basic.request(body);
     // A raw prompt may name control tokens, such as those for filling in code.
     ObjectNode conversation =
         request.isRaw() ? request.conversation() : controls.protect(request.conversation());
-    Renderer.Rendering rendering = renderer.render(conversation, request.images());
+    Renderer.Rendering rendering = renderer.render(conversation, request.images(), cacheScope);
     EnginePrompt whole =
         request.isRaw() ? rendering.prompt() : controls.withoutSeparators(rendering.prompt());
     return new Rendered(
@@ -135,7 +159,12 @@ public final class RenderingCodec implements PromptCodec {
 
   @Override
   public Usage usageMax(byte[] requestBody) {
-    Prompt prompt = rendered(requestBody).prompt();
+    return usageMax(new Call(requestBody, Bytes32.ZERO));
+  }
+
+  @Override
+  public Usage usageMax(Call call) {
+    Prompt prompt = prompt(call);
     return new Usage(prompt.tokens().length, prompt.maxTokens());
   }
 
@@ -146,7 +175,7 @@ public final class RenderingCodec implements PromptCodec {
 
   @Override
   public Delivery delivery(Call call) {
-    Rendered rendered = rendered(call.body());
+    Rendered rendered = rendered(call);
     CheckpointRequest request = rendered.request();
     TextStream stream = new TextStream(request, basic, controls, tokens -> parse(rendered, tokens));
     MaskBudget masks =
@@ -215,7 +244,7 @@ public final class RenderingCodec implements PromptCodec {
         answer,
         transcript -> {
           try {
-            Rendered rendered = rendered(call.body());
+            Rendered rendered = rendered(call);
             Finding found = basic.check(call, rendered.prompt(), transcript, answer.output());
             return found.holds()
                 ? checkGrammar(rendered.prompt(), transcript)

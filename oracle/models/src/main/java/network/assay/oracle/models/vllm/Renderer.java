@@ -5,12 +5,14 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.inference.chat.ParsedAnswer;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.chat.request.ToolCall;
@@ -38,6 +40,7 @@ public record Renderer(Supplier<String> url, Duration timeout, Runnable onTimeou
   /** As the last token for {@link #masks}, it asks only what the grammar allows at its position. */
   public static final int ANY_TOKEN = -1;
 
+  private static final String SCOPE_HEADER = "Assay-Cache-Scope";
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final Pattern TOO_LONG =
       Pattern.compile("maximum context length is (\\d{1,9})|maximum model length of (\\d{1,9})");
@@ -63,7 +66,7 @@ public record Renderer(Supplier<String> url, Duration timeout, Runnable onTimeou
   /** The versions, parsers and limits; assay_routes.py has the fields. */
   public JsonNode describe() {
     try {
-      return postOnce("/assay/model", NODES.objectNode());
+      return postOnce("/assay/model", NODES.objectNode(), Map.of());
     } catch (VllmHttp.Refusal refusal) {
       throw new ModelException(
           "The renderer lacks Assay's routes. Start it with \"./assay models render\". "
@@ -77,16 +80,26 @@ public record Renderer(Supplier<String> url, Duration timeout, Runnable onTimeou
    * renderer's cause.
    */
   public Rendering render(ObjectNode conversation, List<String> images) {
+    return render(conversation, images, Optional.empty());
+  }
+
+  /** With a scope, the renderer reuses the tokens of earlier prompts in it; see assay_tokens.py. */
+  public Rendering render(
+      ObjectNode conversation, List<String> images, Optional<Bytes32> cacheScope) {
     ObjectNode request = NODES.objectNode().put("max_tokens", 1).setAll(conversation);
+    Map<String, String> scope =
+        cacheScope.map(key -> Map.of(SCOPE_HEADER, key.hex())).orElse(Map.of());
     try {
       JsonNode rendered =
           conversation.has("prompt")
               ? post("/v1/completions/render", request).path(0)
-              : post("/v1/chat/completions/render", request.put("mm_payload", "none"));
+              : post("/v1/chat/completions/render", request.put("mm_payload", "none"), scope);
       int[] tokens = tokens(rendered);
       return new Rendering(
           new EnginePrompt(
-              tokens, images.isEmpty() ? tokens : tokens(post("/assay/prompt", request)), images),
+              tokens,
+              images.isEmpty() ? tokens : tokens(post("/assay/prompt", request, scope)),
+              images),
           grammar(rendered, conversation),
           ids(rendered.at("/sampling_params/stop_token_ids")));
     } catch (VllmHttp.Refusal refusal) {
@@ -221,8 +234,12 @@ public record Renderer(Supplier<String> url, Duration timeout, Runnable onTimeou
   }
 
   private JsonNode post(String route, ObjectNode request) {
+    return post(route, request, Map.of());
+  }
+
+  private JsonNode post(String route, ObjectNode request, Map<String, String> headers) {
     try {
-      return postOnce(route, request);
+      return postOnce(route, request, headers);
     } catch (ModelException e) {
       if (!(e.getCause() instanceof SocketTimeoutException)) {
         throw e;
@@ -235,8 +252,9 @@ public record Renderer(Supplier<String> url, Duration timeout, Runnable onTimeou
     }
   }
 
-  private JsonNode postOnce(String route, ObjectNode request) {
-    return new VllmHttp(url.get()).post(route, request, timeout, JsonParser::readValueAsTree);
+  private JsonNode postOnce(String route, ObjectNode request, Map<String, String> headers) {
+    return new VllmHttp(url.get())
+        .post(route, request, timeout, headers, JsonParser::readValueAsTree);
   }
 
   private static int[] tokens(JsonNode rendered) {

@@ -41,7 +41,7 @@ public record RendererSetup(
     String reasoningParser,
     LocalDate date,
     String version) {
-  private static final String ROUTES = "assay_routes.py";
+  private static final List<String> SCRIPTS = List.of("assay_routes.py", "assay_tokens.py");
   private static final String TEMPLATE = "chat_template";
 
   /**
@@ -154,9 +154,14 @@ public record RendererSetup(
   }
 
   private Path stage() {
-    try (InputStream routes =
-        Objects.requireNonNull(RendererSetup.class.getResourceAsStream(ROUTES))) {
-      Map<String, byte[]> contents = new TreeMap<>(Map.of(ROUTES, routes.readAllBytes()));
+    try {
+      Map<String, byte[]> contents = new TreeMap<>();
+      for (String script : SCRIPTS) {
+        try (InputStream in =
+            Objects.requireNonNull(RendererSetup.class.getResourceAsStream(script))) {
+          contents.put(script, in.readAllBytes());
+        }
+      }
       for (Map.Entry<String, Path> file : files.entrySet()) {
         contents.put(
             "model/" + file.getKey(), dated(file.getKey(), Files.readAllBytes(file.getValue())));

@@ -12,6 +12,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -103,15 +104,23 @@ public final class VllmHttp {
    */
   public Optional<String> cacheSetting(String name) {
     Pattern label = Pattern.compile("(?m)^vllm:cache_config_info.*[{,]" + name + "=\"([^\"]*)");
+    return label.matcher(metrics()).results().findFirst().map(found -> found.group(1));
+  }
+
+  /**
+   * The text of /metrics. Empty if a gateway hides it.
+   *
+   * @throws ModelException if the failure may be temporary
+   */
+  public String metrics() {
     try {
       HttpURLConnection connection = open("/metrics", QUERY_TIMEOUT_MS);
       if (HIDDEN_STATUSES.contains(connection.getResponseCode())) {
         connection.disconnect();
-        return Optional.empty();
+        return "";
       }
       try (InputStream in = body(connection)) {
-        String metrics = new String(in.readNBytes(BODY_BYTES_MAX), UTF_8);
-        return label.matcher(metrics).results().findFirst().map(found -> found.group(1));
+        return new String(in.readNBytes(BODY_BYTES_MAX), UTF_8);
       }
     } catch (IOException | Refusal e) {
       throw new ModelException("vLLM's /metrics must answer, or return 404: " + e.getMessage(), e);
@@ -124,7 +133,16 @@ public final class VllmHttp {
    * @throws Refusal if the server answers with an error
    */
   <T> T post(String route, JsonNode request, Duration timeout, Function<JsonParser, T> reader) {
-    try (InputStream in = body(send(open(route, timeout), request));
+    return post(route, request, timeout, Map.of(), reader);
+  }
+
+  <T> T post(
+      String route,
+      JsonNode request,
+      Duration timeout,
+      Map<String, String> headers,
+      Function<JsonParser, T> reader) {
+    try (InputStream in = body(send(open(route, timeout, headers), request));
         JsonParser parser = JSON.createParser(in)) {
       return reader.apply(parser);
     } catch (IOException | JacksonException e) {
@@ -183,8 +201,10 @@ public final class VllmHttp {
   }
 
   /** A renderer stops its work when nobody waits for it; see assay_routes.py. */
-  private HttpURLConnection open(String route, Duration timeout) throws IOException {
+  private HttpURLConnection open(String route, Duration timeout, Map<String, String> headers)
+      throws IOException {
     HttpURLConnection connection = open(route, (int) timeout.toMillis());
+    headers.forEach(connection::setRequestProperty);
     connection.setRequestProperty("Assay-Timeout-Ms", Long.toString(timeout.toMillis()));
     return connection;
   }

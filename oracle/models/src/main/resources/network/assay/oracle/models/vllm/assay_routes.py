@@ -2,7 +2,7 @@
 
 They expose what the pinned vLLM and xgrammar compute but do not serve: a model's description, a prompt before its
 images are expanded, and the tokens that a grammar allows. They change none of vLLM's own routes, but they bound the
-time of every request and the pixels of its images.
+time of every request and the pixels of its images. A request with a cache scope is tokenised by assay_tokens.py.
 """
 
 import asyncio
@@ -19,6 +19,7 @@ from contextlib import contextmanager
 from importlib.metadata import version
 from typing import Any
 
+import assay_tokens
 import numpy
 import xgrammar
 from PIL import Image
@@ -53,6 +54,7 @@ ROUTES_WITH_IMAGES = ("/v1/chat/completions/render", "/assay/prompt")
 # A node of release 0.4.0 sends no timeout. It waits at most ten minutes.
 TIMEOUT_HEADER = "Assay-Timeout-Ms"
 DEFAULT_TIMEOUT_MS = 600_000
+SCOPE_HEADER = "Assay-Cache-Scope"
 # The masks stop by themselves before their caller gives up, and the watchdog ends the process after it.
 MASKS_SHARE = 0.9
 WATCHDOG_DELAY_S = 5
@@ -126,6 +128,7 @@ class Routes:
         self.first_bytes = numpy.empty(0, numpy.int16)
         self.watchdog = Watchdog()
         self.matchers = PausedMatchers()
+        self.has_token_cache = False
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope.get("method") != "POST":
@@ -133,6 +136,7 @@ class Routes:
             return
         request = Request(scope, receive)
         body = await request.body()
+        self.enter_cache_scope(request)
         timeout_s = int(request.headers.get(TIMEOUT_HEADER, DEFAULT_TIMEOUT_MS)) / 1000
         with self.watchdog.until(time.monotonic() + timeout_s + WATCHDOG_DELAY_S):
             handler: ASGIApp
@@ -144,11 +148,17 @@ class Routes:
                 handler = JSONResponse({"error": {"message": str(refusal)}}, 400 if is_invalid(refusal) else 500)
             await handler(scope, replay(body), send)
 
+    def enter_cache_scope(self, request: Request) -> None:
+        assay_tokens.SCOPE.set(request.headers.get(SCOPE_HEADER, ""))
+        if assay_tokens.SCOPE.get() and not self.has_token_cache:
+            self.has_token_cache = True
+            assay_tokens.install(request.app.state.online_renderer.renderer)
+
     async def handler(self, request: Request, deadline: float) -> ASGIApp:
         """The response of one of Assay's routes, or vLLM's own application."""
         state = request.app.state
         path = request.scope["path"]
-        if path in ROUTES_WITH_IMAGES:
+        if path in ROUTES_WITH_IMAGES and may_have_images(await request.body()):
             await run_in_threadpool(require_bounded_images, await request.json())
         routes: dict[str, Callable[[Json], Awaitable[Json]]] = {
             "/assay/model": lambda _: describe(state),
@@ -242,6 +252,11 @@ def replay(body: bytes) -> Receive:
     messages: asyncio.Queue[Message] = asyncio.Queue()
     messages.put_nowait({"type": "http.request", "body": body})
     return messages.get
+
+
+def may_have_images(body: bytes) -> bool:
+    """Saves parsing a long text twice. An escape could spell the field's name."""
+    return b"image_url" in body or re.search(rb"\\u00[5-7]", body) is not None
 
 
 def require_bounded_images(body: Json) -> None:

@@ -24,6 +24,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.manifest.ModelKind;
@@ -43,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The hostile consumer against vLLM's renderer, with the tokenizers of Granite and SmolVLM. */
 @Tag("integration")
@@ -330,5 +333,24 @@ class RealRendererTest {
       thread.interrupt();
       thread.join();
     }
+  }
+
+  @Test
+  void aCachedConversationHasTheTokensOfAWholeOne() {
+    Renderer renderer = new Renderer(process::url, START_TIMEOUT);
+    Optional<Bytes32> scope = Optional.of(Keccak.hashUtf8("a wallet"));
+    ObjectNode request = JsonMapper.shared().createObjectNode();
+    for (int turn = 0; turn < 6; turn++) {
+      request
+          .withArrayProperty("messages")
+          .addObject()
+          .put("role", turn % 2 == 0 ? "user" : "assistant")
+          .put("content", (turn + " é語 <|end_of <|end_of_text|>\n ").repeat(20));
+      assertThat(renderer.render(request, List.of(), scope).prompt().tokens())
+          .isEqualTo(renderer.render(request, List.of()).prompt().tokens());
+    }
+    request.withObject("/messages/5").put("content", "1 ".repeat(100_000));
+    assertThatThrownBy(() -> renderer.render(request, List.of(), scope))
+        .hasMessageContaining("131072");
   }
 }
