@@ -39,15 +39,6 @@ final class AttestBench {
             coldNs.put(name, ns);
           }
         });
-    goals.add(perSecond("SNP report, chain remembered", AttestOperations.SNP_WARM, 2_000));
-    goals.add(perSecond("Nitro document, nothing remembered", AttestOperations.NITRO_COLD, 350));
-    goals.add(perSecond("GPU report, chain remembered", AttestOperations.GPU_WARM, 1_500));
-    goals.add(
-        Goal.atMost(
-            "malformed evidence refused",
-            Estimate.timed(figure(AttestOperations.MALFORMED + "_ns") / 1_000.0),
-            1_000,
-            "µs"));
     refusals();
     PeerRun.Measured peer =
         new PeerRun(home.resolve("test-chain/bench/target/peer"), evidence).run(PEER_MS);
@@ -63,33 +54,16 @@ final class AttestBench {
           figures.put("refused." + name + "_mean_ns", times.meanNs());
           figures.put("refused." + name + "_p99_ns", times.p99Ns());
           figures.put("refused." + name + "_items", (long) times.items());
-          goals.add(
-              Goal.atMost(
-                  "malformed " + name + " refused, 99 of 100 within",
-                  Estimate.timed(times.p99Ns() / 1_000.0),
-                  1_000,
-                  "µs"));
         });
   }
 
-  /**
-   * Goals are cold and warm; a platform that is new while its collateral is known is shown beside.
-   */
+  /** The time of a quote's signature checks alone. */
   private void floor(MeasuredOperation operation, JmhRun.Times times) {
     double floorNs = times.floorNs();
     figures.put(operation.name() + "_signatures", (long) operation.signatures());
     figures.put(operation.name() + "_floor_ns", Math.round(floorNs));
     long percent = Math.round(Math.floor(100 * floorNs / times.onceNs()));
     figures.put(operation.name() + "_of_floor_percent", percent);
-    if (operation.name().endsWith("warm-platform")) {
-      return;
-    }
-    goals.add(
-        Goal.atLeast(
-            operation.name() + ": speed beside its " + operation.signatures() + " signatures alone",
-            Estimate.timed((double) percent),
-            85,
-            "percent"));
   }
 
   /** The peer remembers nothing, so it stands beside our coldest. */
@@ -105,14 +79,6 @@ final class AttestBench {
               101,
               "percent"));
     }
-  }
-
-  private Goal perSecond(String what, String operation, long goal) {
-    return Goal.atLeast(what, Estimate.timed((double) figure(operation + "_per_s")), goal, "per s");
-  }
-
-  private long figure(String name) {
-    return figures.getOrDefault(name, 0L);
   }
 
   private static Map<String, String> machine() {

@@ -32,8 +32,7 @@ public final class ConversationCosts {
       int proxy = gateway.startWith(checkpoint);
       run.price(proxy);
       run.results.add(
-          new LongTurns(gateway, proxy, new RenderingTimes(model, checkpoint), progress)
-              .measureAll());
+          new LongTurns(gateway, proxy, new RenderingTimes(checkpoint), progress).measure());
       gateway.stop("proxy");
       progress.say("waiting for the refunds");
       run.results

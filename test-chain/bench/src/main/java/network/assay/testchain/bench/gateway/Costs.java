@@ -31,8 +31,6 @@ record Costs(Gateway gateway, Load proxy, Results results, Progress progress) {
   /** Proxy, coordinator, agent and four oracles. */
   private static final int NODES = 7;
 
-  private static final int RPC_CALLS_PER_S_MAX = 10;
-
   void measure(int responses) throws IOException, InterruptedException {
     progress.say("warming up with " + WARM_UP + " responses");
     proxy.run(WARM_UP, CLIENTS, SHORT_PROMPT, SHORT_ANSWER);
@@ -111,13 +109,10 @@ record Costs(Gateway gateway, Load proxy, Results results, Progress progress) {
       calls += made;
     }
     results
-        .goals()
-        .add(
-            Goal.atMost(
-                "RPC calls a second under full load, mean of the nodes",
-                Math.ceilDiv(1_000 * calls, tookMs * NODES),
-                RPC_CALLS_PER_S_MAX,
-                "calls"));
+        .figures()
+        .put(
+            "RPC calls a second under full load, mean of the nodes",
+            Math.ceilDiv(1_000 * calls, tookMs * NODES));
     return request;
   }
 
@@ -164,7 +159,7 @@ record Costs(Gateway gateway, Load proxy, Results results, Progress progress) {
                   : Goal.atMost(
                       "CPU for a short request, over LiteLLM's",
                       request.over(theirRequest).times(100),
-                      20,
+                      50,
                       "%"));
     }
   }

@@ -1,42 +1,29 @@
 package network.assay.testchain.bench.gateway;
 
+import java.util.Locale;
+
 /**
- * Conversations with one listing, whose turns each add 200 tokens to a history of earlier ones.
+ * Conversations with the checkpoint, whose turns each add 200 tokens to a history of 95 messages.
  *
- * @param history describes the earlier turns in the report
+ * @param tokens of the history
  * @param turns measured in each conversation
  */
-record Shape(
-    String model,
-    String history,
-    int earlierTurns,
-    int tokensPerTurn,
-    int conversations,
-    int turns) {
-  /** Its history is one long turn. */
-  static final Shape LONG = new Shape(Gateway.FAST, "20,000 tokens", 1, 19_000, 30, 10);
+record Shape(int tokens, int conversations, int turns) {
+  static final Shape LONG = new Shape(20_000, 20, 10);
+  static final Shape LONGEST = new Shape(200_000, 5, 30);
 
-  /** A chat template's cost grows with the number of messages. */
-  static final Shape MANY = new Shape(Gateway.FAST, "20,000 tokens in 95 turns", 95, 200, 20, 10);
-
-  static final Shape LONGEST = new Shape(Gateway.FAST, "200,000 tokens", 10, 19_900, 2, 30);
+  /** Each has a question and an answer, and the new question is the 95th message. */
+  private static final int EARLIER_TURNS = 47;
 
   String name() {
-    return (model.equals(StandInCheckpoint.NAME) ? "a checkpoint's turn after " : "a turn after ")
-        + history;
+    return String.format(Locale.ROOT, "a checkpoint's turn after %,d tokens", tokens);
   }
 
   int count() {
     return conversations * turns;
   }
 
-  /** A checkpoint's turns are slower, so it gets half as many conversations of the same length. */
-  Shape onCheckpoint() {
-    return new Shape(
-        StandInCheckpoint.NAME, history, earlierTurns, tokensPerTurn, conversations / 2, turns);
-  }
-
   History newHistory(long seed) {
-    return new History(seed).withTurns(earlierTurns, tokensPerTurn);
+    return new History(seed).withTurns(EARLIER_TURNS, tokens / EARLIER_TURNS);
   }
 }

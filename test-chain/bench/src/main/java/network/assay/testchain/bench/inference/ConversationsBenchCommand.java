@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 public final class ConversationsBenchCommand extends BenchmarkCommand {
   enum Part {
     TURNS,
-    /** Those measurements of TURNS that have a goal against LiteLLM. */
+    /** Only TURNS' comparison with LiteLLM and vLLM's stock renderer. */
     LONG_TURNS,
     AUDITS
   }

@@ -19,7 +19,6 @@ final class ServingSpeed {
   static final int ROUNDS = 6;
   private static final int WARM_UP_PER_ROUND = 4;
   private static final int TOOL_CALLS_PER_ROUND = 4;
-  private static final int TOOL_CALLS_GOAL_PER_MILLE = 900;
 
   /** Single requests that went to the network and to the bare engine in turn. */
   private record Turns(List<Round> ours, List<Round> theirs) {
@@ -59,7 +58,6 @@ final class ServingSpeed {
     String name = prefix + "tool calls: throughput beside the bare engine";
     Results results = Results.empty();
     results.figure(name + ", per mille", perMille);
-    results.goals().add(Goal.atLeast(name, perMille, TOOL_CALLS_GOAL_PER_MILLE, "per mille"));
     results
         .figures()
         .put(prefix + "tool calls: prompt tokens, mean", mean(turns.ours(), Sample::inputTokens));

@@ -11,6 +11,11 @@ import network.assay.testchain.bench.scheduler.AzureTrace;
 record SharingBench(List<AzureTrace.Row> trace, int hours, long seed) {
   static final String TRACE_FILE = "AzureLLMInferenceTrace_conv.csv";
 
+  /**
+   * Under steady demand the peer is the best that is possible, and the policy must first find it.
+   */
+  private static final int REVENUE_GOAL_PER_MILLE = 990;
+
   private static final int CEILING_PERCENT = 200;
   private static final long UNITS_PER_CENT = 10_000;
 
@@ -70,7 +75,7 @@ record SharingBench(List<AzureTrace.Row> trace, int hours, long seed) {
               BenchReport.Goal.atLeast(
                   mix.label() + ", " + name + ": simulated revenue",
                   1_000 * provider.revenue() / peer,
-                  1_000,
+                  REVENUE_GOAL_PER_MILLE,
                   "thousandths of the best fixed"));
     }
 
