@@ -136,7 +136,7 @@ final class ControlRuns {
     } catch (ImageRefusedException e) {
       throw new SandboxException("The agent's control image was refused: " + e.getMessage(), e);
     } finally {
-      ContainerRuns.tryDiscard(engine, folder);
+      RunCleanup.tryDiscard(engine, folder);
     }
   }
 
