@@ -5,26 +5,16 @@ import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import network.assay.agent.app.AgentNode;
-import network.assay.agent.app.AgentSettings;
 import network.assay.agent.app.AgentStatus;
-import network.assay.agent.app.inference.EngineOpener;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayErrors;
 import network.assay.contracts.client.assay.CourtParams;
@@ -34,7 +24,6 @@ import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.client.deploy.Deployer;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
-import network.assay.contracts.client.send.SenderConfig;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.client.sign.KeySigner;
@@ -45,32 +34,23 @@ import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.NodeCertificate;
-import network.assay.coordinator.app.CoordinatorConfig;
-import network.assay.coordinator.app.CoordinatorNode;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.inference.InferenceClient;
-import network.assay.oracle.audit.AuditorFactory;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelRegistration;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.RequestRefused;
-import network.assay.oracle.node.app.OracleNode;
-import network.assay.oracle.node.config.OracleConfig;
-import network.assay.oracle.node.inference.engines.ModelLoader;
 
 /** A whole network on this machine. Everything that it starts ends with it, last started first. */
 public final class Devnet implements AutoCloseable {
 
   static final BigInteger CONSUMER_DOLLARS = BigInteger.valueOf(1_000_000_000);
-  private static final BigInteger PROVIDER_DOLLARS = BigInteger.valueOf(200_000_000);
+  static final BigInteger PROVIDER_DOLLARS = BigInteger.valueOf(200_000_000);
 
   /**
    * The name of a second funded wallet, whose open sessions do not disturb the first one's sums.
    */
-  private static final String TOKEN_BUYER = "token-buyer";
-
-  /** More than the longest job and its dispute take. */
-  private static final long UNBONDING_S = 6 * 3_600;
+  static final String TOKEN_BUYER = "token-buyer";
 
   private final DevnetLayout layout;
   private final Progress progress;
@@ -78,12 +58,10 @@ public final class Devnet implements AutoCloseable {
   private final List<ProviderSetup> providers;
   private final MarketParams market;
   private final CourtParams court;
-  private final Deque<AutoCloseable> started = new ArrayDeque<>();
-  private final Map<String, AgentNode> agents = new LinkedHashMap<>();
-  private final Map<Integer, OracleNode> oracles = new LinkedHashMap<>();
+  private final DevnetSetup setup;
+  private final RunningParts parts;
+  private final DevnetRoles roles;
   private final ModelLoads loads = new ModelLoads(InstantSource.system());
-  private ModelLoader.Opener auditors = AuditorFactory::open;
-  private volatile Optional<CoordinatorNode> coordinator = Optional.empty();
 
   @SuppressWarnings("NullAway.Init") // set by start, before anybody sees this object
   private TestChain chain;
@@ -111,6 +89,9 @@ public final class Devnet implements AutoCloseable {
     this.progress = progress;
     this.providers = List.copyOf(providers);
     this.files = new DevnetFiles(layout, oracleCount);
+    this.setup = new DevnetSetup(layout, files, this.providers);
+    this.parts = new RunningParts(progress);
+    this.roles = new DevnetRoles(layout, parts, loads);
   }
 
   /**
@@ -207,7 +188,8 @@ public final class Devnet implements AutoCloseable {
       startChain(start);
       startSender();
       provideContracts.run();
-      fund();
+      setup.fund(rpc, contracts, sender);
+      progress.say("Funded the accounts. The consumer has test dollars.");
       writeFiles();
       return this;
     } catch (RuntimeException e) {
@@ -319,27 +301,24 @@ public final class Devnet implements AutoCloseable {
     }
   }
 
-  private <T extends AutoCloseable> T opened(T part) {
-    synchronized (started) {
-      started.push(part);
-    }
-    return part;
-  }
-
   private void startChain(BiFunction<Path, Address, TestChain> start) {
     Secp256k1.PrivateKey funder = layout.key("funder");
-    chain = opened(start.apply(layout.chain(), funder.address()));
-    rpc = opened(RpcEndpoints.open(RpcConfig.of(List.of(chain.rpc()), TestChain.CHAIN_ID)));
+    chain = parts.add(start.apply(layout.chain(), funder.address()));
+    rpc = parts.add(RpcEndpoints.open(RpcConfig.of(List.of(chain.rpc()), TestChain.CHAIN_ID)));
     progress.say("Started a local chain (" + chain.version() + ") at " + chain.rpc() + ".");
   }
 
   private void startSender() {
     Secp256k1.PrivateKey funder = layout.key("funder");
-    SqliteStore store = opened(SqliteStore.open(layout.folder().resolve("funder.db")));
+    SqliteStore store = parts.add(SqliteStore.open(layout.folder().resolve("funder.db")));
     sender =
-        opened(
+        parts.add(
             new TransactionSender(
-                rpc, KeySigner.of(funder), store, quick(), AssayErrors.reasons()));
+                rpc,
+                KeySigner.of(funder),
+                store,
+                DevnetSetup.quickSender(),
+                AssayErrors.reasons()));
     sender.start();
   }
 
@@ -347,7 +326,7 @@ public final class Devnet implements AutoCloseable {
     DevnetPanel panel = new DevnetPanel(layout);
     Deployment deployment =
         new Deployer(rpc, sender)
-            .deploy(adjust.apply(panel.namedIn(plan(sender.address()), court)));
+            .deploy(adjust.apply(panel.namedIn(setup.plan(sender.address(), market), court)));
     contracts = new AssayContracts(rpc, deployment);
     try {
       Files.write(layout.deployment(), deployment.toJson());
@@ -365,61 +344,6 @@ public final class Devnet implements AutoCloseable {
     } catch (IOException e) {
       throw new DevnetException("Cannot read " + layout.deployment() + ".", e);
     }
-  }
-
-  private void fund() {
-    DevnetPanel panel = new DevnetPanel(layout);
-    ModelListing models = new ModelListing(contracts, sender);
-    Funding funding = new Funding(sender);
-    funding.submit(models.propose());
-    List<Address> paying =
-        new ArrayList<>(files.oracles().stream().map(DevnetFiles.OracleSeat::address).toList());
-    paying.add(layout.key("coordinator").address());
-    providers.forEach(p -> paying.add(providerAddress(p.name())));
-    paying.addAll(panel.gasPayers());
-    funding.gasMoney(paying);
-    funding.dollars(
-        contracts,
-        List.of(
-            consumer().address(),
-            layout.key(TOKEN_BUYER).address(),
-            layout.key("coordinator").address(),
-            sender.address()),
-        CONSUMER_DOLLARS);
-    funding.dollars(
-        contracts,
-        providers.stream().map(p -> providerAddress(p.name())).toList(),
-        PROVIDER_DOLLARS);
-    funding.bonds(
-        contracts, files.oracleKeys(), rpc.read("the time", node -> node.head().timestampS()));
-    funding.await();
-    models.carryOut();
-    progress.say("Funded the accounts. The consumer has test dollars.");
-  }
-
-  private static SenderConfig quick() {
-    SenderConfig s = SenderConfig.standard();
-    return new SenderConfig(
-        s.priorityFeePerGas(),
-        s.maxFeePerGasCap(),
-        s.gasMarginPercent(),
-        1,
-        s.finalityBlocks(),
-        s.bumpAfter(),
-        Duration.ofMillis(100),
-        32);
-  }
-
-  private DeploymentPlan plan(Address account) {
-    return new DeploymentPlan(
-        Optional.empty(),
-        account,
-        Address.ZERO, // the insurance pool
-        layout.key("treasury").address(),
-        files.oracles().stream().map(DevnetFiles.OracleSeat::address).toList(),
-        files.oracles().stream().map(DevnetFiles.OracleSeat::pin).toList(),
-        UNBONDING_S,
-        market);
   }
 
   private void writeFiles() {
@@ -476,7 +400,11 @@ public final class Devnet implements AutoCloseable {
 
   private void startAgents(List<ProviderSetup> providers) {
     List<Callable<Void>> agentTasks = new ArrayList<>();
-    providers.forEach(provider -> agentTasks.add(() -> startAgent(provider)));
+    providers.forEach(provider ->
+        agentTasks.add(() -> {
+          roles.startAgent(provider);
+          return null;
+        }));
     var _ = Parallel.all(agentTasks);
     progress.say(
         "Providers have registered and staked: "
@@ -484,88 +412,38 @@ public final class Devnet implements AutoCloseable {
             + ".");
   }
 
-  /** Starts the coordinator in this process. */
   public void startCoordinator() {
-    CoordinatorConfig config = CoordinatorConfig.read(layout.coordinatorConfig(), Map.of());
-    coordinator = Optional.of(opened(CoordinatorNode.start(config)));
+    roles.startCoordinator();
   }
 
-  /** Stops the coordinator; {@link #startCoordinator} resumes from its database. */
   public void stopCoordinator() {
-    coordinator.ifPresent(CoordinatorNode::close);
-    coordinator.ifPresent(this::forget);
-    coordinator = Optional.empty();
+    roles.stopCoordinator();
   }
 
-  /** Stops one oracle; {@link #startOracle} resumes from its store. */
-  public void stopOracle(int index) {
-    OracleNode node;
-    synchronized (oracles) {
-      node = Objects.requireNonNull(oracles.remove(index));
-    }
-    node.close();
-    forget(node);
-  }
-
-  private void forget(AutoCloseable closed) {
-    synchronized (started) {
-      started.remove(closed);
-    }
-  }
-
-  /** For a network whose oracles have not started yet, and will stop together. */
   void shareAuditors() {
-    auditors = new SharedAuditors(auditors);
+    roles.shareAuditors();
   }
 
-  /** Starts one oracle in this process. */
   public void startOracle(int index) throws IOException {
-    OracleConfig config = OracleConfig.read(layout.oracleConfig(index), Map.of());
-    ModelLoader.Opener tracked =
-        (model, engines) ->
-            loads.track(
-                "oracle " + index, model.manifest().name(), () -> auditors.open(model, engines));
-    OracleNode node = opened(OracleNode.start(config, UnaryOperator.identity(), tracked));
-    synchronized (oracles) {
-      oracles.put(index, node);
-    }
+    roles.startOracle(index);
   }
 
-  @SuppressWarnings("NullAway") // Void has no other value
-  private Void startAgent(ProviderSetup provider) {
-    var engines = provider.tokens().orElseGet(TokenSales::honest).engines();
-    EngineOpener tracked =
-        (model, options) ->
-            loads.track(
-                "provider " + provider.name(),
-                model.manifest().name(),
-                () -> engines.apply(model, options));
-    AgentNode node =
-        opened(
-            AgentNode.start(
-                AgentSettings.load(layout.agentConfig(provider.name()), Map.of()),
-                provider.ports(),
-                tracked::open));
-    synchronized (agents) {
-      agents.put(provider.name(), node);
-    }
-    return null;
+  public void stopOracle(int index) {
+    roles.stopOracle(index);
   }
 
-  /** Ends a provider's agent; {@link #startAgent(String)} takes it up again. */
   public void stopAgent(String name) {
-    AgentNode node;
-    synchronized (agents) {
-      node = Objects.requireNonNull(agents.remove(name), name);
-    }
-    node.close();
+    roles.stopAgent(name);
+  }
+
+  /** Stops every role and leaves the chain running. {@link #startRoles} starts them again. */
+  public void stopRoles() {
+    roles.stopAll();
   }
 
   /** Starts a provider's agent that was stopped. */
   public void startAgent(String name) {
-    providers.stream()
-        .filter(provider -> provider.name().equals(name))
-        .forEach(provider -> startAgent(provider));
+    providers.stream().filter(provider -> provider.name().equals(name)).forEach(roles::startAgent);
   }
 
   /** Sends an account 100 ETH from the funder, and waits for the transfer. */
@@ -616,28 +494,16 @@ public final class Devnet implements AutoCloseable {
     return layout.key("consumer");
   }
 
-  /** Where a running agent answers about its health. */
   public URI agentHealthUrl(String name) {
-    synchronized (agents) {
-      int port = Objects.requireNonNull(agents.get(name), name).healthPort();
-      return URI.create("http://127.0.0.1:" + port + "/health");
-    }
+    return URI.create("http://127.0.0.1:" + roles.agent(name).healthPort() + "/health");
   }
 
-  /** What an agent says of itself. */
   public AgentStatus agentStatus(String name) {
-    AgentNode agent;
-    synchronized (agents) {
-      agent = agents.get(name);
-    }
-    if (agent == null) {
-      throw new DevnetException("no agent " + name + " runs in this process");
-    }
-    return agent.status();
+    return roles.agent(name).status();
   }
 
   public Address providerAddress(String name) {
-    return layout.key("provider-" + name).address();
+    return setup.providerAddress(name);
   }
 
   /** A consumer of this network with its own wallet. */
@@ -693,36 +559,8 @@ public final class Devnet implements AutoCloseable {
         });
   }
 
-  /** Stops every role and leaves the chain running. {@link #startRoles} starts them again. */
-  public void stopRoles() {
-    stopUntil(part -> part instanceof TransactionSender);
-    synchronized (agents) {
-      agents.clear();
-    }
-    synchronized (oracles) {
-      oracles.clear();
-    }
-  }
-
   @Override
   public void close() {
-    stopUntil(_ -> false);
-  }
-
-  private void stopUntil(Predicate<AutoCloseable> stays) {
-    while (true) {
-      AutoCloseable part;
-      synchronized (started) {
-        if (started.isEmpty() || stays.test(started.getFirst())) {
-          return;
-        }
-        part = started.pop();
-      }
-      try {
-        part.close();
-      } catch (Exception e) {
-        progress.say("while stopping: " + e.getMessage());
-      }
-    }
+    parts.stopUntil(_ -> false);
   }
 }
