@@ -160,7 +160,7 @@ record Attempt(
     Usage usage = Exchange.usage(receipt);
     try {
       boolean cancelled = format.isCancelled(output);
-      boolean traceOnly = purchase.endsInCutTrace(cancelled);
+      boolean traceOnly = purchase.traceLimit().endsCut(cancelled);
       if (cancelled
           && !traceOnly
           && purchase.retries().signed().replacesCutAnswer(offer.device())) {
@@ -205,11 +205,11 @@ record Attempt(
    * device has signed, and costs nothing more.
    */
   private InferenceReceipt receiveWithinBudget(Exchange exchange, ResponseFormat format) {
-    Optional<TraceWatch> watch = purchase.watchTrace();
+    Optional<TraceWatch> watch = purchase.traceLimit().watch();
     try {
       return exchange.run(client.api(), queues, text -> pass(text, format, watch));
     } catch (BudgetPassed _) {
-      purchase.passThinkingBudget();
+      purchase.traceLimit().notePassed();
       return exchange.run(client.api(), true, _ -> purchase.caller().require());
     }
   }

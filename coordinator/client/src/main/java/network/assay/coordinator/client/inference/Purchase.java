@@ -13,7 +13,6 @@ import network.assay.coordinator.client.keys.internal.NamedKey;
 import network.assay.oracle.inference.chat.request.internal.ThinkingBudget;
 import network.assay.oracle.inference.conversation.internal.Conversations;
 import network.assay.oracle.inference.conversation.internal.PromptPieces;
-import network.assay.oracle.inference.manifest.ModelKind;
 import network.assay.oracle.inference.routing.RequestShape;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -79,15 +78,12 @@ final class Purchase {
   private final Optional<GuidedChoice> guidedChoice;
   private final RequestShape shape;
   private final PromptPieces pieces;
-  private final Optional<ThinkingBudget> thinkingBudget;
+  private final TraceLimit traceLimit;
   private final Retries retries;
   private final DeviceChoice choice;
 
   /** Empty if the workload gives none. */
   private Optional<Usage> usageBound = Optional.empty();
-
-  private boolean thinkingBudgetPassed;
-  private boolean traceCut;
 
   Purchase(Context client, ApiRequest given, ObjectNode tree, Caller caller, boolean hasFallback)
       throws InterruptedException {
@@ -105,7 +101,7 @@ final class Purchase {
     this.workload = prepared.workload();
     this.shape = prepared.shape();
     this.pieces = new PromptPieces(tree);
-    this.thinkingBudget = prepared.thinkingBudget();
+    this.traceLimit = new TraceLimit(prepared.thinkingBudget(), workload, this::textTokens);
     this.choice = new DeviceChoice(client, this, limits, shape, pieces);
   }
 
@@ -123,7 +119,7 @@ final class Purchase {
             first.request, workload.usageBound(first.request.body()).orElseThrow().outputTokens());
     this.shape = first.shape;
     this.pieces = first.pieces;
-    this.thinkingBudget = Optional.empty();
+    this.traceLimit = new TraceLimit(Optional.empty(), workload, this::textTokens);
     this.retries = new Retries(client, caller, model, request.device(), limits, false);
     this.choice = new DeviceChoice(client, this, limits, shape, pieces);
     choice.skipNewcomers();
@@ -156,9 +152,10 @@ final class Purchase {
   }
 
   Completion run() throws InterruptedException {
-    thinkingBudget.ifPresent(this::requireHoldable);
+    traceLimit.requireEnforceable(
+        () -> client.offers().manifest(model).map(ThinkingBudget::appliesTo));
     Completion completion = buy();
-    if (traceCut) {
+    if (traceLimit.isCut()) {
       // The trace is paid, so no fallback model may start again.
       retries.forbid();
       CutTrace trace = new CutTrace(completion);
@@ -168,42 +165,9 @@ final class Purchase {
     return completion;
   }
 
-  /** A checkpoint need not stream its trace, and its template may ignore the switch. */
-  private void requireHoldable(ThinkingBudget budget) {
-    if (!ModelKind.of(workload.kind()).isUsedAsPublished()) {
-      return;
-    }
-    Optional<Boolean> thinks = client.offers().manifest(model).map(ThinkingBudget::appliesTo);
-    if (thinks.orElse(true)) {
-      throw budget.refuse(
-          "The proxy cannot end a checkpoint's trace"
-              + (thinks.isEmpty() ? ", and needs --rpc to see whether this one writes any" : ""));
-    }
-  }
-
-  /** A new watch for one attempt, if the request has a budget that can bind. */
-  Optional<TraceWatch> watchTrace() {
-    return thinkingBudget
-        .filter(_ -> !ModelKind.of(workload.kind()).isUsedAsPublished())
-        .map(budget -> new TraceWatch(budget.tokens(), this::textTokens));
-  }
-
   private long textTokens(String text) {
     ObjectNode raw = MarketApi.JSON.createObjectNode().put("model", model).put("prompt", text);
     return inputTokens(MarketApi.JSON.writeValueAsBytes(raw));
-  }
-
-  void passThinkingBudget() {
-    thinkingBudgetPassed = true;
-  }
-
-  /**
-   * Notes how a response ended, and returns whether it needs a second one for the answer. A device
-   * may have finished before the cancellation reached it.
-   */
-  boolean endsInCutTrace(boolean cancelled) {
-    traceCut = thinkingBudgetPassed && cancelled;
-    return traceCut;
   }
 
   private Completion buy() throws InterruptedException {
@@ -250,6 +214,10 @@ final class Purchase {
 
   boolean hasUsageBound() {
     return usageBound.isPresent();
+  }
+
+  TraceLimit traceLimit() {
+    return traceLimit;
   }
 
   Retries retries() {
