@@ -3,17 +3,10 @@ import { randomHex } from "../protocol/bytes";
 import { INFERENCE_RESPONSE } from "../protocol/inference";
 import { parseOutput } from "./answer";
 import type { Session } from "./session";
-import type { Turn } from "./turn";
+import type { Discount, Turn } from "./turn";
 
 const RUN_TURNS_MAX = 32;
 const PREFIX_ID_DIGITS = 64;
-
-export interface Discount {
-  cachedPrice: string;
-  predecessor: string;
-  run: string;
-  runSpent: string;
-}
 
 /** Continues the session's last checked answer. The device says if it no longer has that one. */
 export function nextDiscount({ id, cachedPrice }: Session, earlier: Turn[]): Discount | undefined {

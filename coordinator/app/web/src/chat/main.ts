@@ -5,11 +5,11 @@ import { baseUnits } from "../money";
 import { fundedTestWallet } from "../test-wallet";
 import { type Wallet, walletAppLinks, walletButtons, WalletProblem } from "../wallets";
 import { call, type Listing, type Offer, type Receipt, type SessionState, stream } from "./api";
-import { type Discount, nextDiscount } from "./discount";
+import { nextDiscount } from "./discount";
 import { offerPrices, priceWords, showModels } from "./models";
 import { chatOffers, endSession, type Session, signSession, termsOf } from "./session";
 import { acceptReceipt, deleteTurns, followOtherTabs, save, saveSystemPrompt, saveTurn, state } from "./state";
-import { type Prompt, signedText, signTurn, type Turn } from "./turn";
+import { type Discount, type Prompt, signedText, signTurn, type Turn } from "./turn";
 import { dollars, elementOf, showTurn, showTurnSoon } from "./view";
 
 const POLL_MS = 2000;

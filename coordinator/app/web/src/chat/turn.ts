@@ -4,7 +4,6 @@ import { AUDIT_FLAG, amountOf, FULL_TIER_FLAGS, INFERENCE_REQUEST, INFERENCE_RES
 import { type Domain, signerOf } from "../protocol/structs";
 import { agreesWithStream, answerOf, parseOutput, partsOf } from "./answer";
 import type { Receipt, Result } from "./api";
-import type { Discount } from "./discount";
 import { type Session, signDigest, termsOf } from "./session";
 
 /** A checkpoint's answer could otherwise fill its context, and reserve more than a usual budget. */
@@ -17,6 +16,14 @@ export interface Prompt {
   earlier: Turn[];
   question: string;
   audit: boolean;
+}
+
+/** What a request signs to get the cached price. */
+export interface Discount {
+  cachedPrice: string;
+  predecessor: string;
+  run: string;
+  runSpent: string;
 }
 
 export interface Turn {

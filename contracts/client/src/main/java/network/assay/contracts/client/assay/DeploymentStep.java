@@ -2,7 +2,6 @@ package network.assay.contracts.client.assay;
 
 import java.util.List;
 import java.util.Optional;
-import network.assay.contracts.client.deploy.DeploymentGas;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Hex;
@@ -51,7 +50,7 @@ public record DeploymentStep(
   /**
    * An upper bound under Osaka rules. The deployer does not use it.
    *
-   * @deprecated Gas depends on the chain. Use {@link DeploymentGas#of}.
+   * @deprecated Gas depends on the chain. Use {@code DeploymentGas.of}.
    */
   @Deprecated
   public long gasLimit() {
