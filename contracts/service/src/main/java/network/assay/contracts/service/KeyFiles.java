@@ -74,7 +74,7 @@ public final class KeyFiles {
    */
   public static Secp256k1.PrivateKey load(Path file, Optional<String> password) {
     String text = PrivateFiles.read(file).trim();
-    if (text.contains("\"web3signer\"") || text.contains("\"pkcs11\"")) {
+    if (SigningKeys.namesRemoteKey(text)) {
       throw new ConfigProblem(
           file
               + " names a remote signer or a hardware key, but this program signs unattended and needs the key itself."

@@ -42,6 +42,11 @@ public final class SigningKeys {
     return KeySigner.of(KeyFiles.load(file, password));
   }
 
+  /** Whether this content of a key file names a key that hardware or a signer holds. */
+  public static boolean namesRemoteKey(String text) {
+    return text.contains("\"web3signer\"") || text.contains("\"pkcs11\"");
+  }
+
   /** Opens the key, or makes one in a new file. */
   public static EcdsaSigner openOrGenerate(Path file, Optional<String> password) {
     return Files.exists(file)

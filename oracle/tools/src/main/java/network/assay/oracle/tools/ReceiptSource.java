@@ -5,6 +5,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import network.assay.contracts.protocol.ProtocolException;
@@ -15,6 +16,9 @@ import network.assay.contracts.service.BoundedHttp;
 
 /** Reads the input of {@code assay verify}, up to a size limit. */
 final class ReceiptSource {
+  static final String WHAT_TO_GIVE =
+      "Give a receipt's URL, or the file that assay run or assay job receipt saved.";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private ReceiptSource() {}
@@ -26,6 +30,8 @@ final class ReceiptSource {
           : read(Path.of(fileOrUrl), PaidResponse.BYTES_MAX);
     } catch (URISyntaxException | InvalidPathException e) {
       throw new IOException(fileOrUrl + ": it is not a valid path or URL", e);
+    } catch (NoSuchFileException e) {
+      throw new IOException(fileOrUrl + ": there is no such file. " + WHAT_TO_GIVE, e);
     }
   }
 

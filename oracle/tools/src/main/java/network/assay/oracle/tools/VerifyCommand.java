@@ -198,7 +198,13 @@ final class VerifyCommand implements Callable<Integer> {
         return verifyInference(paid.get().receipt(), paid, book);
       }
       receipt = Receipt.parse(saved.length > Receipt.BYTES_MAX ? saved : bytes);
-    } catch (ProtocolException | ConfigProblem | SavedText.NotTextException e) {
+    } catch (ProtocolException e) {
+      return unusable(
+          e.reason().equals("MALFORMED_RECEIPT")
+              ? "%s is not a receipt (%s). %s"
+                  .formatted(file, e.getMessage(), ReceiptSource.WHAT_TO_GIVE)
+              : e.getMessage());
+    } catch (ConfigProblem | SavedText.NotTextException e) {
       return unusable(e.getMessage());
     } catch (IOException e) {
       return unusable("cannot read " + e.getMessage());

@@ -28,6 +28,7 @@ final class Commands {
     }
     addScript("assay test", root.resolve("test-chain/runner/options.mjs"));
     addScript("assay package", root.resolve("test-chain/package/main.mjs"));
+    optionsByCommand.put("assay completion", Set.of("--help"));
     addScript("assay manual", root.resolve("test-chain/manual/main.mjs"));
   }
 
@@ -41,6 +42,9 @@ final class Commands {
     command
         .getSubcommands()
         .forEach((word, child) -> {
+          if (!word.equals(child.getCommandName())) {
+            return; // An alias.
+          }
           String name = parent + " " + word;
           optionsByCommand.put(name, child.getCommandSpec().optionsMap().keySet());
           javaCommands.put(name, child);

@@ -45,7 +45,7 @@ record Transfer(Operation operation, Address to, boolean isEth) {
     BigInteger amount = requested.orElse(available);
     if (amount.signum() == 0 || amount.compareTo(available) > 0) {
       throw new ConfigProblem(
-          "The amount must be more than 0, and %s can send at most %s."
+          "The amount must be more than 0, and %s can send at most %s. Send less, or refill it."
               .formatted(operation.account(), text(available)));
     }
     Address token = operation.chain().deployment().token();

@@ -199,7 +199,8 @@ public final class WalletCommand {
 
   @Command(
       name = "withdraw",
-      description = "Move your earnings, refunds and other vault credit to a wallet.")
+      description =
+          "Move all your earnings, refunds and other vault credit to a wallet. wallet send pays an amount.")
   void withdraw(@Mixin WalletOptions options, @Mixin RecipientOption to) {
     options.run(
         "withdraw",

@@ -29,10 +29,15 @@ interface Transport extends AutoCloseable {
      * @param detail the message of a JSON-RPC error in the body, or empty
      */
     HttpFailure(int status, Duration retryAfter, String detail) {
-      super("HTTP status " + status + (detail.isEmpty() ? "" : ": " + detail));
+      super("HTTP status " + status + (detail.isEmpty() ? "" : ": " + detail) + advice(status));
       this.status = status;
       this.retryAfter = retryAfter;
       this.detail = detail;
+    }
+
+    private static String advice(int status) {
+      return status == 405 ? ". Check that this URL is the chain's JSON-RPC endpoint"
+          : "";
     }
 
     Duration retryAfter() {

@@ -42,6 +42,12 @@ final class OwnOptionsFirstHelp extends Help {
     super(command, colors);
   }
 
+  /** Aliases work, but are not listed. */
+  @Override
+  public Ansi.Text commandNamesText(String separator) {
+    return colorScheme().commandText(commandSpec().name());
+  }
+
   @Override
   public String optionList() {
     Map<Boolean, List<OptionSpec>> byIsCommon =

@@ -157,7 +157,10 @@ public record NetworkAddress(String location, Optional<String> id) {
       }
       return response.body().toArray();
     } catch (IOException e) {
-      throw new ConfigProblem("Cannot download " + source + ": " + e.getMessage(), e);
+      throw new ConfigProblem(
+          "Cannot download %s: %s. Check the network's address, and that its coordinator is running."
+              .formatted(source, e.getMessage()),
+          e);
     }
   }
 

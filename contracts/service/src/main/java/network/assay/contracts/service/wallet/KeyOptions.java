@@ -2,8 +2,10 @@ package network.assay.contracts.service.wallet;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.client.sign.KeySigner;
 import network.assay.contracts.client.sign.KeystoreV3;
@@ -24,7 +26,8 @@ public final class KeyOptions {
       paramLabel = "FILE",
       defaultValue = "${ASSAY_KEY_FILE}",
       description =
-          "The wallet's key. Default: $ASSAY_KEY_FILE, the key in $ASSAY_KEY, or wallet.key.")
+          "The wallet's key: a V3 keystore, or 32 bytes in hex. Default: $ASSAY_KEY_FILE, the key in"
+              + " $ASSAY_KEY, or wallet.key.")
   private @Nullable Path file;
 
   @Option(
@@ -33,8 +36,29 @@ public final class KeyOptions {
       description = "File with the password of an encrypted key. Default: $ASSAY_KEY_PASSWORD.")
   private @Nullable Path passwordFile;
 
+  /** Whether an option or a variable names the key's file. */
+  public boolean namesFile() {
+    return file != null;
+  }
+
+  /**
+   * The key's file, which need not exist.
+   *
+   * @throws ConfigProblem if the key itself was given, without repeating it
+   */
   public Path file() {
+    if (file != null && KeyFiles.isKeyInsteadOfPath(file)) {
+      throw new ConfigProblem(KeyFiles.KEY_INSTEAD_OF_PATH);
+    }
     return file == null ? DEFAULT_FILE : file;
+  }
+
+  /** The existing files that hold the key or its password. */
+  public List<Path> secretFiles() {
+    return Stream.concat(
+            Stream.of(file == null ? DEFAULT_FILE : file), Stream.ofNullable(passwordFile))
+        .filter(Files::exists)
+        .toList();
   }
 
   public Optional<String> password() {

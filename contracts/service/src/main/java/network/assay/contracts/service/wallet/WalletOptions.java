@@ -15,6 +15,7 @@ import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.service.Web3SignerTx;
 import network.assay.contracts.service.network.DeploymentFile;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** The network, key and output options of the wallet and stake commands. */
@@ -54,6 +56,7 @@ public final class WalletOptions {
   private @Nullable List<URI> urls;
 
   @Mixin private KeyOptions key = new KeyOptions();
+  @Mixin private RemoteSignerOptions remote = new RemoteSignerOptions();
 
   @Option(
       names = "--state",
@@ -68,7 +71,7 @@ public final class WalletOptions {
 
   /** The given address, or else that of the key. */
   public Address account(@Nullable String address) {
-    return address == null ? key.open().address() : Units.address(address);
+    return address == null ? signer().address() : Units.address(address);
   }
 
   /** The network that {@code --network} names. */
@@ -93,9 +96,31 @@ public final class WalletOptions {
   /** The wallet's key. It is opened once, so that a password is asked for once. */
   public EcdsaSigner signer() {
     if (opened == null) {
-      opened = key.open();
+      opened = usesRemoteSigner() ? openRemote() : key.open();
     }
     return opened;
+  }
+
+  /** The variables alone do not select the signer, because earlier releases ignored them here. */
+  private boolean usesRemoteSigner() {
+    ParseResult given = spec.commandLine().getParseResult();
+    boolean isNamed = given.hasMatchedOption("--signer") || given.hasMatchedOption("--address");
+    if (isNamed && given.hasMatchedOption("--key")) {
+      throw new ConfigProblem("Give either --key, or --signer with --address.");
+    }
+    return isNamed;
+  }
+
+  private EcdsaSigner openRemote() {
+    URI url =
+        remote
+            .url()
+            .orElseThrow(() ->
+                new ConfigProblem(
+                    "--address names the account at --signer URL. Give both, or neither."));
+    String address =
+        remote.address().orElseThrow(() -> new ConfigProblem(RemoteSignerOptions.ADDRESS_MISSING));
+    return Web3SignerTx.open(url, Units.address(address));
   }
 
   /** Makes the launcher's state folder the default, so that a command resumes from any folder. */

@@ -140,7 +140,7 @@ public final class Sessions {
         ? Refusals.of(
             409,
             "INSUFFICIENT_FUNDS",
-            "The wallet cannot pay the session's budget: " + revert + ".")
+            "The wallet has too few dollars for the session's budget, or has not approved them. Refill it, or choose a smaller budget.")
         : Refusals.of(
             409, "SESSION_REFUSED", "The chain refused to open the session: " + revert + ".");
   }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.util.Map;
 import network.assay.contracts.client.rpc.RpcException;
@@ -90,6 +91,7 @@ public final class ConsumerCommand implements Runnable {
           case StoreException _ -> "CANNOT_STORE";
           case NoSuchFileException _ -> "NO_SUCH_FILE";
           case AccessDeniedException _ -> "ACCESS_DENIED";
+          case FileAlreadyExistsException _ -> "CANNOT_STORE";
           default -> throw e;
         };
     boolean json = parsed.originalArgs().contains("--json");
@@ -100,14 +102,22 @@ public final class ConsumerCommand implements Runnable {
               CoordinatorApi.JSON.writeValueAsString(
                   Map.of("error", reason, "message", String.valueOf(e.getMessage()))));
     } else {
-      String message = String.valueOf(e.getMessage());
-      command
-          .getErr()
-          .println(message.startsWith(reason + ": ") ? message : reason + ": " + message);
+      boolean isMetered = command.getParseResult().hasMatchedOption("--per-second");
+      command.getErr().println(ErrorText.of(reason, message(e), isMetered));
     }
     boolean isTheirs =
         reason.startsWith("COORDINATOR") || reason.startsWith("CHAIN") || reason.startsWith("HTTP");
     return isTheirs ? 1 : 3;
+  }
+
+  /** The JDK's message for these is only the file's name. */
+  private static String message(Exception e) {
+    return switch (e) {
+      case NoSuchFileException file -> file.getFile() + " does not exist.";
+      case AccessDeniedException file -> "You have no permission for " + file.getFile() + ".";
+      case FileAlreadyExistsException file -> file.getFile() + " exists. Choose another name.";
+      default -> String.valueOf(e.getMessage());
+    };
   }
 
   public static void main(String[] args) {

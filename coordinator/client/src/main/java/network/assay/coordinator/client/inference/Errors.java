@@ -60,7 +60,7 @@ final class Errors {
         409,
         INSUFFICIENT_FUNDS,
         "",
-        "The wallet and its open sessions have %s, but this request needs %s. Refill the wallet, or ask for fewer tokens."
+        "The wallet and its open sessions have %s, but this request needs %s. Refill the wallet, or ask for fewer tokens. On a test network, assay wallet faucet gets dollars."
             .formatted(Amounts.dollars(left), Amounts.dollars(needed)));
   }
 

@@ -2,17 +2,13 @@ package network.assay.coordinator.client.cli.options;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.client.assay.AssayContracts;
@@ -20,17 +16,8 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.sign.DigestTxSigner;
 import network.assay.contracts.client.sign.EcdsaSigner;
-import network.assay.contracts.client.sign.KeySigner;
-import network.assay.contracts.client.sign.KeystoreV3;
 import network.assay.contracts.client.sign.TxSigner;
-import network.assay.contracts.protocol.Address;
-import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.Secp256k1;
-import network.assay.contracts.protocol.Signature;
-import network.assay.contracts.protocol.text.SavedText;
 import network.assay.contracts.service.ConfigProblem;
-import network.assay.contracts.service.KeyFiles;
-import network.assay.contracts.service.Web3SignerTx;
 import network.assay.contracts.service.dispute.EvidenceClient;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
@@ -44,6 +31,7 @@ import network.assay.coordinator.client.program.ProgramMarket;
 import network.assay.coordinator.client.wallet.internal.WalletIndex;
 import network.assay.coordinator.client.wallet.internal.WalletOrders;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -53,8 +41,6 @@ import picocli.CommandLine.Option;
 public final class ClientOptions {
   /** For keys and address books. */
   private static final int FILE_BYTES_MAX = 1 << 20;
-
-  private static final Pattern KEY = Pattern.compile("(0x)?[0-9a-fA-F]{64}");
 
   private static final Pattern IMAGE =
       Pattern.compile("([a-z0-9][a-z0-9._:/-]{0,199}@)?sha256:[0-9a-f]{64}");
@@ -88,31 +74,7 @@ public final class ClientOptions {
       description = "Deployment file with the contract addresses (or $ASSAY_DEPLOYMENT).")
   private @Nullable Path deployment;
 
-  @Option(
-      names = "--key",
-      paramLabel = "FILE",
-      defaultValue = "${ASSAY_KEY_FILE}",
-      description =
-          "Your wallet's key: a V3 keystore with its password in $ASSAY_KEY_PASSWORD, or 32"
-              + " bytes in hex. You can also set $ASSAY_KEY_FILE to the path, or $ASSAY_KEY to "
-              + "the content.")
-  private @Nullable Path key;
-
-  @Option(
-      names = "--signer",
-      paramLabel = "URL",
-      defaultValue = "${ASSAY_SIGNER}",
-      description = "Web3Signer that holds your wallet's key, instead of --key (or $ASSAY_SIGNER).")
-  private @Nullable URI remote;
-
-  @Option(
-      names = "--address",
-      paramLabel = "0x…",
-      defaultValue = "${ASSAY_ADDRESS}",
-      description = "Your wallet's address, for --signer (or $ASSAY_ADDRESS).")
-  private @Nullable String address;
-
-  private @Nullable EcdsaSigner opened;
+  @Mixin private WalletKey key = new WalletKey();
 
   @Option(
       names = "--orders",
@@ -298,8 +260,7 @@ public final class ClientOptions {
   public boolean isPrivate(Path path) {
     try {
       Path real = path.toRealPath();
-      return (key != null && Files.exists(key) && Files.isSameFile(real, key))
-          || real.startsWith(orders.toRealPath());
+      return key.isSecret(real) || real.startsWith(orders.toRealPath());
     } catch (IOException e) {
       return false; // it cannot be read either, or there are no orders yet
     }
@@ -315,11 +276,13 @@ public final class ClientOptions {
   }
 
   private Deployment readAddressBook() {
-    return Deployment.parse(
-        read(
-            deployment,
-            "Name the network with --network or $ASSAY_NETWORK, or its address book with"
-                + " --deployment FILE or $ASSAY_DEPLOYMENT."));
+    if (deployment == null) {
+      throw new ConsumerException(
+          "MISSING_OPTION",
+          "Name the network with --network or $ASSAY_NETWORK, or its address book with"
+              + " --deployment FILE or $ASSAY_DEPLOYMENT.");
+    }
+    return Deployment.parse(read(deployment));
   }
 
   /** Beside the orders: one file a wallet. */
@@ -339,78 +302,10 @@ public final class ClientOptions {
   }
 
   public EcdsaSigner signer() {
-    EcdsaSigner known = opened;
-    if (known == null) {
-      known = remote == null ? local(System.getenv()) : remote(remote);
-      opened = known;
-    }
-    return known;
+    return key.signer();
   }
 
-  /** Its problems are the user's to mend: a signer that is away, or has no such key. */
-  private EcdsaSigner remote(URI at) {
-    if (address == null) {
-      throw new ConsumerException(
-          "MISSING_OPTION", "Give --address 0x…, the account whose key --signer holds.");
-    }
-    Address wallet = Address.fromHex(address);
-    EcdsaSigner signer = orSentence(() -> Web3SignerTx.open(at, wallet));
-    return new EcdsaSigner() {
-      @Override
-      public Address address() {
-        return wallet;
-      }
-
-      @Override
-      public Signature sign(Bytes32 digest) {
-        return orSentence(() -> signer.sign(digest));
-      }
-    };
-  }
-
-  private static <T> T orSentence(Supplier<T> asked) {
-    try {
-      return asked.get();
-    } catch (ConfigProblem e) {
-      throw new ConsumerException("NO_SIGNATURE", String.valueOf(e.getMessage()), e);
-    }
-  }
-
-  /** The key of {@code --key}, else of the environment. */
-  KeySigner local(Map<String, String> environment) {
-    @Nullable String held = key == null ? environment.get("ASSAY_KEY") : null;
-    if (key == null && held == null) {
-      throw new ConsumerException(
-          "MISSING_OPTION", "Give --key FILE or set ASSAY_KEY to your wallet's key.");
-    }
-    if (key != null && KeyFiles.isKeyInsteadOfPath(key)) {
-      throw new ConsumerException("CANNOT_READ", KeyFiles.KEY_INSTEAD_OF_PATH);
-    }
-    byte[] saved =
-        held == null
-            ? read(key, "The option --key FILE is missing.")
-            : held.getBytes(StandardCharsets.UTF_8);
-    String text = SavedText.decode(saved, "The key file").text().strip();
-    if (text.startsWith("{")) {
-      @Nullable String password = environment.get("ASSAY_KEY_PASSWORD");
-      if (password == null) {
-        throw new ConsumerException(
-            "NO_PASSWORD", "Set ASSAY_KEY_PASSWORD to the keystore's password.");
-      }
-      return KeySigner.of(KeystoreV3.decrypt(text, password));
-    }
-    if (!KEY.matcher(text).matches()) { // whatever it is may be a secret: not repeated
-      throw new ConsumerException(
-          "NOT_A_KEY", "The wallet key must be a keystore V3 or 32 bytes in hexadecimal.");
-    }
-    byte[] secret = HexFormat.of().parseHex(text.substring(text.length() - 64));
-    return KeySigner.of(Secp256k1.PrivateKey.of(secret));
-  }
-
-  private static byte[] read(@Nullable Path file, String missing) {
-    if (file == null) {
-      throw new ConsumerException("MISSING_OPTION", missing);
-    }
+  static byte[] read(Path file) {
     try {
       if (Files.size(file) > FILE_BYTES_MAX) {
         throw new ConsumerException(

@@ -5,11 +5,13 @@ import java.io.PrintWriter;
 import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -131,6 +133,7 @@ public final class OrderAndWait {
       Keeping keeping)
       throws IOException {
     PrintWriter err = spec.commandLine().getErr();
+    requireWritableOutput();
     audited.ifPresent(_ -> payment.requireDefault("--audit"));
     containerS = work.single().container().map(job -> job.limits().timeS()).orElse(0L);
     try (ConsumerClient client = options.open()) {
@@ -159,6 +162,20 @@ public final class OrderAndWait {
     }
   }
 
+  /** The folder is created only for a result, so this checks its nearest existing parent. */
+  private void requireWritableOutput() {
+    Path existing = out.toAbsolutePath();
+    while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
+      existing = Objects.requireNonNull(existing.getParent());
+    }
+    if (!Files.isDirectory(existing) || !Files.isWritable(existing) || !Files.isExecutable(existing)) {
+      throw new ConsumerException(
+          "CANNOT_STORE",
+          "%s is not a folder that you can write to. Name one with --out. Nothing was paid."
+              .formatted(existing));
+    }
+  }
+
   /** Only a plain container can have an open network. */
   private static boolean failedOffline(
       JobRequest request, JobStatus status, Map<String, Object> summary) {
@@ -175,6 +192,7 @@ public final class OrderAndWait {
   /** The same for a text that needs several jobs. */
   public int runSplit(CommandSpec spec, ClientOptions options, Work work, VectorFormat format)
       throws IOException {
+    requireWritableOutput();
     payment.requireUninsured("a text that needs several jobs");
     PrintWriter err = spec.commandLine().getErr();
     try (ConsumerClient client = options.open()) {

@@ -1,6 +1,8 @@
 package network.assay.coordinator.client.cli.rent;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +10,7 @@ import java.util.concurrent.Callable;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.admission.Resource;
 import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.request.ContainerOptions;
@@ -55,7 +58,19 @@ public final class RentCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     MachineOptions.Target target = machine.target(words, spec, RentalTerms.IDLE);
+    target.file().ifPresent(RentCommand::requireFile);
     return cluster.isGiven() ? rentCluster(target) : rentMachine(target);
+  }
+
+  /** A mistyped subcommand must not be answered with advice on how to order. */
+  private static void requireFile(String word) {
+    if (Files.notExists(Path.of(word))) {
+      throw new ConsumerException(
+          "NO_SUCH_FILE",
+          word
+              + " is not a readable file, and not a command of assay rent: list, resume, extend, stop or volume."
+              + " assay rent resume NAME prints how to connect.");
+    }
   }
 
   private int rentCluster(MachineOptions.Target target) throws IOException, InterruptedException {

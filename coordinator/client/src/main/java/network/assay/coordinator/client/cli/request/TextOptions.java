@@ -1,10 +1,12 @@
 package network.assay.coordinator.client.cli.request;
 
 import java.nio.charset.Charset;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 import network.assay.contracts.protocol.work.Passages;
+import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.text.TextInput;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -37,6 +39,12 @@ final class TextOptions {
   }
 
   TextInput read(Path text, Consumer<String> say) {
+    if (Files.notExists(text)) {
+      throw new ConsumerException(
+          "CANNOT_READ",
+          "Cannot read %s: there is no such file. Save the text in a file, and give its path."
+              .formatted(text));
+    }
     TextInput input =
         TextInput.read(
             text,

@@ -21,8 +21,7 @@ class LocalKeyTest {
   private static final String TWO = "Ab".repeat(32);
 
   private static Address wallet(Map<String, String> environment, String... words) {
-    ClientOptions options = CommandLine.populateCommand(new ClientOptions(), words);
-    return options.local(environment).address();
+    return CommandLine.populateCommand(new WalletKey(), words).local(environment).address();
   }
 
   private static Address address(String secret) {

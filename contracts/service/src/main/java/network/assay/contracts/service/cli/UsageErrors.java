@@ -1,0 +1,87 @@
+package network.assay.contracts.service.cli;
+
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** Prints a mistake in a command line, and one line about {@code --help}. */
+final class UsageErrors {
+  private static final int SUGGESTIONS_MAX = 3;
+
+  /** With the dashes. Picocli alone suggests --signer for --since. */
+  private static final int SHARED_CHARS_MIN = 5;
+
+  private static final Pattern PRIVATE_KEY = Pattern.compile("(0x)?\\p{XDigit}{56,}");
+
+  private UsageErrors() {}
+
+  /** Returns the exit code. */
+  static int report(ParameterException mistake, String... args) {
+    CommandSpec command = mistake.getCommandLine().getCommandSpec();
+    PrintWriter err = mistake.getCommandLine().getErr();
+    err.println(message(mistake, command));
+    err.printf("Run '%s --help' for its usage.%n", command.qualifiedName());
+    err.flush();
+    return command.exitCodeOnInvalidInput();
+  }
+
+  private static String message(ParameterException mistake, CommandSpec command) {
+    if (mistake instanceof UnmatchedArgumentException extra && !extra.getUnmatched().isEmpty()) {
+      return withoutKeys(unmatched(extra, command));
+    }
+    String message = String.valueOf(mistake.getMessage());
+    if (message.equals("Missing required subcommand")) {
+      return command.qualifiedName() + " needs a command." + commandList(command);
+    }
+    return message.startsWith("Invalid value") ? withoutKeys(withoutTypes(message)) : message;
+  }
+
+  private static String unmatched(UnmatchedArgumentException mistake, CommandSpec command) {
+    String word = mistake.getUnmatched().getFirst();
+    String name = command.qualifiedName();
+    if (mistake.isUnknownOption()) {
+      List<String> similar = mistake.getSuggestions().stream().filter(option -> option.regionMatches(0, word, 0, SHARED_CHARS_MIN)).limit(SUGGESTIONS_MAX).toList();
+      // The value after = may be a password.
+      return "%s has no option %s.".formatted(name, word.replaceFirst("(?s)=.*", ""))
+          + (similar.isEmpty() ? "" : " Did you mean " + String.join(" or ", similar) + "?");
+    }
+    if (!command.subcommands().isEmpty() && command.positionalParameters().isEmpty()) {
+      return "%s has no command \"%s\".".formatted(name, word) + commandList(command);
+    }
+    if (!command.positionalParameters().isEmpty()) {
+      return "%s got too many arguments, from \"%s\" on. Put text with spaces in quotes."
+          .formatted(name, word);
+    }
+    String[] description = command.usageMessage().description();
+    return "%s does not take the argument \"%s\".".formatted(name, word)
+        + (description.length == 0 ? "" : " What it does: " + description[0]);
+  }
+
+  private static String commandList(CommandSpec command) {
+    List<String> names =
+        command.subcommands().values().stream()
+            .filter(child -> !child.getCommandSpec().usageMessage().hidden())
+            .map(CommandLine::getCommandName)
+            .distinct()
+            .toList();
+    return " Its commands are: " + String.join(", ", names) + ".";
+  }
+
+  /** Picocli's converters name Java types. */
+  private static String withoutTypes(String message) {
+    return message
+        .replaceFirst("is not an? (int|long|short|byte)$", "is not a whole number, or is too large")
+        .replaceFirst("is not a (double|float)$", "is not a number")
+        .replaceFirst(
+            "cannot convert ('.*') to \\w+ \\([\\w.$]+: (.*)\\)$", "$1 is not valid ($2)");
+  }
+
+  /** Terminals are logged and pasted, so a key in the wrong place is not repeated. */
+  private static String withoutKeys(String message) {
+    return PRIVATE_KEY.matcher(message).replaceAll("0x…");
+  }
+}
