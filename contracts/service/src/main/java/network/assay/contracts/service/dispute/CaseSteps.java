@@ -11,7 +11,7 @@ import network.assay.contracts.client.assay.PanelCalls.Panel;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.JobIds;
 
-/** The transactions that anyone may send to move an open case on: the draw, and the closing. */
+/** Builds the permissionless transactions that draw an open case's panel or close the case. */
 public final class CaseSteps {
   private static final long ROUNDS_PER_WINDOW = 120;
 
@@ -21,11 +21,11 @@ public final class CaseSteps {
   /**
    * A transaction that is due.
    *
-   * @param purpose names it in the journal and the log
+   * @param purpose the transaction's name in the journal and the log
    */
   public record Step(String purpose, Function<String, TxIntent> intent) {}
 
-  /** Reads nothing: the voting window comes from the address book. */
+  /** Takes the voting window from the address book, without an RPC request. */
   public CaseSteps(AssayContracts contracts) {
     this.contracts = contracts;
     this.voteWindowS =

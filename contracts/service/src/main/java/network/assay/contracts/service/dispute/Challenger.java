@@ -38,7 +38,7 @@ public final class Challenger {
   private final BigInteger budget;
   private final byte[] note;
 
-  /** Where a challenge stands. The names are stored. */
+  /** The state of a challenge. The constants' names are stored in the database. */
   public enum State {
     /** The bond is reserved, and the challenge is not known to be on chain. */
     SENDING,
@@ -50,7 +50,7 @@ public final class Challenger {
     TOO_LATE
   }
 
-  /** The challenge cannot be sent now. The message says why. */
+  /** The challenge cannot be sent at present. The message gives the reason. */
   public static final class Refused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -59,7 +59,7 @@ public final class Challenger {
     }
   }
 
-  /** The challenge of one verdict; {@code number} is the lowest that its case can have. */
+  /** The challenge of one verdict; {@code number} is the lowest possible number of its case. */
   private record Bond(
       long jobId, long challengeUntil, long number, BigInteger amount, State state) {
     Bond in(State next) {
@@ -91,12 +91,12 @@ public final class Challenger {
     return bonds().stream().filter(Bond::isActive).map(Bond::jobId).toList();
   }
 
-  /** Empty if this verdict was never challenged here. */
+  /** Returns the challenge's state, or empty if this store has no challenge of the verdict. */
   public Optional<State> state(Shown shown) {
     return bond(shown).map(Bond::state);
   }
 
-  /** The bonds that are at risk or lost. */
+  /** Returns the sum of the bonds that are at risk or lost, in token base units. */
   public BigInteger spent() {
     return bonds().stream()
         .filter(bond -> bond.isActive() || bond.state() == State.NOT_OVERTURNED)
@@ -148,7 +148,7 @@ public final class Challenger {
   }
 
   /**
-   * Sends what is due for a reserved challenge.
+   * Sends the transactions that are due for a reserved challenge, and returns its new state.
    *
    * @param nowS chain time
    */
@@ -158,7 +158,7 @@ public final class Challenger {
       return bond.state();
     }
     boolean isPending =
-        sender.isPending(purpose(bond)); // Before the case is read, which may change.
+        sender.isPending(purpose(bond)); // Read first: it could be mined after the case is read.
     Case last = contracts.panel().caseOf(shown.jobId());
     State next;
     if (last.number() < bond.number()) {
@@ -178,7 +178,10 @@ public final class Challenger {
     return next;
   }
 
-  /** One at a time, because all bonds are taken from the same credit. */
+  /**
+   * Funds the bond and sends the challenge. It is synchronized because all bonds are paid from the
+   * same vault credit.
+   */
   private synchronized State send(Shown shown, Bond bond) {
     String purpose = purpose(bond);
     MoneyCalls money = contracts.money();

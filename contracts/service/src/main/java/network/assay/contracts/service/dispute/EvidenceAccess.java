@@ -7,14 +7,14 @@ import network.assay.contracts.protocol.TypedStruct;
 /**
  * A request to one oracle for a job's evidence, signed in the DisputeCourt's domain.
  *
- * @param oracle the receiver, which therefore cannot replay the request to another oracle
+ * @param oracle the recipient; naming it prevents a replay of the request to another oracle
  * @param validUntil chain time, seconds
  */
 public record EvidenceAccess(long jobId, Address oracle, long validUntil) implements TypedStruct {
   public static final StructType TYPE =
       StructType.of("EvidenceAccess(uint64 jobId,address oracle,uint40 validUntil)");
 
-  /** How long a caller makes a request valid. An oracle accepts up to twice as long. */
+  /** The validity period that a caller sets. An oracle accepts up to twice this period. */
   public static final long VALID_S = 1_800;
 
   public static EvidenceAccess fromWords(byte[] words) {

@@ -37,7 +37,7 @@ import network.assay.contracts.wire.TlsKeyQuery;
  * configuration. Calls throw {@link StatusException} if the oracle refuses, fails or is too slow.
  */
 public final class EvidenceClient implements AutoCloseable {
-  /** For all calls of a connection, so that a slow oracle cannot hold its caller. */
+  /** The total timeout for a connection's calls, so that a slow oracle cannot block the caller. */
   private static final long TIMEOUT_S = 300;
 
   private static final long QUERY_TIMEOUT_S = 20;
@@ -58,9 +58,9 @@ public final class EvidenceClient implements AutoCloseable {
   }
 
   /**
-   * Who asks about which job.
+   * The caller's signing key and the job whose evidence it exchanges.
    *
-   * @param domain the DisputeCourt's
+   * @param domain the DisputeCourt's EIP-712 domain
    * @param nowS chain time
    */
   public record Caller(
@@ -72,12 +72,15 @@ public final class EvidenceClient implements AutoCloseable {
     this.access = access;
   }
 
-  /** Connects with the pin that is on chain or, outside the committee, that the oracle signed. */
+  /**
+   * Connects to an oracle. A committee member's TLS pin comes from the chain. Any other oracle must
+   * present a pin signed with its oracle key.
+   */
   public static EvidenceClient connect(Source source, Caller caller) throws StatusException {
     return connect(source, caller, Optional.empty());
   }
 
-  /** The same for a watchtower that may have the consumer's {@link WatchGrant}. */
+  /** Connects to an oracle, with the consumer's {@link WatchGrant} if the watchtower has one. */
   public static EvidenceClient connect(Source source, Caller caller, Optional<SignedStruct> grant)
       throws StatusException {
     int member = caller.committee().indexOf(source.oracle());
@@ -90,7 +93,10 @@ public final class EvidenceClient implements AutoCloseable {
         channel(source, pin::equals), signed, grant.orElse(SignedStruct.getDefaultInstance()));
   }
 
-  /** This first connection trusts any TLS key, and therefore carries nothing of a job. */
+  /**
+   * Fetches and verifies the oracle's signed TLS pin. This connection trusts any TLS key, so it
+   * carries no job data.
+   */
   private static Bytes32 signedPin(Source source, Eip712Domain domain) throws StatusException {
     ManagedChannel channel = channel(source, _ -> true);
     try {
@@ -179,19 +185,20 @@ public final class EvidenceClient implements AutoCloseable {
   }
 
   /**
-   * Describes a failure in one line. The text may come from the oracle, so it is cut and cleaned.
+   * Describes a failure in one line. The text may come from the oracle, so it is sanitized and
+   * truncated.
    */
   public static String describe(StatusException failure) {
     String text = PrintableText.of(String.valueOf(failure.getMessage()), "?");
     return text.substring(0, Math.min(text.length(), 200));
   }
 
-  /** Whether a described failure says that the oracle does not admit the caller's key. */
+  /** Whether a failure description means that the oracle denies access to the caller's key. */
   public static boolean isDenial(String description) {
     return description.startsWith(Status.Code.PERMISSION_DENIED.name());
   }
 
-  /** Whether a described failure says that the oracle runs a release without this service. */
+  /** Whether a failure description means that the oracle's release lacks this service. */
   public static boolean isUnsupported(String description) {
     return description.startsWith(Status.Code.UNIMPLEMENTED.name());
   }

@@ -20,7 +20,7 @@ import network.assay.contracts.wire.SignedStruct;
 public final class EvidenceFiles {
   public static final int PART_BYTES = 256 * 1024;
 
-  /** 72 MiB: the largest bundle, and all openings that a verifier reads. */
+  /** Allows 72 MiB, enough for the largest bundle and all openings that a verifier reads. */
   public static final int PARTS_MAX = 288;
 
   /** An oracle holds its own file, the provider's file and a proof of fraud. */
@@ -28,7 +28,7 @@ public final class EvidenceFiles {
 
   private EvidenceFiles() {}
 
-  /** Writes the bundle, the certificate, the reveals and the openings, each after its length. */
+  /** Writes the bundle, certificate, reveals and openings as length-prefixed messages. */
   public static byte[] write(
       byte[] bundle,
       AckCertificate certificate,

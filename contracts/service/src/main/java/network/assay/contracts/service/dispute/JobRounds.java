@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
- * Runs a step for each listed job once a round. Jobs run side by side, so a slow verification or a
- * silent oracle delays only its own job. A step that throws is repeated in the next round.
+ * Runs a step for each listed job once per round. Jobs run concurrently, so a slow verification or
+ * an unresponsive oracle delays only its own job. A step that throws is retried in the next round.
  */
 public final class JobRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JobRounds.class);
@@ -32,7 +32,7 @@ public final class JobRounds implements AutoCloseable {
   private final Set<Long> running = ConcurrentHashMap.newKeySet();
   private final Map<Long, String> failures = new ConcurrentHashMap<>();
 
-  /** Starts the rounds; at most once. */
+  /** Starts the rounds. Call it at most once. */
   public void start(Duration round, Supplier<Collection<Long>> jobs, LongConsumer step) {
     scheduler.setVirtualThreads(true);
     scheduler.initialize();

@@ -42,7 +42,7 @@ public final class Retries {
    * Returns once the transaction has succeeded. The caller decides from the chain's state whether
    * it is still needed.
    *
-   * @param intent makes the intent with the given id
+   * @param intent builds the transaction for a given attempt id
    */
   public void send(String purpose, Function<String, TxIntent> intent) {
     String id = currentAttempt(purpose);

@@ -36,7 +36,7 @@ public record WatchGrant(Address watcher, long validUntil) implements TypedStruc
         : Optional.empty();
   }
 
-  /** The form in which people pass a grant on: its words and signature in hexadecimal. */
+  /** Encodes a grant as text for users to share: its words and signature in hexadecimal. */
   public static String text(SignedStruct signed) {
     return Hex.encode(signed.getWords().concat(signed.getSignature()).toByteArray());
   }

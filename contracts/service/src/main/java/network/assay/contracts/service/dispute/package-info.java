@@ -1,6 +1,6 @@
 /**
- * What oracles, watchtowers and agents share in a dispute: moving evidence, challenging within a
- * budget, and sending the transactions that are due.
+ * Dispute code shared by oracles, watchtowers and agents: transferring evidence, challenging within
+ * a budget, and sending the transactions that are due.
  */
 @NullMarked
 package network.assay.contracts.service.dispute;

@@ -22,9 +22,8 @@ import network.assay.oracle.verify.ChainJob;
 import network.assay.oracle.verify.Checked;
 
 /**
- * Judges a doubted verdict by the evidence that the job's committee had. It votes only where
- * nothing that may have been left out could change the ruling; else it says what a person must look
- * at.
+ * Judges an appealed verdict from the evidence that the job's committee had. It returns a ruling
+ * only if omitted evidence could not change it. Otherwise it tells the operator what to check.
  */
 public final class AppealVerifier {
   private final RpcEndpoints rpc;
@@ -38,8 +37,8 @@ public final class AppealVerifier {
   /**
    * Verifies the committee's evidence again.
    *
-   * @param file untrusted
-   * @throws OracleProblem where this member cannot see what is right: then it must not vote
+   * @param file the evidence file; untrusted
+   * @throws OracleProblem if the evidence does not decide the case; the member must then not vote
    */
   public Ruling judge(Appeal appeal, Shown shown, byte[] file, Judge judge) {
     ChainJob job = JobOnChain.judged(contracts, rpc, shown.jobId());
@@ -67,7 +66,10 @@ public final class AppealVerifier {
     };
   }
 
-  /** Proof of a fraud can be left out of a file, and then nothing in it is wrong. */
+  /**
+   * Rules on a file that shows correct work. A file that omits the proof of a fraud also looks
+   * correct, so it cannot overturn a FRAUD verdict and must open enough samples.
+   */
   private Ruling done(
       Appeal appeal, Shown shown, PackedVerdict verdict, AppealEvidence.Judged found, String why) {
     if (shown.verdict() == VerdictCode.FRAUD) {
@@ -86,7 +88,7 @@ public final class AppealVerifier {
     return new Ruling(appeal, shown, Votes.paying(shown, paid), paid, why);
   }
 
-  /** What does not hold; everything where all does. */
+  /** Describes the failed checks, or all checks if none failed. */
   private static String lines(Assessment assessment) {
     List<Checked> wrong =
         assessment.findings().stream().filter(made -> !made.finding().holds()).toList();
@@ -96,7 +98,10 @@ public final class AppealVerifier {
             .collect(Collectors.joining("; "));
   }
 
-  /** What is left to the operator, by the burden of production (docs/PROTOCOL.md §10). */
+  /**
+   * Builds the error that asks the operator to vote manually. It states which party must produce
+   * evidence (docs/PROTOCOL.md §10).
+   */
   public static OracleProblem byHand(Shown shown, String why) {
     String job = JobIds.text(shown.jobId());
     String rule =

@@ -15,9 +15,9 @@ import network.assay.contracts.protocol.VerdictCode;
 import network.assay.contracts.service.dispute.CaseSteps;
 import network.assay.oracle.node.store.DisputeStore;
 
-/** Moves one watched job on: its case, its opening demands and its slash. */
+/** Advances a watched job's case, its opening demands and its slash. */
 final class CaseKeeper {
-  /** The coordinator slashes its own jobs, and goes first. */
+  /** Rounds to wait before a slash, so that the coordinator can slash its own jobs first. */
   private static final int SLASH_GRACE_ROUNDS = 15;
 
   private static final int GRACE_ROUNDS = 2;
@@ -43,12 +43,12 @@ final class CaseKeeper {
     this.member = member;
   }
 
-  /** One round. Returns true once the job needs nothing more. */
+  /** Runs one round for a job. Returns true once the job needs no further action. */
   boolean advance(DisputeStore.Watched job) {
     Optional<ReportedVerdict> found = ReportedVerdict.of(tools.chain(), job.jobId());
     if (found.isEmpty()) {
       release(job.jobId());
-      return true; // A reorganisation took the verdict back.
+      return true; // A chain reorganisation removed the verdict.
     }
     ReportedVerdict verdict = found.get();
     Optional<DisputeStore.Overturned> ruling =
@@ -91,7 +91,10 @@ final class CaseKeeper {
     return true;
   }
 
-  /** Only jobs of a fixed price have opening demands. */
+  /**
+   * Offers the transactions that are due for the job's open demands, and returns whether any demand
+   * is open. Only fixed-price jobs have opening demands.
+   */
   private boolean hasOpenDemands(Shown shown, boolean isOverturned) {
     long jobId = shown.jobId();
     DisputeCalls court = contracts.disputes();
@@ -134,7 +137,10 @@ final class CaseKeeper {
                 : contracts.settlement().slash(id, shown.jobId(), shown.card(), shown.outcome()));
   }
 
-  /** The market stores a new verdict with a challenge window that ended a second earlier. */
+  /**
+   * Returns the job's record after a ruling overturned its verdict. The market stores the new
+   * verdict with a challenge window that ended one second before the ruling.
+   */
   private static Shown overturned(Shown shown, DisputeStore.Overturned ruling) {
     JobOutcome outcome =
         new JobOutcome(

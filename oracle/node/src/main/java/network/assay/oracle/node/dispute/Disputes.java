@@ -31,7 +31,7 @@ import network.assay.oracle.node.program.ProgramService;
 import network.assay.oracle.node.store.DisputeFiles;
 import network.assay.oracle.node.store.DisputeStore;
 
-/** An oracle node's part in disputes. It makes no RPC request while no job is watched. */
+/** Runs an oracle node's dispute tasks. It makes no RPC request while no job is watched. */
 public final class Disputes implements AutoCloseable {
   private final FollowedChain chain;
   private final Store store;
@@ -47,9 +47,9 @@ public final class Disputes implements AutoCloseable {
   private final JobRounds dissentRounds = new JobRounds();
 
   /**
-   * What disputes need besides the node's other parts.
+   * The dependencies that dispute handling needs in addition to the node's shared parts.
    *
-   * @param pin of this node's TLS key
+   * @param pin the pin of this node's TLS key
    */
   public record Parts(
       OracleConfig.Disputes config,
@@ -100,7 +100,10 @@ public final class Disputes implements AutoCloseable {
     chain.observe(new DisputeLog(equivocations));
   }
 
-  /** A store of an earlier release has followed challenges without watching them. */
+  /**
+   * Watches every open case. A store written by an earlier release can contain challenges whose
+   * jobs are not watched.
+   */
   private void watchOpenCases() {
     try {
       List<AssayEvent.VerdictChallenged> open = chain.challenges();
@@ -108,7 +111,7 @@ public final class Disputes implements AutoCloseable {
       update(tx ->
           open.forEach(each -> DisputeStore.watch(tx, each.jobId(), block, true, each.number())));
     } catch (ChainException firstStart) {
-      // Nothing was followed yet.
+      // The node has not followed any block yet.
     }
   }
 

@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Challenges a paid verdict that this committee member's own evidence contradicts. A provider that
- * delays messages between oracles can have one outvoted, but cannot keep its sample from the panel.
- * The challenge needs no bond. Only on a court of the first release does it take one from the
- * budget.
+ * delays messages between oracles can get one oracle outvoted, but cannot hide that oracle's sample
+ * from the panel. The challenge needs no bond, except on a DisputeCourt of the first release, where
+ * the bond comes from the configured budget.
  */
 final class Dissent implements ChainObserver {
   private static final Logger LOG = LoggerFactory.getLogger(Dissent.class);
@@ -50,7 +50,7 @@ final class Dissent implements ChainObserver {
     challenger = new Challenger(contracts, tools.store(), sender, budget, "assay/dissent/v1");
   }
 
-  /** Metered jobs have no samples. */
+  /** Watches a reported job that this node may dispute. Metered jobs have no samples to dispute. */
   @Override
   public void onEvent(Connection tx, ChainRecord.Place place, AssayEvent event) {
     if (event instanceof AssayEvent.JobReported verdict && mayDisagree(tx, verdict.jobId())) {
@@ -58,7 +58,7 @@ final class Dissent implements ChainObserver {
     }
   }
 
-  /** A verdict that was taken back is dropped in its next round. */
+  /** Does nothing: a job whose verdict was rolled back is dropped in its next round. */
   @Override
   public void onRollback(Connection tx, long toBlock) {}
 
@@ -107,7 +107,8 @@ final class Dissent implements ChainObserver {
     }
     Optional<Boolean> mayDissent = contracts.panel().mayDissent(verdict.jobId());
     if (mayDissent.isEmpty()) {
-      // On those contracts a panel does not require a sample that missed the verdict.
+      // The court does not support dissent. Its panels do not require the provider to open a
+      // sample that the verdict did not use, so only proven fraud is challenged.
       return own.kind() != FileReview.Kind.FRAUD || !reserve(verdict, reason.get());
     }
     if (mayDissent.get()) {
@@ -116,7 +117,7 @@ final class Dissent implements ChainObserver {
     return !mayDissent.get();
   }
 
-  /** The next round sees the case on chain, or sends the dissent again. */
+  /** Sends the dissent. The next round sends it again if the case is not on chain. */
   private void dissent(ReportedVerdict verdict, String reason) {
     String job = JobIds.text(verdict.jobId());
     LOG.warn("Challenging the paid verdict of job {}. {}", job, reason);
@@ -142,7 +143,10 @@ final class Dissent implements ChainObserver {
         .flatMap(own -> new Inquiry(tools, verdict, List.of()).review(own.toBytes()));
   }
 
-  /** One case is enough, whoever opened it: its panel asks every committee member for evidence. */
+  /**
+   * Reserves a challenge bond, and returns whether it did. It reserves none if the job has had a
+   * case, because every panel requests evidence from all committee members.
+   */
   private boolean reserve(ReportedVerdict verdict, String reason) {
     PanelCalls.Case last = contracts.panel().caseOf(verdict.jobId());
     if (last.number() > 0) {

@@ -4,25 +4,32 @@ import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 
 /**
- * When a committee member challenges a paid verdict, and why. Pure.
+ * Decides when a committee member challenges a paid verdict, and why. It has no side effects.
  *
- * @param evidenceWindowS the least time that a party gets to produce evidence
+ * @param evidenceWindowS the minimum time that a party gets to produce evidence
  * @param reportedS when the verdict was mined
  */
 public record DissentRule(long evidenceWindowS, long reportedS, long challengeUntil) {
-  /** An agent opens the samples that missed the verdict after one minute. */
+  /**
+   * The minimum wait before an unopened sample justifies a challenge. An agent opens the samples
+   * that the verdict did not use after one minute.
+   */
   private static final long LATE_OPENING_S = 120;
 
   private static final long CLOCK_SKEW_S = 5;
 
-  /** Until then, an honest provider can open a sample that lost the race with the verdict. */
+  /**
+   * Returns the chain time at which the member reviews its evidence. Until then, an honest provider
+   * can still open a sample that was too late for the verdict.
+   */
   public long reviewAtS() {
     return reportedS + Math.min(evidenceWindowS, (challengeUntil - reportedS) / 2);
   }
 
   /**
-   * The reason to challenge, if there is one. A sample that was revealed after the verdict was not
-   * hidden from the quorum, and an agent of an earlier release never opens it.
+   * Returns the reason to challenge, if there is one. An unopened sample that was revealed after
+   * the verdict is not a reason: the provider did not hide it from the quorum, and an agent of an
+   * earlier release never opens it.
    *
    * @param own the review of the member's own evidence
    * @param revealedAtS when the member revealed its sample, by its own clock

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends what anyone may send, once it is due. Each node waits a different number of rounds, so that
- * usually only one pays, and the challenger or the coordinator goes first.
+ * Sends permissionless transactions once they are due. Each node waits a different number of
+ * rounds, so that usually only one node pays gas and the challenger or the coordinator can send
+ * first.
  */
 final class DueTransactions {
   private static final Logger LOG = LoggerFactory.getLogger(DueTransactions.class);
@@ -33,7 +34,10 @@ final class DueTransactions {
     this.purse = purse;
   }
 
-  /** Called once a round while the step is due. */
+  /**
+   * Sends the step after the grace rounds and this node's turn have passed, if the gas allowance
+   * permits. Call it once per round while the step is due.
+   */
   void offer(long jobId, CaseSteps.Step step, int graceRounds) {
     int turn = turn(step.purpose());
     int rounds =
@@ -44,7 +48,10 @@ final class DueTransactions {
     }
   }
 
-  /** No two committee members share a turn. Other nodes follow them. */
+  /**
+   * Returns the number of extra rounds that this node waits. Each committee member gets a different
+   * number, and nodes outside the committee wait longer than all members.
+   */
   private int turn(String purpose) {
     Committee committee = chain.committee(chain.currentEpoch());
     int index = committee.indexOf(self);

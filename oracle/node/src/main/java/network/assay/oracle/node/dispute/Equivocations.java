@@ -58,7 +58,10 @@ final class Equivocations {
     }
   }
 
-  /** Present if the chain accepted another report than the one a quorum signed for this node. */
+  /**
+   * Returns a conflict if the accepted report differs from the quorum-signed report that this node
+   * holds for the same height.
+   */
   synchronized Optional<DisputeStore.Conflict> conflict(
       AssayEvent.ReportAccepted accepted, String transaction) {
     return Optional.ofNullable(own.get(new CommitteeStore.Height(accepted.epoch(), accepted.seq())))
@@ -79,7 +82,7 @@ final class Equivocations {
                     .data()));
   }
 
-  /** One proof for each key that signed both reports and is not punished yet. */
+  /** Returns one proof for each other oracle that signed both reports and is not yet punished. */
   List<CaseSteps.Step> proofs(DisputeStore.Conflict conflict) {
     try {
       Optional<Settled> first =
@@ -135,7 +138,10 @@ final class Equivocations {
                     id -> contracts.oracleStake().proveTwoVerdicts(id, settlement, one, other)));
   }
 
-  /** A checkpoint contradicts nothing, because later verdicts follow it. */
+  /**
+   * Finds the job's verdict in a report. CHECKPOINT verdicts are skipped, because a later verdict
+   * does not contradict them.
+   */
   private static Optional<SignedVerdict> verdict(long jobId, Settled report, Signature signature) {
     List<PackedVerdict> all = PackedVerdict.unpackAll(report.verdicts());
     return IntStream.range(0, all.size())

@@ -15,7 +15,10 @@ import network.assay.oracle.node.chain.Chain;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.Wire;
 
-/** Decides who may read a job's evidence, which contains the consumer's input. Makes no request. */
+/**
+ * Decides who may read a job's evidence, which contains the consumer's input. It makes no RPC
+ * request.
+ */
 final class EvidencePolicy {
   private final Chain chain;
   private final Eip712Domain domain;
@@ -33,7 +36,7 @@ final class EvidencePolicy {
     this.watchers = Set.copyOf(watchers);
   }
 
-  /** The job has an open case with these members; none while the panel is awaited. */
+  /** Records that the job has an open case. The member list is empty until the panel is drawn. */
   void opened(long jobId, List<Address> members) {
     panels.put(jobId, members);
   }
@@ -46,7 +49,10 @@ final class EvidencePolicy {
     return panels.containsKey(jobId);
   }
 
-  /** Who signed a request that is valid here and now. */
+  /**
+   * Returns the request's signer. Refuses a request for another oracle, an expired one, and one
+   * that is valid for too long.
+   */
   Address caller(SignedStruct signed) {
     EvidenceAccess access = EvidenceAccess.fromWords(Wire.words(signed).words());
     long leftS = access.validUntil() - chain.head().timestampS();

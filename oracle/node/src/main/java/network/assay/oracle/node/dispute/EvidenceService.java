@@ -31,9 +31,9 @@ import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.store.DisputeFiles;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Serves a job's evidence to those who may read it, and takes the provider's file. */
+/** Serves a job's evidence to authorized callers, and accepts the provider's evidence file. */
 final class EvidenceService extends OracleDisputesGrpc.OracleDisputesImplBase {
-  /** The committee's file is a copy, which is made again whenever it is listed. */
+  /** How long the file copy of this oracle's evidence is kept. Each listing rebuilds the copy. */
   private static final long COPY_KEEP_S = 3_600;
 
   private final Inquiry.Tools tools;

@@ -6,12 +6,12 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * What one evidence file shows. Files are reviewed one by one and never merged, so that no source
- * can displace what another one shows.
+ * The result of reviewing one evidence file. Files are reviewed separately and never merged, so
+ * that one source cannot displace another source's evidence.
  *
  * @param opened the committee members whose sample the file opens
- * @param isSampled false for work that is paid on the consumer's acceptance or on a quote alone
- * @param resultHash of the result that the file's commitment names
+ * @param isSampled false for work that is paid on the consumer's acceptance or a TEE quote alone
+ * @param resultHash the hash of the result that the file's commitment names
  * @param paid what correct work earns, cumulative for a metered job
  */
 public record FileReview(
@@ -26,7 +26,10 @@ public record FileReview(
     FRAUD,
     /** Enough samples are opened, and the work is correct. */
     CORRECT,
-    /** Enough samples are opened, but they prove neither, as for a value between the bands. */
+    /**
+     * Enough samples are opened, but they prove neither correct work nor fraud. An example is a
+     * value between the tolerance bands.
+     */
     INCONCLUSIVE,
     /** Too few samples are opened. */
     INCOMPLETE,

@@ -55,9 +55,9 @@ public final class FileReviewer {
   }
 
   /**
-   * Empty if the file does not bind the device.
+   * Reviews a file. Returns empty if its evidence cannot be attributed to the job's device.
    *
-   * @param reveals the file's reveals, checked, by member
+   * @param reveals the file's verified reveals, by committee member
    * @throws ProtocolException if the file is malformed or not certified
    */
   public Optional<FileReview> review(AppealEvidence file, Map<Address, SignedStruct> reveals) {
@@ -85,7 +85,10 @@ public final class FileReviewer {
         found(bundle, FileReview.Kind.UNVERIFIABLE, line(made), List.of(), BigInteger.ZERO));
   }
 
-  /** The consumer signed this specification and a quorum read it, so this node may be too old. */
+  /**
+   * Returns the last finding if the specification matches the order but cannot be parsed. The
+   * consumer signed it and a quorum parsed it, so this node's release may be too old.
+   */
   private static Optional<Checked> unknownFormat(Assessment intake, EvidenceBundle bundle) {
     boolean isOrdered =
         intake.findings().stream()
@@ -103,7 +106,10 @@ public final class FileReviewer {
     }
   }
 
-  /** The bundle holds the encrypted result, so a complaint needs nothing from the coordinator. */
+  /**
+   * Returns the reason if a complaint proves the result fraudulent. The bundle contains the
+   * encrypted result, so the check needs no data from the coordinator.
+   */
   private Optional<String> wrongResult(EvidenceBundle bundle) {
     JobSpec spec = JobSpec.parse(bundle.spec());
     return complaints.stream()

@@ -12,9 +12,10 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.VerdictCode;
 
 /**
- * What a reviewer has collected about one verdict, and what follows from it. Pure.
+ * The evidence that a reviewer has collected about one verdict, and the conclusions that it
+ * supports. It has no side effects.
  *
- * @param sampledSinceS for each committee member whose sample is known, since when in chain time
+ * @param sampledSinceS the chain time at which the reviewer learned of each member's sample
  * @param unanswered why a committee member's evidence is missing, by member
  */
 public record Findings(
@@ -23,7 +24,7 @@ public record Findings(
   public sealed interface Conclusion {
     String reason();
 
-    /** The provider committed fraud, or did not produce what it must. */
+    /** The provider committed fraud, or withheld required evidence. */
     record Fraud(String reason) implements Conclusion {}
 
     /** The work is correct and earns {@code paid}, which is cumulative for a metered job. */
@@ -46,9 +47,9 @@ public record Findings(
   }
 
   /**
-   * Concludes from what was shown alone. Nothing is held against a party for what is missing.
+   * Concludes from the available evidence only. Missing evidence does not count against any party.
    *
-   * @param resultHash of the reported verdict
+   * @param resultHash the result hash of the reported verdict
    */
   public Conclusion fromShown(VerdictCode verdict, Bytes32 resultHash) {
     return first(FileReview.Kind.FRAUD)
@@ -60,8 +61,9 @@ public record Findings(
   }
 
   /**
-   * Concludes once the time to produce evidence is over. The provider must have opened every sample
-   * that was known by {@code samplesUntilS}: a later one may have been held back to frame it.
+   * Concludes after the deadline for producing evidence. The provider must have opened every sample
+   * that was known by {@code samplesUntilS}. Later samples are not required, because an oracle may
+   * have delayed one to frame the provider.
    */
   public Conclusion afterDeadline(VerdictCode verdict, Bytes32 resultHash, long samplesUntilS) {
     Set<Address> due = due(samplesUntilS);
@@ -84,7 +86,7 @@ public record Findings(
         : new Conclusion.Unrefuted("No evidence showed that the work is correct or fraudulent.");
   }
 
-  /** Whether the provider has yet to show something, as opposed to this node being unable. */
+  /** Whether the provider still owes evidence. False if this node is unable to verify the job. */
   public boolean isIncomplete(VerdictCode verdict, Bytes32 resultHash) {
     return first(FileReview.Kind.UNVERIFIABLE).isEmpty()
         && answer(verdict, resultHash, sampledSinceS.keySet()).isEmpty();
@@ -111,7 +113,10 @@ public record Findings(
         .min(Comparator.comparing(FileReview::kind));
   }
 
-  /** A refuted FRAUD is never paid: a ruling is final, so the consumer could not complain. */
+  /**
+   * Concludes from a complete file. A job whose FRAUD verdict is refuted is never paid, because a
+   * ruling is final and the consumer could not complain about the result.
+   */
   private static Conclusion from(VerdictCode verdict, FileReview file) {
     if (verdict == VerdictCode.FRAUD) {
       return new Conclusion.Refuted("Every sample is opened, and none proves fraud.");

@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects and reviews the evidence of one verdict, round by round: from the provider's upload and
- * from each configured oracle. One thread at a time.
+ * Collects and reviews the evidence for one verdict over several rounds. The evidence comes from
+ * the provider's upload and from each configured oracle. Only one thread may use it at a time.
  */
 public final class Inquiry {
   private static final Logger LOG = LoggerFactory.getLogger(Inquiry.class);
@@ -57,9 +57,9 @@ public final class Inquiry {
   private final Map<Address, Long> sampledSinceS = new HashMap<>();
 
   /**
-   * What all inquiries of a process share.
+   * The dependencies that all inquiries of a process share.
    *
-   * @param domain the DisputeCourt's
+   * @param domain the DisputeCourt's EIP-712 domain
    * @param reviewing bounds the verifications that run at once
    * @param keepS how long evidence stays available to others, in chain time
    */
@@ -85,12 +85,12 @@ public final class Inquiry {
             tools.judge(), verdict.job(), committee, tools.chain().domains(), complaints);
   }
 
-  /** Asks each source once, and returns everything that was found so far. */
+  /** Queries each source once, and returns all findings so far. */
   public Findings gather(List<EvidenceClient.Source> sources) {
     return gather(sources, Optional.empty());
   }
 
-  /** The same for a watchtower that may have the consumer's grant. */
+  /** Queries each source once, with the consumer's grant if this watchtower has one. */
   public Findings gather(List<EvidenceClient.Source> sources, Optional<SignedStruct> grant) {
     long jobId = verdict.jobId();
     tools
@@ -116,7 +116,7 @@ public final class Inquiry {
         reviews.values().stream().flatMap(Optional::stream).toList(), sampledSinceS, unanswered);
   }
 
-  /** Returns the problem, if the source did not show everything that it has. */
+  /** Fetches and reviews one source's evidence. Returns the first failure, if any. */
   private Optional<String> ask(EvidenceClient.Source source, Optional<SignedStruct> grant) {
     long nowS = tools.chain().head().timestampS();
     EvidenceClient.Caller caller =
@@ -135,8 +135,9 @@ public final class Inquiry {
   }
 
   /**
-   * An honest file changes about once for each sample. Limits and failures apply to one slot, so
-   * that a provider's uploads cannot hide the other files of an honest oracle.
+   * Downloads and reviews a new file, and returns the failure, if any. Downloads are limited,
+   * because an honest file changes only about once per sample. Limits and failures apply per slot,
+   * so that a provider's uploads cannot hide the other files of an honest oracle.
    */
   private Optional<String> download(EvidenceClient client, Slot slot, ByteString hash) {
     if (hash.isEmpty() || reviews.containsKey(hash) || hasProof()) {
@@ -187,7 +188,10 @@ public final class Inquiry {
         .anyMatch(file -> file.kind() == FileReview.Kind.FRAUD);
   }
 
-  /** Reviews a file once. Empty if it is not evidence of this job. */
+  /**
+   * Reviews a file and caches the result. Returns empty if it is not evidence of this job, or if
+   * this node lacks program files that it needs.
+   */
   Optional<FileReview> review(byte[] bytes) {
     if (!missingFiles(bytes).isEmpty()) {
       return Optional.empty();
@@ -221,7 +225,10 @@ public final class Inquiry {
     }
   }
 
-  /** A source that shows a proof to only some panel members must not split their vote. */
+  /**
+   * Stores a proof of fraud for other panel members to download. Otherwise a source could split the
+   * vote by serving the proof to only some members.
+   */
   private void share(byte[] proof) {
     tools
         .store()

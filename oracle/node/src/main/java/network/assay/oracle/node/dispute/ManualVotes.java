@@ -20,7 +20,10 @@ import network.assay.oracle.node.error.OracleProblem;
 import network.assay.oracle.verify.receipt.ReportedJob;
 import network.assay.oracle.verify.receipt.RevealedResult;
 
-/** Appeals in whose panel the node's key sits: who is silent there loses stake. */
+/**
+ * Lists the appeals whose panel includes this node's key, and builds manual votes on them. A panel
+ * member that does not vote loses stake.
+ */
 public final class ManualVotes {
   private final AssayContracts contracts;
   private final EcdsaSigner key;
@@ -31,18 +34,18 @@ public final class ManualVotes {
   }
 
   /**
-   * What this member says of a doubted verdict.
+   * This panel member's ruling on an appealed verdict.
    *
    * @param paid token base units for the provider
    */
   public record Ruling(
       Appeal appeal, Shown shown, VerdictCode verdict, BigInteger paid, String why) {
-    /** That the first verdict stands. */
+    /** Returns a ruling that upholds the first verdict. */
     static Ruling upheld(Appeal appeal, Shown shown, String why) {
       return new Ruling(appeal, shown, shown.verdict(), shown.outcome().paid(), why);
     }
 
-    /** Any other that pays nothing. */
+    /** Returns a ruling with the given verdict that pays the provider nothing. */
     static Ruling unpaid(Appeal appeal, Shown shown, VerdictCode verdict, String why) {
       return new Ruling(appeal, shown, verdict, BigInteger.ZERO, why);
     }
@@ -56,7 +59,10 @@ public final class ManualVotes {
         .toList();
   }
 
-  /** The case of this job that waits for this key's vote; refuses any other with a sentence. */
+  /**
+   * Returns the job's case that awaits this key's vote. Throws {@link OracleProblem} if the key is
+   * not on an open panel for the job, or has already voted.
+   */
   public Appeal waiting(String job) {
     Appeal appeal =
         appeals().stream()
@@ -76,11 +82,11 @@ public final class ManualVotes {
   }
 
   /**
-   * Judges a complaint of a result, by what its note reveals.
+   * Judges a complaint about a result, using the secret that the challenge's note reveals.
    *
-   * @param receipt JSON, hostile
-   * @param sealed the sealed result, hostile
-   * @throws OracleProblem where this member cannot see what is right: then it must not vote
+   * @param receipt the receipt as JSON; untrusted
+   * @param sealed the sealed result; untrusted
+   * @throws OracleProblem if the evidence does not decide the case; the member must then not vote
    */
   public Ruling judge(Appeal appeal, ResultComplaint complaint, byte[] receipt, byte[] sealed) {
     Shown shown = shown(appeal);
@@ -109,7 +115,7 @@ public final class ManualVotes {
     }
   }
 
-  /** The signed vote, for anybody to send. */
+  /** Signs the vote and returns its transaction, which any account may send. */
   public TxIntent intent(Ruling ruling) {
     long jobId = ruling.shown().jobId();
     long number = ruling.appeal().last().number();

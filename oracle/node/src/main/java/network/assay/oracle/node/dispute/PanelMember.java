@@ -26,7 +26,7 @@ import network.assay.oracle.node.chain.ChainException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Judges the cases on whose panel this node's key sits, and votes. */
+/** Judges and votes on the cases whose panel includes this node's key. */
 final class PanelMember {
   private static final Logger LOG = LoggerFactory.getLogger(PanelMember.class);
 
@@ -38,10 +38,10 @@ final class PanelMember {
   private final Map<Long, Hearing> hearings = new ConcurrentHashMap<>();
 
   /**
-   * The work on one case. It is not stored: after a restart the member asks again, and gives the
-   * parties the whole evidence window again.
+   * The in-memory state of one case. After a restart, the member requests the evidence again and
+   * gives the parties a full new evidence window.
    *
-   * @param unknown the committee members without an address
+   * @param unknown the committee members whose network address this node does not have
    */
   private record Hearing(
       long number, Inquiry inquiry, long sinceS, boolean isJoined, List<Address> unknown) {}
@@ -93,7 +93,7 @@ final class PanelMember {
   private Hearing hearing(ReportedVerdict verdict, Case open, Committee committee) {
     Hearing known = hearings.get(verdict.jobId());
     List<Address> unknown = withoutAddress(committee);
-    // A member whose address has just arrived gets the whole evidence window.
+    // A newly learned member address restarts the hearing, so that member gets the full window.
     if (known != null && known.number() == open.number() && known.unknown().equals(unknown)) {
       return known;
     }
@@ -130,7 +130,10 @@ final class PanelMember {
         .toList();
   }
 
-  /** Other panel members only pass evidence on, so the vote does not wait for them. */
+  /**
+   * Keeps only committee members in the unanswered sources. Other panel members only relay
+   * evidence, so the vote does not wait for them.
+   */
   private static Findings withCommitteeSilence(Findings findings, Committee committee) {
     Map<Address, String> silent = new HashMap<>(findings.unanswered());
     silent.keySet().retainAll(committee.keys());

@@ -5,23 +5,28 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.VerdictCode;
 
 /**
- * When a panel member votes, and on which conclusion. Pure.
+ * Decides when a panel member votes, and for which conclusion. It has no side effects.
  *
- * @param voteWindowS the court's
- * @param evidenceWindowS the least time that a party gets to produce evidence
+ * @param voteWindowS the DisputeCourt's voting window
+ * @param evidenceWindowS the minimum time that a party gets to produce evidence
  * @param requiresLateSamples whether a paid provider must open samples beyond the 2f+1 of its
- *     verdict. Not on a market without a liability window, whose agents may be unable to.
+ *     verdict. False on a market without a liability window, whose agents may be unable to open
+ *     them.
  */
 public record PanelRule(long voteWindowS, long evidenceWindowS, boolean requiresLateSamples) {
   /**
    * A member's view of a case, in chain time.
    *
-   * @param askingSinceS since when it has been asking for evidence without a restart
-   * @param canAskCommittee whether it has every member's address, and they can serve evidence
+   * @param askingSinceS when the member began to request evidence; a restart resets it
+   * @param canAskCommittee whether the member has every committee member's address, and the
+   *     committee can serve evidence
    */
   public record Situation(long nowS, long voteUntil, long askingSinceS, boolean canAskCommittee) {}
 
-  /** Empty while the member waits. An undecided conclusion is an abstention. */
+  /**
+   * Returns the conclusion to vote for, or empty to keep waiting. An undecided conclusion is an
+   * abstention.
+   */
   public Optional<Findings.Conclusion> decide(
       VerdictCode verdict, Bytes32 resultHash, Findings findings, Situation now) {
     Findings.Conclusion shown = findings.fromShown(verdict, resultHash);
@@ -41,7 +46,7 @@ public record PanelRule(long voteWindowS, long evidenceWindowS, boolean requires
     if (now.nowS() < now.voteUntil() - voteWindowS / 8) {
       return Optional.empty(); // A member that started late may still complete its window.
     }
-    // What this member could not collect may be the proof, so it holds nothing against anyone.
+    // The evidence that this member could not collect may be decisive, so it abstains.
     return Optional.of(
         new Findings.Conclusion.Undecided(
             "This member could not ask the whole committee for long enough."));

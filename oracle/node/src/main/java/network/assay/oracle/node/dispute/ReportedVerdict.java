@@ -11,10 +11,10 @@ import network.assay.oracle.node.chain.JobOnChain;
 import network.assay.oracle.verify.ChainJob;
 
 /**
- * A job's last reported verdict, rebuilt from followed events without a request.
+ * A job's last reported verdict, rebuilt from followed events without an RPC request.
  *
- * @param job as the committee saw it when it judged
- * @param place of the verdict's event
+ * @param job the job's state when the committee judged it
+ * @param place the position of the verdict's event on chain
  * @param isSlashed whether a slash followed the verdict
  */
 public record ReportedVerdict(

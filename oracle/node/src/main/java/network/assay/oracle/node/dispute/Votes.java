@@ -26,7 +26,10 @@ public final class Votes {
     return panel.vote(id, shown, vote, member, key.sign(vote.digest(panel.domain())));
   }
 
-  /** Of a metered job the verifier counts all that was ever paid, and the court the last part. */
+  /**
+   * Converts the verifier's amount to the amount in a vote. For a metered job, the verifier counts
+   * the cumulative payment, but the court counts only the last verdict's part.
+   */
   public static BigInteger paid(AssayContracts contracts, Shown shown, BigInteger cumulative) {
     return JobIds.isMetered(shown.jobId())
         ? cumulative

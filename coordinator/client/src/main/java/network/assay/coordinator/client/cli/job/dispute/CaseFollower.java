@@ -10,8 +10,9 @@ import network.assay.contracts.client.rpc.RpcException;
 import network.assay.coordinator.client.ConsumerException;
 
 /**
- * Follows a complaint's case, and draws its panel or closes it when nobody else does. A panel that
- * is never drawn can cost the bond, so only the court's own deadline ends the wait for the draw.
+ * Follows a complaint's case, and draws its panel or closes it if no other account does. The
+ * consumer can lose the bond if the panel is never drawn, so only the court's deadline ends the
+ * wait for the draw.
  */
 final class CaseFollower {
   /** One job's case on chain. Every method may fail and can be repeated. */
@@ -21,7 +22,7 @@ final class CaseFollower {
     /** Whether the time for the draw, or for the vote, has passed. */
     boolean isOverdue(Case open);
 
-    /** Draws the panel if the block that decides it exists. */
+    /** Draws the panel if the block that seeds the draw has been mined. */
     void draw();
 
     void close();

@@ -25,8 +25,8 @@ import network.assay.coordinator.client.OwnTransaction;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 
 /**
- * Brings an entry of committed matrix work before the court on chain, by the device's own
- * commitment out of the receipt. The user's own transactions: they need coins for gas.
+ * Disputes one entry of a matrix product on chain, using the device's signed commitment from the
+ * receipt. The consumer's wallet sends the transactions and pays their gas.
  */
 final class ChainChallenge {
   private static final String REFUSAL = "NOT_DISPUTED";
@@ -40,7 +40,7 @@ final class ChainChallenge {
   private final Signature device;
 
   /**
-   * @param receipt checked before, of matrix work
+   * @param receipt an already verified receipt of a matrix job
    */
   ChainChallenge(Receipt receipt, List<URI> rpcUrls, ClientOptions options) {
     Receipt.Signed signed = receipt.authenticated().workCommit();
@@ -64,8 +64,8 @@ final class ChainChallenge {
   }
 
   /**
-   * Proves a wrong entry of a product that is here as a whole: no bond, and no answer is waited
-   * for.
+   * Proves an entry wrong when the whole product is available locally. This needs neither a bond
+   * nor a response from the provider.
    *
    * @return the transaction's hash
    */
@@ -87,10 +87,10 @@ final class ChainChallenge {
   }
 
   /**
-   * Demands that the provider opens an entry, unless that is demanded already, and waits. Silence
-   * is closed from here, at the user's gas.
+   * Demands that the provider open an entry, unless such a demand is already open, and waits. If
+   * the provider misses the deadline, this method closes the demand and the consumer pays the gas.
    *
-   * @return the demand as it ended, or as it stands after this time
+   * @return the closed demand, or the open one once {@code limit} has passed
    */
   Demand demand(Entry entry, Duration limit) {
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(rpcUrls, deployment.chainId()))) {

@@ -28,8 +28,8 @@ import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.oracle.verify.receipt.ReportedJob;
 
 /**
- * Brings a result that is not what was committed to before a panel, and sees to it that the panel
- * is drawn. The user's own transactions: they need coins for gas.
+ * Appeals a result that differs from the device's commitment, and ensures that the panel is drawn.
+ * The consumer's wallet sends the transactions and pays their gas.
  */
 final class ChainComplaint {
   private static final String REFUSAL = "NOT_DISPUTED";
@@ -51,7 +51,7 @@ final class ChainComplaint {
   }
 
   /**
-   * How a complaint stands.
+   * The current state of a complaint.
    *
    * @param isFraud whether the job's verdict is FRAUD now
    */
@@ -68,12 +68,13 @@ final class ChainComplaint {
   }
 
   /**
-   * Complains, unless that is done already, and waits.
+   * Files the complaint, unless it is already filed, and waits for the ruling.
    *
-   * @param receipt checked offline; whoever made it up would have the user lose his bond
-   * @param bond is told the bond before anything is sent
+   * @param receipt a receipt that was verified offline. It is compared with the chain, because a
+   *     forged receipt would cost the consumer the bond.
+   * @param bond receives the bond amount before any transaction is sent
    * @param notes receives a sentence about each new reason for waiting
-   * @return the case as it ended, or as it stands after this time; never before its panel is drawn
+   * @return the closed case, or the open one once its panel is drawn and {@code limit} has passed
    */
   Standing complain(
       Receipt receipt,
@@ -88,7 +89,8 @@ final class ChainComplaint {
       long nowS = nowS(rpc);
       if (!isFiled(contracts, shown, secret, nowS)) {
         requireTime(shown, nowS);
-        // A challenge that is mined after this command gave up would have nobody to draw its panel.
+        // Wait for as long as the challenge can be mined. If it were mined after a timeout, this
+        // command would not draw its panel.
         long timeoutS =
             shown.outcome().challengeUntil()
                 - nowS
@@ -109,7 +111,7 @@ final class ChainComplaint {
     }
   }
 
-  /** Whether the complaint is before the court, or the job's dispute is over. */
+  /** Whether this complaint is part of the open case, or the job's dispute is over. */
   private boolean isFiled(AssayContracts contracts, Shown shown, Bytes32 secret, long nowS) {
     Case last = contracts.panel().caseOf(jobId);
     if (last.isOpen()) {
@@ -125,7 +127,10 @@ final class ChainComplaint {
     return rpc.read("chain time", RpcNode::head).timestampS();
   }
 
-  /** A metered job's market does not say it. */
+  /**
+   * Whether the job's verdict is FRAUD. The metered market does not expose this, so a metered job
+   * uses the panel's ruling.
+   */
   private boolean isFraud(AssayContracts contracts) {
     return JobIds.isMetered(jobId)
         ? contracts.panel().overturned(jobId).filter(VerdictCode.FRAUD::equals).isPresent()
@@ -172,7 +177,7 @@ final class ChainComplaint {
             timeoutS);
   }
 
-  /** The job's case, through the user's endpoints and wallet. */
+  /** Accesses the job's case through the consumer's RPC endpoints and wallet. */
   private final class OnChain implements CaseFollower.Court {
     private final RpcEndpoints rpc;
     private final AssayContracts contracts;
@@ -209,7 +214,9 @@ final class ChainComplaint {
       String _ = wallet.send(at -> at.panel().closeCase(atHead("close"), shown(at)));
     }
 
-    /** A case can need these calls more than once, so each block gives a new id. */
+    /**
+     * Returns a transaction id that is unique per block, because a case can need a call repeatedly.
+     */
     private String atHead(String what) {
       return id(what + "/" + rpc.read("the head", RpcNode::headNumber));
     }

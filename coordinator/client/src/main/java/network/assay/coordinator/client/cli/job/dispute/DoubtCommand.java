@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
       "Your wallet pays the gas."
     })
 public final class DoubtCommand implements Callable<Integer> {
-  /** Of IDisputeCourt.DemandStatus, by its number. */
+  /** The outcome names, indexed by the value of IDisputeCourt.DemandStatus. */
   private static final List<String> OUTCOMES =
       List.of("NONE", "OPEN", "RIGHT", "WRONG_OR_SILENT", "RETURNED");
 
