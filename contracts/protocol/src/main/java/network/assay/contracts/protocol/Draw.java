@@ -5,8 +5,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Which rows one oracle's secret seed draws; committed in its Ack before the provider can know
- * them.
+ * Derives the rows that one oracle samples from its secret seed. The oracle commits to the seed in
+ * its Ack, before the provider can know the rows.
  */
 public final class Draw {
   private Draw() {}
@@ -28,7 +28,7 @@ public final class Draw {
     return drawn;
   }
 
-  /** The first of them alone, where one is enough. */
+  /** Returns only the first row drawn, for callers that need a single one. */
   public static int first(Bytes32 seed, long jobId, Bytes32 workRoot, int rows) {
     return row(seed, jobId, workRoot, 0, rows);
   }

@@ -1,6 +1,6 @@
 package network.assay.contracts.protocol;
 
-/** An oracle's draw seed, shown once 2f+1 acknowledged. */
+/** An oracle's draw seed, revealed after 2f+1 oracles have acknowledged the bundle. */
 public record DrawReveal(long epoch, long jobId, Bytes32 bundleHash, Bytes32 drawSeed)
     implements TypedStruct {
   public static final StructType TYPE =
@@ -10,7 +10,7 @@ public record DrawReveal(long epoch, long jobId, Bytes32 bundleHash, Bytes32 dra
     var _ = TYPE.encode(epoch, jobId, bundleHash, drawSeed);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's words. Rejects a wrong length and out-of-range values. */
   public static DrawReveal fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new DrawReveal((long) v[0], (long) v[1], (Bytes32) v[2], (Bytes32) v[3]);

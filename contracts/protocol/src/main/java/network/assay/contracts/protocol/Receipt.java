@@ -39,10 +39,10 @@ public record Receipt(
   public static final String FORMAT = "assay-receipt/1";
   public static final int BYTES_MAX = 256 * 1024;
 
-  /** Hint: when input and results were deleted, chain time in seconds; see {@link Deletion}. */
+  /** Hint: when input and results were deleted, in chain seconds; see {@link Deletion}. */
   public static final String DELETED_AT = "deletedAtS";
 
-  /** Hint: the matcher's signature over that. */
+  /** Hint: the matcher's signature of the {@link Deletion}. */
   public static final String DELETION_SIGNATURE = "deletionSignature";
 
   private static final int HINTS_MAX = 64;
@@ -69,7 +69,7 @@ public record Receipt(
           .enable(SerializationFeature.INDENT_OUTPUT)
           .build();
 
-  /** Text is written as text: a reader in another language would not see 1.0 in a number 1. */
+  /** Accepts only JSON strings, because parsers differ in how they convert a number to text. */
   private static final class TextReader extends StdScalarDeserializer<String> {
     TextReader() {
       super(String.class);
@@ -90,7 +90,8 @@ public record Receipt(
   }
 
   /**
-   * Refuses half a surrogate pair, which has no bytes: what is hashed would not be what is read.
+   * Rejects an unpaired surrogate. It has no UTF-8 encoding, so the hashed bytes would differ from
+   * the parsed text.
    */
   private static String text(String text) {
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
@@ -104,10 +105,10 @@ public record Receipt(
   }
 
   /**
-   * Where the parts were signed for: contracts of one deployment, and the token.
+   * The chain, contracts and token for which the receipt's parts were signed.
    *
-   * @param meteredMarket of a metered job, whose terms are signed for it; of others empty and not
-   *     written
+   * @param meteredMarket the market for which a metered job's terms are signed; empty and omitted
+   *     from the JSON for other jobs
    */
   @JsonPropertyOrder({
     "chainId",
@@ -142,7 +143,7 @@ public record Receipt(
             "tokenVersion");
     private static final String METERED = "meteredMarket";
 
-    /** Of a job with a fixed price. */
+    /** Creates the deployment part for a fixed-price job. */
     public Deployment(
         String chainId,
         String market,
@@ -155,7 +156,7 @@ public record Receipt(
       this(chainId, market, settlement, committee, vault, token, tokenName, tokenVersion, "");
     }
 
-    /** Every member but the last is there, and no other. */
+    /** Requires every field except {@code meteredMarket}, and rejects unknown fields. */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     static Deployment of(Map<String, String> members) {
       Set<String> wanted = new HashSet<>(MEMBERS);
@@ -183,7 +184,7 @@ public record Receipt(
     }
   }
 
-  /** A struct as text with its signer's signature. */
+  /** A struct's fields as text, with its signature. */
   public record Signed(Map<String, String> message, String signature) {}
 
   /** The consumer's EIP-3009 authorisation; from, to, value and nonce follow from the order. */
@@ -202,12 +203,12 @@ public record Receipt(
   /** The evidence leaf's data with its place in the report's tree. */
   public record LeafPart(String data, int index, List<String> path) {}
 
-  /** The quorum report as the chain took it. */
+  /** The quorum's report as it was accepted on chain. */
   public record ReportPart(
       Map<String, String> message, String verdicts, String bitmask, String signatures) {}
 
   /**
-   * What hashes and signatures bind.
+   * The part of a receipt that is bound by hashes and signatures.
    *
    * @param spec the exact text of the job specification
    * @param attempt counted from 1
@@ -229,7 +230,7 @@ public record Receipt(
     return MAPPER.writeValueAsBytes(this);
   }
 
-  /** Parses a hostile file; refuses by name what is not a receipt of this format. */
+  /** Parses an untrusted file. Throws {@link ProtocolException} if it is not in this format. */
   public static Receipt parse(byte[] bytes) {
     if (bytes.length > BYTES_MAX) {
       throw new ProtocolException("TOO_LONG", "at most " + BYTES_MAX + " bytes", bytes.length);
@@ -253,7 +254,7 @@ public record Receipt(
     return receipt;
   }
 
-  /** Jackson's own message names Java classes and parser options. */
+  /** Describes a parse error without the class names and parser options in Jackson's message. */
   private static String describe(JacksonException e) {
     if (e.getCause() instanceof ProtocolException own) {
       return String.valueOf(own.getMessage());

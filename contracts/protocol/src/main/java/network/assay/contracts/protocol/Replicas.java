@@ -9,14 +9,15 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The part of a specification that has its work done by several owners: how many, out of whom they
- * are drawn, and when their results count as the same; docs/PROTOCOL.md §18.
+ * The part of a job specification that requests replication across several providers. It sets their
+ * number, the candidates, and how results are compared; see docs/PROTOCOL.md §18.
  *
- * @param count devices that do the work, each of another owner
- * @param offers one for each owner; {@link ReplicaGroup} draws from them
- * @param listedUntilS chain time up to which orders may be made from this list
- * @param signature of the Order's matcher over {@link #listText}: a consumer cannot write a list
- * @param pictures how alike pictures must be; empty: every file is equal, byte for byte
+ * @param count the number of devices that do the work, each from a different provider
+ * @param offers one offer per provider; {@link ReplicaGroup} draws from them
+ * @param listedUntilS the chain time until which orders may use this list
+ * @param signature the Order's matcher's signature of {@link #listText}, which prevents a consumer
+ *     from choosing the list
+ * @param pictures the required similarity of images; if empty, all files must be byte-identical
  */
 public record Replicas(
     int count,
@@ -26,23 +27,24 @@ public record Replicas(
     Optional<Likeness> pictures) {
   public static final int COUNT_MIN = 2;
 
-  /** Each is paid: whoever wants more voices wants another grade. */
+  /** Every replica is paid. A consumer that needs more assurance should use another grade. */
   public static final int COUNT_MAX = 7;
 
-  /** With 114 bytes each they leave half of a specification to the job. */
+  /** At 114 bytes per offer, a full list leaves half of the specification's size for the job. */
   public static final int OFFERS_MAX = 64;
 
-  /** What is shown of a result whose pictures are compared: all of its files. */
+  /** The size limit of a result whose images are compared. All of its files are opened. */
   public static final int SHOWN_BYTES_MAX = 1 << 20;
 
   private static final Set<String> MEMBERS = Set.of("count", "offers", "until", "signature");
   private static final String PICTURES = "pictures";
 
   /**
-   * Structural similarity that pictures must reach, in thousandths.
+   * The structural similarity (SSIM) that images must reach, in thousandths.
    *
-   * @param mean of all windows: noise and blur lower it
-   * @param worst mean of the worst hundredth: what is missing in a corner lowers only this
+   * @param mean the mean over all windows, which noise and blur lower
+   * @param worst the mean over the worst 1% of windows, which detects local defects that
+   *     {@code mean} misses
    */
   public record Likeness(int mean, int worst) {
     public Likeness {
@@ -66,7 +68,7 @@ public record Replicas(
     require(listedUntilS > 0, "until", "a time", listedUntilS);
   }
 
-  /** What the matcher signs (EIP-191, {@code personal_sign}). */
+  /** Returns the text that the matcher signs (EIP-191, {@code personal_sign}). */
   public static String listText(SortedMap<Address, Bytes32> offers, long listedUntilS) {
     Bytes list = Bytes.start();
     offers.forEach((provider, offer) -> list.raw(provider).raw(offer));
@@ -74,18 +76,18 @@ public record Replicas(
         .formatted(offers.size(), Keccak.hash(list.toArray()), listedUntilS);
   }
 
-  /** What is signed of {@link #listText}. */
+  /** Returns the EIP-191 digest of {@link #listText}. */
   public static Bytes32 listDigest(SortedMap<Address, Bytes32> offers, long listedUntilS) {
     return PersonalMessage.digest(listText(offers, listedUntilS));
   }
 
-  /** Whether this matcher made the list. */
+  /** Whether this matcher signed the list. */
   public boolean isListedBy(Address matcher) {
     return Secp256k1.recover(listDigest(offers, listedUntilS), signature)
         .equals(Optional.of(matcher));
   }
 
-  /** More than half of all, whether they answered or not. */
+  /** Returns a strict majority of all replicas, including those that did not respond. */
   public int majority() {
     return count / 2 + 1;
   }
@@ -96,7 +98,7 @@ public record Replicas(
     }
   }
 
-  /** Reads hostile members of a specification. */
+  /** Parses and validates the untrusted {@code replicas} object of a specification. */
   static Replicas read(JsonNode node) {
     TreeMap<Address, Bytes32> offers = new TreeMap<>();
     for (String name : node.propertyNames()) {

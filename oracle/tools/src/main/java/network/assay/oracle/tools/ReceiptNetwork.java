@@ -8,14 +8,14 @@ import network.assay.contracts.protocol.Receipt;
 import network.assay.oracle.verify.receipt.ReceiptVerdict.Check;
 
 /**
- * Whose network a receipt is of. Anybody can deploy the same contracts with a committee of his own,
- * whose receipts pass every other check, on the chain, too: only what the reader brings tells them
- * apart.
+ * Checks that a receipt belongs to a network that the user trusts. Anyone can deploy the same
+ * contracts with their own committee, and its receipts pass every other check, even on chain. Only
+ * an address book or committee digest from the user distinguishes the networks.
  *
- * @param book the reader's address book
+ * @param book the user's address book
  */
 record ReceiptNetwork(Receipt.Authenticated receipt, Optional<Deployment> book) {
-  /** Whether the receipt is of the address book's network; empty without one. */
+  /** Checks the receipt against the address book. Returns empty if there is no address book. */
   Optional<Check> check() {
     return book.map(known -> {
       String failure = "";
@@ -44,17 +44,21 @@ record ReceiptNetwork(Receipt.Authenticated receipt, Optional<Deployment> book) 
             .formatted(first.get(), receipt.committee().digest());
   }
 
-  /** The address book's word on the receipt's committee: it knows the first one alone. */
+  /**
+   * Returns the address book's committee digest if the receipt is from epoch 1, the only epoch that
+   * an address book records.
+   */
   private Optional<Bytes32> firstCommittee() {
     return book.filter(_ -> receipt.committee().epoch().equals("1"))
         .flatMap(Deployment::firstCommittee);
   }
 
   /**
-   * Why the committee could be anybody's, where it passed all checks; empty where it is known.
+   * Explains why the committee of an otherwise valid receipt is not trusted. Returns empty if the
+   * committee is trusted.
    *
-   * @param isNamed the reader named its digest
-   * @param isOnChain the chain has this committee at the receipt's address
+   * @param isNamed whether the user supplied the committee's digest
+   * @param isOnChain whether the contract at the receipt's address has this committee
    */
   Optional<String> doubt(boolean isNamed, boolean isOnChain) {
     if (isNamed || firstCommittee().isPresent() || (book.isPresent() && isOnChain)) {

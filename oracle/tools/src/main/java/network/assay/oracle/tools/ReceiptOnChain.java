@@ -39,11 +39,14 @@ import network.assay.oracle.verify.receipt.ReceiptVerdict.Check;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What only a chain can say of a receipt that is good offline: whose committee, whether it settled,
- * whether it is final.
+ * Runs the on-chain checks for a receipt that has passed offline verification. It checks the
+ * committee and the settlement, and reports whether the job is final.
  */
 final class ReceiptOnChain {
-  /** A report is good for an hour; whoever writes a receipt could name an age. */
+  /**
+   * Caps the log search. A report is valid for an hour, but a forged receipt could claim a much
+   * longer period.
+   */
   private static final int BLOCKS_MAX = 100_000;
 
   private final Receipt.Authenticated receipt;
@@ -60,9 +63,10 @@ final class ReceiptOnChain {
   }
 
   /**
-   * Asks one endpoint; an endpoint of another chain, or none, leaves the findings incomplete.
+   * Runs the checks against one RPC endpoint. The findings are incomplete if the endpoint is
+   * unreachable or serves another chain.
    *
-   * @param book the reader's address book, which the receipt agrees with
+   * @param book the user's address book, which the receipt must already match
    */
   static ChainFindings check(Receipt receipt, URI endpoint, Optional<Deployment> book) {
     Receipt.Authenticated part = receipt.authenticated();
@@ -116,8 +120,9 @@ final class ReceiptOnChain {
   }
 
   /**
-   * The market keeps a hash of card and outcome: all of it is in the receipt but the device's owner
-   * and number, which never change.
+   * Whether the receipt matches the market's hash of the job card and, for a fixed-price job, the
+   * outcome. The device's provider and index are not in the receipt. They never change, so they are
+   * read from the registry.
    */
   private boolean isThisJob(EvidenceLeaf leaf, Found job) {
     DeviceCalls.Device device = contracts.devices().device(leaf.device());
@@ -150,7 +155,7 @@ final class ReceiptOnChain {
     return rpc.read("code", node -> node.code(address.hex())).length() > 2;
   }
 
-  /** A report is taken between the two times that it names. */
+  /** Searches for the report's acceptance event between its observedAt and validUntil times. */
   private boolean reported(Report report, Bytes32 digest) {
     long from = BlockSearch.lastUpTo(rpc, report.observedAt() - 1) + 1;
     long to = Math.min(from + BLOCKS_MAX - 1, BlockSearch.lastUpTo(rpc, report.validUntil()));
@@ -167,7 +172,7 @@ final class ReceiptOnChain {
     checks.add(new Check(name, equal, equal ? "" : "got " + got + ", expected " + want));
   }
 
-  /** As the receipt has it; the market says who registers devices. */
+  /** Builds an address book from the receipt. Reads the device registry from the market. */
   private static Deployment deployment(Receipt.Deployment d, RpcEndpoints rpc) {
     Address none = Address.ZERO;
     String selector = JobMarketAbi.devices().data();
@@ -188,7 +193,7 @@ final class ReceiptOnChain {
         d.meteredMarket().isEmpty() ? Map.of() : Map.of("RateMarket", metered(d)));
   }
 
-  /** Only its address is known of it, and needed. */
+  /** Describes the metered market by its address only, which is all that the checks need. */
   private static Deployment.Contract metered(Receipt.Deployment d) {
     return new Deployment.Contract(
         Address.fromHex(d.meteredMarket()), Bytes32.ZERO, Bytes32.ZERO, "", List.of());

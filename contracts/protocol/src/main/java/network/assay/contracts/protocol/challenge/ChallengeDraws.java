@@ -12,17 +12,17 @@ import network.assay.contracts.protocol.ClassProfile;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.work.MatrixDraw;
 
-/** All that is left to chance in a challenge; docs/PROTOCOL.md, 17. */
+/** Derives all random choices of a device challenge; see docs/PROTOCOL.md §17. */
 public final class ChallengeDraws {
-  /** Labels of the filled memory that are opened, with their parents. */
+  /** The number of memory labels that the device opens, each with its parents. */
   public static final int LABELS = 64;
 
   private ChallengeDraws() {}
 
   /**
-   * Whether a device is challenged in a slot: a half of them, another each time.
+   * Whether a device is challenged in a slot. Each slot selects a new random half of the devices.
    *
-   * @param beacon hash of the first block of the slot
+   * @param beacon the hash of the slot's first block
    */
   public static boolean isDrawn(Bytes32 beacon, long slot, Address device) {
     byte[] text =
@@ -30,13 +30,15 @@ public final class ChallengeDraws {
     return (Keccak.hash(text).toArray()[0] & 1) == 1;
   }
 
-  /** The seed that follows from oracles' nonces: unknown to everybody before the last of them. */
+  /** Derives the seed from the oracles' nonces. It is unpredictable until all are known. */
   public static Bytes32 seed(long slot, Address device, Map<Address, Bytes32> nonces) {
     return joint("assay/challenge/seed/v1", slot, device, nonces);
   }
 
   /**
-   * What the opened rows and labels follow from; {@code seeds} by oracle, of all that gave nonces.
+   * Derives the randomness that selects the rows and labels to open.
+   *
+   * @param seeds the draw seed of every oracle that contributed a nonce
    */
   public static Bytes32 randomness(long slot, Address device, Map<Address, Bytes32> seeds) {
     return joint("assay/challenge/draw/v1", slot, device, seeds);
@@ -49,7 +51,7 @@ public final class ChallengeDraws {
     return Keccak.hash(text.toArray());
   }
 
-  /** What an oracle commits to before the device does. */
+  /** Returns an oracle's commitment to its draw seed, made before the device commits its work. */
   public static Bytes32 drawCommit(long slot, Address device, Address oracle, Bytes32 drawSeed) {
     return Keccak.hash(
         Bytes.start()
@@ -67,7 +69,7 @@ public final class ChallengeDraws {
         randomness, commit.slot(), commit.workRoot(), profile.rounds(), profile.n());
   }
 
-  /** The labels to open, in the order in which they are drawn; one may come twice. */
+  /** Returns the labels to open, in the order drawn. A label may repeat. */
   public static long[] labels(Bytes32 randomness, ChallengeCommit commit, ClassProfile profile) {
     long all = profile.memoryWidth() * MemoryFill.LAYERS;
     long[] labels = new long[all == 0 ? 0 : LABELS];

@@ -12,20 +12,22 @@ import network.assay.contracts.protocol.Keccak;
  * Decides which responses of a committed window each of its 2f+1 certifying oracles audits.
  *
  * <p>The sample depends on the oracle's seed, which the device cannot know before it commits, and
- * on the other oracles' seed hashes. The last oracle to sign can learn those, and try seeds until
- * it gets the sample that it wants. A window can therefore ask to mix in its commit's block hash.
+ * on the other oracles' seed hashes. The last oracle to sign can learn those hashes and try seeds
+ * until it gets the sample that it wants. To prevent this, a window can require that its commit's
+ * block hash is mixed in.
  *
- * @param seedHashes those of the certificate, in the order in which they went on chain
+ * @param seedHashes the certificate's seed hashes, in their on-chain order
  * @param reserve the window's cover, which caps a forfeit
  * @param attested whether an enclave countersigned the window's responses
- * @param blockHash of the commit if {@link InferenceWindow#isSampledByBlock}, otherwise zero
+ * @param blockHash the commit's block hash if {@link InferenceWindow#isSampledByBlock}, otherwise
+ *     zero
  */
 public record AuditSampling(
     List<Bytes32> seedHashes, BigInteger reserve, boolean attested, Bytes32 blockHash) {
-  /** A sampled failure forfeits this many times its price once the reserve is filled. */
+  /** A sampled failure forfeits this multiple of its price, capped by the cover. */
   public static final int FORFEIT_FACTOR = 100;
 
-  /** The share of responses that the whole committee re-runs once the reserve is filled: 3 %. */
+  /** The share of responses that the committee re-runs if the cover allows a full forfeit: 3%. */
   public static final long BASE_RATE_PPM = 30_000;
 
   /** Attestation replaces nine in ten re-runs, so a failure forfeits ten times as much. */
@@ -37,7 +39,7 @@ public record AuditSampling(
     seedHashes = List.copyOf(seedHashes);
   }
 
-  /** The sampling of a window that does not ask for its block's hash. */
+  /** Creates the sampling for a window that does not mix in a block hash. */
   public AuditSampling(List<Bytes32> seedHashes, BigInteger reserve, boolean attested) {
     this(seedHashes, reserve, attested, Bytes32.ZERO);
   }
@@ -50,7 +52,7 @@ public record AuditSampling(
     return Keccak.hash(seed.toArray());
   }
 
-  /** What the market stores of a certificate. */
+  /** Returns the hash of the seed hashes, which the market stores for a certificate. */
   public Bytes32 certificateHash() {
     Bytes packed = Bytes.start();
     seedHashes.forEach(packed::raw);
@@ -88,11 +90,12 @@ public record AuditSampling(
   }
 
   /**
-   * The probability with which one oracle samples a response of this price.
+   * Returns the probability, in parts per million, that one oracle samples a response of this
+   * price.
    *
-   * <p>Cheating must lose 1.5 times the price on average. If the reserve cannot pay a full forfeit,
-   * the honest oracles' coverage rises to a = 1.5 price / reserve. Each of f+1 oracles sampling
-   * with a / ((f+1)(1 − a)) covers at least a.
+   * <p>Cheating must lose 1.5 times the price on average. If the cover cannot pay a full forfeit,
+   * the honest oracles together must sample a share a = 1.5 price / reserve. They reach at least
+   * that share if each of f+1 oracles samples with probability a / ((f+1)(1 − a)).
    */
   public long ratePpm(BigInteger amount) {
     long factor = attested ? ATTESTED_FACTOR : 1;
@@ -121,9 +124,9 @@ public record AuditSampling(
   }
 
   /**
-   * Whether a failure's penalty is raised to {@code penaltyMin}. A smaller one is, with probability
-   * (penalty + price + audit fee) / penaltyMin. Oracles may then leave the others unsent, and a
-   * cheat still loses as much on average.
+   * Whether a failure's penalty is raised to {@code penaltyMin}. A smaller penalty is raised with
+   * probability (penalty + price + audit fee) / penaltyMin. Oracles then need not submit the small
+   * failures that are not raised, and a cheating provider still loses as much on average.
    */
   public boolean roundsUp(
       Bytes32 seed, InferenceRequest request, InferenceResponse response, BigInteger penaltyMin) {
@@ -136,10 +139,12 @@ public record AuditSampling(
   }
 
   /**
-   * Names the turns that share one draw, so that an oracle reads their prefix once. Together they
-   * cost less than the price whose forfeit is the whole cover: they begin within half of that price
-   * of each other, and none costs more than the other half. So the cover never caps their
-   * penalties.
+   * Returns the id of the group of turns that share one draw, or empty if the response is drawn
+   * alone. Grouping lets an oracle process the turns' common prefix once.
+   *
+   * <p>Let P be the price whose forfeit equals the whole cover. The turns of a group start within
+   * P/2 of each other in cumulative spending, and none costs more than P/2. Together they cost less
+   * than P, so the cover never caps their penalties.
    */
   private Optional<Bytes32> run(InferenceRequest request, InferenceResponse response) {
     BigInteger half = reserve.divide(BigInteger.valueOf(2 * forfeitFactor()));

@@ -6,10 +6,10 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * The content of a device's Opening where each oracle is shown its own draw: {@code drawSeed 32 ‖
- * opening}.
+ * The content of a device's Opening for workloads that open each oracle's draw separately:
+ * {@code drawSeed 32 ‖ opening}.
  *
- * @param opening what that seed drew; its form is the workload's
+ * @param opening the values that the seed selected, in the workload's format
  */
 @SuppressWarnings("ArrayRecordComponent") // a megabyte, read once
 public record DrawnAnswer(Bytes32 drawSeed, byte[] opening) {
@@ -18,7 +18,7 @@ public record DrawnAnswer(Bytes32 drawSeed, byte[] opening) {
     return Bytes.start().raw(drawSeed).raw(opening).toArray();
   }
 
-  /** Parses hostile bytes; what the opening holds is not looked at. */
+  /** Splits untrusted bytes into seed and opening. Does not validate the opening. */
   public static DrawnAnswer parse(byte[] bytes) {
     if (bytes.length <= Bytes32.SIZE) {
       throw new ProtocolException("TRUNCATED", "a drawSeed and what it drew", bytes.length);

@@ -12,11 +12,11 @@ import network.assay.contracts.protocol.WorkCommit;
 import network.assay.contracts.protocol.work.MatrixDraw;
 
 /**
- * What one oracle's secret seed draws of a job. Of large matrices fewer rows, so that an opening
- * stays below a megabyte; there are as many draws as oracles.
+ * Selects the rows of a matrix job that one oracle samples with its secret seed. Every oracle has
+ * its own draw. Larger matrices get fewer rows, so that an opening stays below a megabyte.
  *
- * <p>Of the rows that {@link MatrixDraw} draws, ascending, every m-th is kept, m = ⌈n/512⌉, from a
- * place on that the seed draws, too: each row of the matrix is equally likely.
+ * <p>Every m-th of the ascending rows from {@link MatrixDraw} is kept, where m = ⌈n/512⌉. The
+ * starting offset is also derived from the seed, so each row of the matrix is equally likely.
  */
 public final class JobDraw {
   private static final int WHOLE_UP_TO = 512;

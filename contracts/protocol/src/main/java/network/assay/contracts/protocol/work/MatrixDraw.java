@@ -12,24 +12,24 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * Which rows of which rounds of matrix work are to be opened, from randomness that was unknown when
- * the work was committed.
+ * The rounds and rows of matrix work to open, derived from randomness that was unknown when the
+ * work was committed.
  *
- * <p>Numbers come from {@code H("assay/gemm/draw/v1" ‖ randomness ‖ u64 jobId ‖ workRoot ‖ u32 c)},
- * c = 0, 1, …: the first eight bytes as an unsigned number, refused where a remainder would be
- * biased, modulo what is drawn from; repeats are drawn again. First the rounds, then each round's
- * rows in ascending order of rounds.
+ * <p>Each number is the first eight bytes, unsigned, of {@code H("assay/gemm/draw/v1" ‖ randomness
+ * ‖ u64 jobId ‖ workRoot ‖ u32 c)} for c = 0, 1, …, modulo the size of the range. Values that would
+ * cause modulo bias are skipped, as are repeats. The rounds are drawn first, then the rows of each
+ * round in ascending order of rounds.
  *
- * @param rows rows to open, ascending, by round, ascending
+ * @param rows the rows to open by round, both in ascending order
  */
 public record MatrixDraw(SortedMap<Integer, SortedSet<Integer>> rows) {
-  /** Rounds that are opened, or all where there are fewer. */
+  /** The number of rounds to open. If the work has fewer, all are opened. */
   public static final int ROUNDS = 3;
 
-  /** Rows of each that are opened, or all where there are fewer. */
+  /** The number of rows to open per round. If a round has fewer, all are opened. */
   public static final int ROWS = 128;
 
-  /** More rounds than any card does in the time of a challenge. */
+  /** More rounds than any GPU can compute during a challenge. */
   public static final int ROUNDS_MAX = 1 << 20;
 
   private static final byte[] TAG = "assay/gemm/draw/v1".getBytes(StandardCharsets.UTF_8);
@@ -41,10 +41,10 @@ public record MatrixDraw(SortedMap<Integer, SortedSet<Integer>> rows) {
   }
 
   /**
-   * Draws.
+   * Draws the rounds and rows to open.
    *
-   * @param rounds of the work, 1 to 2^20
-   * @param n rows of each round
+   * @param rounds the number of rounds in the work, 1 to 2^20
+   * @param n the number of rows in each round
    */
   public static MatrixDraw of(
       Bytes32 randomness, long jobId, Bytes32 workRoot, long rounds, long n) {
@@ -80,7 +80,7 @@ public record MatrixDraw(SortedMap<Integer, SortedSet<Integer>> rows) {
       return drawn;
     }
 
-    /** Of 2^64 numbers the last (2^64 mod below) would favour the small remainders. */
+    /** Skips the highest (2^64 mod below) values, which would favour small remainders. */
     private int next(int below) {
       long unfair = Long.remainderUnsigned(-below, below);
       while (true) {

@@ -50,8 +50,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Puts receipts together: the report from the settle transaction, the leaf from an oracle, the rest
- * from what we have. Only what passes the verifier that the consumer runs is kept.
+ * Assembles receipts from the report in the settle transaction, an oracle's evidence leaf and the
+ * coordinator's own data. A receipt is stored only if it passes the verifier that consumers run.
  */
 public final class ReceiptCollector {
   private static final Logger LOG = LoggerFactory.getLogger(ReceiptCollector.class);
@@ -65,8 +65,10 @@ public final class ReceiptCollector {
   private final Map<Long, String> lastTrouble = new LinkedHashMap<>();
 
   /**
-   * @param oracles those of now: each answers with what it knows of a job, or nothing; asked in
-   *     this order
+   * Creates a collector.
+   *
+   * @param oracles supplies the current oracles in query order; each returns its view of a job, or
+   *     empty
    */
   public ReceiptCollector(
       Database database, Chain chain, Supplier<List<Function<Long, Optional<JobView>>>> oracles) {
@@ -75,7 +77,7 @@ public final class ReceiptCollector {
     this.oracles = oracles;
   }
 
-  /** One round over reported attempts without a receipt. */
+  /** Tries once to build the missing receipts of up to {@code OPEN_MAX} reported attempts. */
   public void step() {
     for (long jobId : database.transaction(tx -> Results.wanting(tx, OPEN_MAX))) {
       Attempt attempt = database.transaction(tx -> Jobs.attempt(tx, jobId)).orElseThrow();
@@ -124,7 +126,7 @@ public final class ReceiptCollector {
     return true;
   }
 
-  /** Said once, not each round. */
+  /** Logs a warning unless it repeats the previous warning for this job. */
   private void trouble(Attempt attempt, String text) {
     if (!text.equals(lastTrouble.put(attempt.jobId(), text))) {
       LOG.warn("receipt of job {}: {}", JobIds.text(attempt.jobId()), text);
@@ -134,7 +136,7 @@ public final class ReceiptCollector {
     }
   }
 
-  /** Log and events as they are now, kept for good: the receipt names their hashes. */
+  /** Stores a permanent snapshot of the job's log and events, whose hashes the receipt lists. */
   private JobLogs.Kept record(Attempt attempt) {
     return database.transaction(tx -> {
       List<Map<String, Object>> events = new ArrayList<>();
@@ -189,7 +191,7 @@ public final class ReceiptCollector {
     return new Receipt(Receipt.FORMAT, authenticated, hints);
   }
 
-  /** Times are in a receipt only where the signature that it shows is over them. */
+  /** Includes the validity times only if the signature in the receipt covers them. */
   private static Receipt.Payment payment(Job job, boolean showsAuthorization) {
     Payment paid = job.payment();
     if (showsAuthorization) {

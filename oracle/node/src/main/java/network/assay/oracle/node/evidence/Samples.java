@@ -20,9 +20,9 @@ import network.assay.oracle.node.store.EvidenceStore.StoredStruct;
 import network.assay.oracle.node.store.SampleStore;
 import network.assay.oracle.verify.work.RevealedDraw;
 
-/** The known samples of one job, which of them are opened, and how long each has been waiting. */
+/** Tracks a job's revealed samples, whether each is opened, and how long each has waited. */
 final class Samples {
-  /** Whether a member's sample is overdue after so many counted seconds. */
+  /** Decides whether a member's sample is overdue after {@code waitedS} of its opening window. */
   interface Deadline {
     RevealedDraw.Due of(Address member, long waitedS);
   }
@@ -86,9 +86,9 @@ final class Samples {
   }
 
   /**
-   * Stores a checked opening, and returns false if it is known or there is no room. An opening that
-   * covers an unopened sample always has room, so replays of other openings cannot crowd it out. At
-   * most 2n are stored.
+   * Stores a checked opening. Returns false if it is a duplicate, or if it covers no unopened
+   * sample and {@code members} openings are already stored. Replayed openings therefore cannot
+   * displace a needed one. At most 2n openings are stored for n members.
    */
   boolean store(Connection tx, CheckedOpening opening, int members) {
     List<Sample> covered =
@@ -105,7 +105,7 @@ final class Samples {
     return true;
   }
 
-  /** Adds time to every sample's opening window, durably. */
+  /** Adds to every sample's elapsed opening time, in memory and in the database. */
   void count(Connection tx, long seconds) {
     SampleStore.addWaited(tx, facts.jobId(), seconds);
     samples.values().forEach(sample -> sample.waitedS += seconds);
@@ -123,12 +123,12 @@ final class Samples {
     return samples.values().stream().anyMatch(sample -> !sample.opened);
   }
 
-  /** The counted seconds since the earliest reveal. */
+  /** Returns the seconds of the opening window that have elapsed for the earliest reveal. */
   long waitedS() {
     return samples.values().stream().mapToLong(sample -> sample.waitedS).max().orElse(0);
   }
 
-  /** All samples, each due as the deadline says. */
+  /** Returns all samples, each with the status that the deadline assigns to it. */
   List<RevealedDraw> draws(Deadline due) {
     return samples.values().stream().map(sample -> draw(sample, due)).toList();
   }

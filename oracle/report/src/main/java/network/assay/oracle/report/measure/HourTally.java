@@ -9,20 +9,20 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.telemetry.Measurement;
 
 /**
- * One oracle's tests in an hour. Each round tests all devices, so a device that is missing from a
- * round has failed it.
+ * One oracle's test results for an hour. Each round tests all devices, so a device that is missing
+ * from a round has failed it.
  *
- * @param transferRounds in the day that the hour belongs to
- * @param rates from the latest transfer round, which may be in an earlier hour
+ * @param transferRounds the number of transfer rounds started on this hour's day
+ * @param rates the rates from the latest transfer round, which may be in an earlier hour
  */
 public record HourTally(
     long hour, int echoRounds, int transferRounds, List<Echoes> echoes, List<Rates> rates) {
   private static final int HOURS_A_DAY = 24;
 
   /**
-   * The echoes that one device answered.
+   * The echo tests that one device answered.
    *
-   * @param files those that it opened after each of them
+   * @param files the ids of the files that the device opened after every answered echo
    */
   public record Echoes(Address device, int answered, long subnet, int latencyMs, List<Long> files) {
     private Echoes without(long file) {
@@ -47,7 +47,7 @@ public record HourTally(
     return new HourTally(hour, 0, 0, List.of(), List.of());
   }
 
-  /** The start of a later hour. */
+  /** Starts a later hour's tally. Keeps the rates and, on the same day, the transfer count. */
   public HourTally next(long laterHour) {
     boolean isSameDay = hour / HOURS_A_DAY == laterHour / HOURS_A_DAY;
     return new HourTally(laterHour, 0, isSameDay ? transferRounds : 0, List.of(), rates);
@@ -65,7 +65,10 @@ public record HourTally(
         rates);
   }
 
-  /** A holder that passes its tests but withholds a file from its sponsor fails the hour too. */
+  /**
+   * Removes a file from a holder's results because the holder withheld it from its sponsor. The
+   * file fails the hour even if the holder passed its tests.
+   */
   public HourTally withFileWithheld(Address holder, long file) {
     List<Echoes> changed =
         echoes.stream()
@@ -74,13 +77,14 @@ public record HourTally(
     return new HourTally(hour, echoRounds, transferRounds, changed, rates);
   }
 
-  /** A round counts from its start, so that restarts cannot exceed the day's traffic. */
+  /** Counts a round when it starts, so that restarts cannot exceed the daily traffic limit. */
   public HourTally withTransferStarted() {
     return new HourTally(hour, echoRounds, transferRounds + 1, echoes, rates);
   }
 
   /**
-   * Replaces all rates. Otherwise keys could take turns on one link, and each keep its whole rate.
+   * Replaces all rates. If old rates were kept, several device keys could take turns on one network
+   * link and each be credited with its full bandwidth.
    */
   public HourTally withRates(List<Rates> round) {
     return new HourTally(hour, echoRounds, transferRounds, echoes, round);

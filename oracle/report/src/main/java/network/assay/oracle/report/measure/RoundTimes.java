@@ -5,11 +5,12 @@ import java.util.random.RandomGenerator;
 import network.assay.contracts.protocol.telemetry.internal.TrafficLimits;
 
 /**
- * Draws at every tick whether a round starts. The draws are independent, so one test says nothing
- * about the next. With one test in each period, a device could leave as soon as it had been tested.
+ * Decides at random on every tick whether a test round starts. The draws are independent, so a
+ * device cannot predict the next test. With exactly one test per period, a device could go offline
+ * as soon as it had been tested.
  */
 public record RoundTimes(RandomGenerator random) {
-  /** On the default schedule. */
+  /** The tick interval with the default schedule. */
   public static final int TICK_MS = 4_000;
 
   private static final int TICKS_A_MINUTE = 60_000 / TICK_MS;

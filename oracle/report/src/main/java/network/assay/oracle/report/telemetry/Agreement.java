@@ -13,16 +13,17 @@ import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.telemetry.Schedule;
 
 /**
- * Takes the unreported hours to the chain, oldest first. One thread calls {@link #step}.
+ * Runs consensus on the unreported hours and posts their reports on chain, oldest first. Only one
+ * thread may call {@link #step}.
  *
- * <p>It keeps nothing across a restart. An oracle may sign several lists and reports for an hour,
+ * <p>No state survives a restart. An oracle may safely sign several lists and reports for an hour,
  * because the contract accepts only the first report that extends its latest one.
  */
 public final class Agreement {
   /** Older hours stay unreported. */
   public static final int WINDOW_HOURS = 24;
 
-  /** What all hours share. */
+  /** The dependencies that all hours share. */
   public record Parts(
       Eip712Domain domain, Schedule schedule, QuorumSigner signer, Peers peers, Reporter reporter) {
     /** The time after which the next member proposes too: a minute with the default schedule. */
@@ -38,7 +39,7 @@ public final class Agreement {
     this.parts = parts;
   }
 
-  /** What to tell the peers. Any thread may call it. */
+  /** Returns the hour statuses to announce to peers. Any thread may call it. */
   public List<HourStatus> statuses() {
     return hours.values().stream().flatMap(hour -> hour.status().stream()).toList();
   }
@@ -77,7 +78,10 @@ public final class Agreement {
     }
   }
 
-  /** An oracle that was offline learns from its peers that an hour needs its list. */
+  /**
+   * Returns the closed hours in the window that may need a report. It includes hours that peers
+   * announce, so that an oracle that was offline still contributes its list.
+   */
   private NavigableSet<Long> candidates(Map<Address, List<HourStatus>> statuses, long closedHour) {
     long first = closedHour - WINDOW_HOURS + 1;
     NavigableSet<Long> all = new TreeSet<>(parts.reporter().hoursWithBatches(first, closedHour));
@@ -86,7 +90,7 @@ public final class Agreement {
     return new TreeSet<>(all.subSet(first, true, closedHour, true));
   }
 
-  /** Returns true if the next hour may start. Work on a stalled hour goes on beside it. */
+  /** Returns true if the next hour may start. A stalled hour is still retried alongside it. */
   private boolean advance(
       long hour, Map<Address, List<HourStatus>> statuses, Reporter.Latest latest, long nowS) {
     HourAgreement agreement = hours.get(hour);

@@ -61,7 +61,7 @@ public final class BatchExchange {
 
   /** This oracle's intake. */
   public interface Sink {
-    /** Those of the batches that it does not hold and could still accept. */
+    /** Returns the given batches that this oracle does not hold and could still accept. */
     List<BatchId> lacking(List<BatchId> ids);
 
     /** Checks and stores the batches. Returns how many passed the checks. */
@@ -79,8 +79,9 @@ public final class BatchExchange {
   }
 
   /**
-   * Runs one round. A refusal may only mean that this oracle's chain is behind, so refused batches
-   * are tried again until their deadline. They come last, and never hold the cursor back.
+   * Runs one round. A rejection may only mean that this oracle's view of the chain is behind, so
+   * rejected batches are retried until their deadline. Retries run after the new pages and never
+   * block the cursor.
    */
   public void step() {
     List<BatchId> due = List.copyOf(retries);

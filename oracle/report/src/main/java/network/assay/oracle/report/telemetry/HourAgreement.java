@@ -14,19 +14,25 @@ import network.assay.contracts.protocol.telemetry.agreement.Manifest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One hour at one oracle: publish a list, propose in turn, sign, and post in turn.
+ * Runs one oracle's part of the consensus on one hour. The oracle publishes its list, proposes a
+ * manifest in its turn, signs reports, and posts a report in its turn.
  *
  * <p>Member {@code hour mod n} has rank 0 and proposes first. A faulty proposer can choose the
- * lists, stay silent or show its manifest to only a few. The first changes nothing for a batch that
- * every honest oracle holds, and the others cost one turn.
+ * lists, stay silent or send its manifest to only a few members. Its choice of lists cannot exclude
+ * a batch that every honest oracle holds. The other two faults cost one turn.
  */
 final class HourAgreement {
   private static final long NEVER = -1;
 
-  /** Added to one turn for each member. Faulty members can waste at most 1.5 turns each. */
+  /**
+   * An hour stalls after n plus this many turns. Each faulty member can waste at most 1.5 turns.
+   */
   private static final int SPARE_TURNS = 15;
 
-  /** Likewise. By then, honest oracles without a quorum must have computed different reports. */
+  /**
+   * After n plus this many turns, the oracle also signs reports that accept no TEE quotes. If there
+   * is no quorum by then, the honest oracles must have computed different reports.
+   */
   private static final int TURNS_BEFORE_UNATTESTED = 5;
 
   private record Scoring(Manifest manifest, boolean unattested) {}
@@ -85,7 +91,7 @@ final class HourAgreement {
     return Optional.ofNullable(status);
   }
 
-  /** Whether no batch has to count in this hour, or another committee reports it. */
+  /** Whether a valid manifest counts nothing, or this oracle is not in the hour's committee. */
   boolean isSkipped() {
     return skipped;
   }
@@ -98,8 +104,8 @@ final class HourAgreement {
   }
 
   /**
-   * Whether later hours should no longer wait for this one. The honest members alone are a quorum,
-   * and no peer can make this oracle's turns pass faster, so a faulty minority cannot cause it.
+   * Whether later hours should stop waiting for this one. A faulty minority cannot cause a stall:
+   * the honest members alone form a quorum, and no peer can speed up this oracle's turns.
    */
   boolean isStalled(long nowS) {
     long waitedS = present.size() < committee.quorum() ? nowS - openedS : workedS;
@@ -134,7 +140,10 @@ final class HourAgreement {
     }
   }
 
-  /** Waits half a turn for the last lists, because each one can only add batches. */
+  /**
+   * Proposes a manifest in this oracle's turn. Waits up to half a turn for missing lists, because
+   * another list can only add batches.
+   */
   private void propose(long elapsedS) {
     int lists = proposals.listCount();
     if (lists < committee.quorum() || proposals.firstOf(self).isPresent()) {

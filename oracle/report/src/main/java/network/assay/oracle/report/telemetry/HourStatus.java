@@ -3,7 +3,7 @@ package network.assay.oracle.report.telemetry;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * What an oracle tells its peers about an unreported hour.
+ * The status that an oracle announces to its peers for an unreported hour.
  *
  * @param list the hash of its signed list
  * @param manifest the hash of the manifest that it proposes, or zero

@@ -6,9 +6,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Signature;
 
-/**
- * Asks the other oracles, all at once. Results omit peers that do not respond, and may be false.
- */
+/** Queries the other oracles in parallel. Results are untrusted and omit unresponsive peers. */
 public interface Peers {
   Map<Address, List<HourStatus>> hours();
 

@@ -16,8 +16,9 @@ import network.assay.contracts.protocol.telemetry.agreement.BatchList;
 import network.assay.contracts.protocol.telemetry.agreement.Manifest;
 
 /**
- * Fetches and checks the members' lists and manifests for one hour. A faulty member can show each
- * oracle something else, or something new in each round, so only its first ones are kept.
+ * Fetches and checks the members' lists and manifests for one hour. A faulty member can send
+ * different data to each oracle or in each round, so only each member's first list and first two
+ * manifests are kept.
  */
 final class Proposals {
   /** An honest member proposes once, and may later adopt a manifest under which nothing counts. */
@@ -52,12 +53,15 @@ final class Proposals {
     return byMember.getOrDefault(member, List.of()).stream().findFirst();
   }
 
-  /** A manifest under which nothing counts. It proves that some honest oracle lacks each batch. */
+  /**
+   * Returns a manifest under which nothing counts, if one is known. It proves that every batch is
+   * missing from at least one honest oracle.
+   */
   Optional<Proposal> empty() {
     return byHash.values().stream().filter(Proposal::isEmpty).findFirst();
   }
 
-  /** A manifest of all the lists that this oracle holds, which must be a quorum. */
+  /** Builds a manifest from all lists that this oracle holds. Requires a quorum of lists. */
   Proposal draft() {
     List<BatchList> lists =
         committee.keys().stream().map(listOf::get).filter(Objects::nonNull).toList();
@@ -108,7 +112,7 @@ final class Proposals {
     resolve(manifests);
   }
 
-  /** Takes the missing lists from the proposer, so that a faulty one delays only itself. */
+  /** Fetches missing lists from the proposer, so that a faulty proposer delays only itself. */
   private void resolve(Map<Address, Manifest> manifests) {
     Map<Address, List<Bytes32>> wanted = new HashMap<>();
     manifests.forEach((member, manifest) ->
@@ -140,7 +144,7 @@ final class Proposals {
     return BatchList.decode(bytes, parts.domain());
   }
 
-  /** Drops whatever was not asked for, has another hash or does not decode. */
+  /** Fetches inputs, and drops any that are unrequested, have the wrong hash or do not decode. */
   private <T> Map<Address, List<T>> fetch(
       Map<Address, List<Bytes32>> wanted, Function<byte[], T> decode) {
     wanted.values().removeIf(List::isEmpty);

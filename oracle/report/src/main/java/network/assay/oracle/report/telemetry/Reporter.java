@@ -16,10 +16,10 @@ public interface Reporter {
   /** The latest report on chain. Before the first one, its hash is zero. */
   record Latest(long hour, Bytes32 hash) {}
 
-  /** What the chain fixes for an hour. */
+  /** An hour's committee and last block, as determined by the chain. */
   record Anchor(Committee committee, long lastBlock, Bytes32 lastBlockHash) {}
 
-  /** A report that this oracle has computed, and the way to send it to the chain. */
+  /** The digest of a report that this oracle has computed, and a callback that posts it. */
   record Draft(Bytes32 digest, Consumer<QuorumSignatures> post) {}
 
   Latest latest();
@@ -44,7 +44,8 @@ public interface Reporter {
   Optional<Draft> score(Manifest manifest, List<BatchId> counted, Latest previous);
 
   /**
-   * The same without accepting any TEE quote, so that no oracle's attestation policy affects it.
+   * Like {@link #score}, but accepts no TEE quote, so that differences between the oracles'
+   * attestation policies cannot affect the report.
    */
   default Optional<Draft> scoreUnattested(
       Manifest manifest, List<BatchId> counted, Latest previous) {

@@ -18,26 +18,26 @@ import network.assay.oracle.verify.work.RevealedDraw;
 import network.assay.oracle.verify.work.SignedOpening;
 
 /**
- * Openings of which each answers one oracle's draw; whose it is says the draw's seed before it.
- * Only bytes that the device signed count. Where a device signed two answers to one draw, both must
- * hold, so that the order in which they arrive changes nothing.
+ * Verifies openings that each answer one oracle's draw, identified by the draw seed at the start of
+ * the opening. Only openings that the device signed count. If a device signed two answers to one
+ * draw, both must be valid, so that their order of arrival does not affect the result.
  */
 public final class AnsweredDraws {
   private AnsweredDraws() {}
 
   /**
-   * What was found.
+   * The findings for a job's draws.
    *
    * @param openings whether every draw was answered
-   * @param work what the answers show; empty where there are none
+   * @param work the result of checking the answers; empty if there are none
    */
   public record Result(Finding openings, Optional<Finding> work) {}
 
   /**
-   * Judges every answer.
+   * Checks every answer to the revealed draws.
    *
-   * @param openings as received; those that the device did not sign are passed over
-   * @param check judges what a seed drew
+   * @param openings the received openings; those that the device did not sign are ignored
+   * @param check checks one opening against its draw seed
    */
   public static Result judge(
       WorkCommit commit,
@@ -58,7 +58,7 @@ public final class AnsweredDraws {
     return result(found, draws.stream().filter(draw -> !answers.containsKey(draw.seed())).toList());
   }
 
-  /** Judges answers that show the whole result, so that any one of them opens every draw. */
+  /** Checks answers that contain the whole result. Any one of them opens every draw. */
   public static Result judgeWhole(
       WorkCommit commit,
       Address device,
@@ -104,7 +104,10 @@ public final class AnsweredDraws {
     return answers;
   }
 
-  /** Bytes that answer nobody's draw stand for nothing: what is missing is missed by itself. */
+  /**
+   * Adds an answer under its seed. Ignores malformed bytes, since unanswered draws are reported
+   * separately.
+   */
   private static void take(byte[] bytes, Map<Bytes32, List<byte[]>> answers) {
     try {
       DrawnAnswer answer = DrawnAnswer.parse(bytes);

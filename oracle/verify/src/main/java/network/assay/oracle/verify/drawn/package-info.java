@@ -1,4 +1,4 @@
-/** Openings of which each answers one oracle's draw. */
+/** Verifies openings that each answer one oracle's draw. */
 @NullMarked
 package network.assay.oracle.verify.drawn;
 

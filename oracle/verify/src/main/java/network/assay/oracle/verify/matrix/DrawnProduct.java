@@ -10,9 +10,9 @@ import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.work.gemm.GemmCheck;
 
 /**
- * A job's matrix work, by what one oracle drew of it. Of generated operands the secret vectors
- * follow from the draw's seed (see {@link SecretNumbers}): nobody but its oracle knew it when the
- * work was committed, and equal evidence gives equal findings on every machine.
+ * Verifies the rows of a matrix job that one oracle sampled. For generated operands, the secret
+ * vectors are derived from the draw seed (see {@link SecretNumbers}). Only that oracle knew the
+ * seed when the work was committed, and the same evidence gives the same findings on every machine.
  */
 public final class DrawnProduct {
   private DrawnProduct() {}
@@ -20,7 +20,7 @@ public final class DrawnProduct {
   /**
    * Checks the rows of one draw.
    *
-   * @param commit whose seed, size and operands are the input's
+   * @param commit the device's commitment, whose seed, size and operands must match the input
    */
   public static Finding check(
       WorkCommit commit, MatrixInput input, Bytes32 drawSeed, byte[] opening) {

@@ -12,8 +12,8 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.content.Deletion;
 
 /**
- * What a receipt says of the deletion of input and results: the coordinator's signed word. The
- * signature shows who gave it; that nobody kept a copy nothing can show.
+ * Checks the coordinator's signed statement in a receipt that it deleted the input and results. The
+ * signature identifies who made the statement. It cannot prove that no copy remains.
  */
 final class DeletionClaim {
   static final String CHECK = "deletion";
@@ -21,9 +21,9 @@ final class DeletionClaim {
   private DeletionClaim() {}
 
   /**
-   * Checks it, in a receipt whose own checks passed.
+   * Checks the deletion statement of a receipt that has passed all other checks.
    *
-   * @return empty where the receipt says nothing of a deletion
+   * @return empty if the receipt has no deletion statement
    */
   static Optional<ReceiptVerdict.Check> check(Receipt receipt) {
     Map<String, String> hints = receipt.unauthenticated();

@@ -8,14 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The outcome of checking a receipt.
  *
- * @param checks in the order in which they ran; after the first failure those that depend on it are
- *     missing
- * @param verdict the job's verdict, when all checks passed
- * @param committeeDigest of the committee that reported, as computed from its keys
+ * @param checks the checks in the order in which they ran, ending with the first failure
+ * @param verdict the job's verdict; null if a check of the authenticated part failed
+ * @param committeeDigest the reporting committee's digest, computed from its keys
  */
 public record ReceiptVerdict(
     List<Check> checks, @Nullable PackedVerdict verdict, @Nullable Bytes32 committeeDigest) {
-  /** One named check; {@code detail} says got and want when it failed. */
+  /** One named check. On failure, {@code detail} gives the actual and expected values. */
   public record Check(String name, boolean passed, String detail) {}
 
   public ReceiptVerdict {

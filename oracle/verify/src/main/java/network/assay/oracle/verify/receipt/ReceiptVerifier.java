@@ -53,16 +53,16 @@ public final class ReceiptVerifier {
   }
 
   /**
-   * Runs every check up to the first that fails.
+   * Runs the checks in order and stops at the first failure.
    *
-   * @param trustedCommittee the epoch digest that the reader trusts; null leaves the comparison to
-   *     him
+   * @param trustedCommittee the epoch digest that the caller trusts; if null, the caller must
+   *     compare the returned digest itself
    */
   public static ReceiptVerdict verify(Receipt receipt, @Nullable Bytes32 trustedCommittee) {
     return new ReceiptVerifier(receipt, trustedCommittee).run();
   }
 
-  /** Thrown inside a check. */
+  /** Thrown by a check's body to fail that check. */
   private static final class Failed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -143,7 +143,10 @@ public final class ReceiptVerifier {
       Address committee,
       Optional<Eip712Domain> metered) {
 
-    /** Of order, offer and accept. A fixed price names no other market: nothing would bind it. */
+    /**
+     * Returns the domain in which the Order, Offer and Accept are signed. A fixed-price receipt
+     * must not name a metered market, because no signature would bind that address.
+     */
     Eip712Domain terms(EvidenceLeaf leaf) {
       same("a metered market is named", metered.isPresent(), JobIds.isMetered(leaf.jobId()));
       return new Markets(market, metered).ofJob(leaf.jobId());
@@ -193,9 +196,10 @@ public final class ReceiptVerifier {
     if (byWallet
         || Set.of(PaymentMethods.PRIOR_BALANCE, PaymentMethods.EIP2612, PaymentMethods.DEPOSIT)
             .contains(order.lane())) {
-      // Who funded his order by a call of his own, or by its deposit address, signed nothing that
-      // names it: that it was paid for the committee says, which reports only what the market
-      // holds. A permit names no order, so the Order's own signature is wanted with it.
+      // A consumer that funds an order by its own call or through the order's deposit address signs
+      // nothing that names the order. The committee's report is then the evidence of payment,
+      // because the committee reports only jobs that the market holds. A permit does not name an
+      // order, so it also requires the consumer's signature of the Order.
       if (order.lane() == PaymentMethods.EIP2612
           || !payment.signature().equals(Signature.NONE.hex())) {
         signedBy("order", leaf.orderHash(), payment.signature(), order.consumer());
@@ -382,7 +386,8 @@ public final class ReceiptVerifier {
     PackedVerdict verdict = all.get(index);
     same("job of the verdict", JobIds.text(verdict.jobId()), JobIds.text(leaf.jobId()));
     if (JobIds.isMetered(leaf.jobId())) {
-      // The chain took no more than was funded and than had passed; a receipt holds neither.
+      // The contract caps the payment by the funded amount and the elapsed time. A receipt contains
+      // neither, so the amount is not checked here.
       same("unit of a metered job's offer", offer.unit(), Offer.RATE);
       return verdict;
     }
@@ -431,7 +436,7 @@ public final class ReceiptVerifier {
     return done();
   }
 
-  /** Reads words. */
+  /** Decodes a struct from its ABI words. */
   private interface Reader<T> {
     T read(byte[] words);
   }

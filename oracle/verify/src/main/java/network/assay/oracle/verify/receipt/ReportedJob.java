@@ -10,13 +10,13 @@ import network.assay.contracts.protocol.JobOutcome;
 import network.assay.contracts.protocol.Receipt;
 
 /**
- * A reported job as the chain has it: what tells its receipt from one that somebody made up.
+ * The on-chain record of a reported job, which distinguishes its receipt from a forged one.
  *
- * @param committee digest of the epoch that judged it
+ * @param committee the digest of the epoch whose committee judged the job
  */
 public record ReportedJob(long jobId, Bytes32 committee, JobCard card, JobOutcome outcome) {
 
-  /** Why a hostile receipt is not this job's; empty where it is. */
+  /** Returns why an untrusted receipt does not match this job, or empty if it matches. */
   public Optional<String> refusal(Receipt receipt) {
     ReceiptVerdict verdict = ReceiptVerifier.verify(receipt, committee);
     if (!verdict.accepted()) {

@@ -18,43 +18,44 @@ import network.assay.contracts.protocol.matrix.MatrixResult;
 import network.assay.contracts.protocol.work.EmbeddingLeaves;
 
 /**
- * What a sealed result is, once its one-time key is revealed. No oracle can see that before: it
- * judges the roots and the work, and takes the ciphertext for what the device says of it. So a
- * consumer who got garbage shows his key, and everybody can open the result and compare it with
- * what the device committed to.
+ * The outcome of checking a sealed result after its one-time key is revealed. Until then, oracles
+ * verify only the roots and the work, and cannot check the ciphertext's content. A consumer that
+ * received an invalid result reveals its secret key. Anyone can then decrypt the result and compare
+ * it with the device's commitment.
  *
- * <p>An honest device is safe from any key and any order: what it sealed to the Order's key opens
- * with the secret of exactly that key, to what it committed to.
+ * <p>No choice of key or order can incriminate an honest device. Only the secret of the Order's key
+ * is accepted, and it decrypts an honest device's result to the committed plaintext.
  *
- * @param why with got and want
+ * @param why the explanation, with the actual and expected values
  */
 public record RevealedResult(Says says, String why) {
 
-  /** What came of it. */
+  /** The possible outcomes. */
   public enum Says {
-    /** It is what the device committed to: the complaint is groundless. */
+    /** The result matches the device's commitment, so the complaint is unfounded. */
     RESULT_IS_FINE,
     /** The device committed to a ciphertext that is not sealed to the Order's key for this job. */
     DOES_NOT_OPEN,
-    /** It opens to something else than the device committed to. */
+    /** The decrypted result is malformed or differs from the device's commitment. */
     WRONG_PLAINTEXT,
-    /** The secret is of another key, and proves nothing against the device. */
+    /** The secret does not belong to the Order's key and proves nothing against the device. */
     KEY_IS_NOT_THE_ORDERS,
-    /** These bytes are not the ones committed to: nothing can be said before those are here. */
+    /** The ciphertext is not the committed one, which is required for a decision. */
     OTHER_CIPHERTEXT;
 
-    /** Whether the device's own signature stands behind what is wrong. */
+    /** Whether the outcome proves that the device signed a commitment to an invalid result. */
     public boolean isFraud() {
       return this == DOES_NOT_OPEN || this == WRONG_PLAINTEXT;
     }
   }
 
   /**
-   * Opens the result that a receipt is about.
+   * Decrypts and checks the result of a receipt's job.
    *
-   * @param receipt verified, so that order, specification and commitment belong together
-   * @param ciphertext hostile
-   * @param secret hostile
+   * @param receipt a verified receipt, so that its order, specification and commitment belong
+   *     together
+   * @param ciphertext the sealed result; untrusted
+   * @param secret the revealed secret key; untrusted
    */
   public static RevealedResult of(Receipt receipt, byte[] ciphertext, Bytes32 secret) {
     Receipt.Authenticated part = receipt.authenticated();
@@ -66,7 +67,7 @@ public record RevealedResult(Says says, String why) {
         secret);
   }
 
-  /** The same of the order, its specification, and the device's commitment for it. */
+  /** Decrypts and checks a result, given the order, its specification and the commitment. */
   public static RevealedResult of(
       Order order, JobSpec spec, WorkCommit commit, byte[] ciphertext, Bytes32 secret) {
     Bytes32 key = ResultSealing.publicKey(secret);
@@ -103,7 +104,7 @@ public record RevealedResult(Says says, String why) {
             Says.WRONG_PLAINTEXT, "the opened result's root", got, commit.plaintextRoot());
       }
       if (spec.kind() == Workload.CONTAINER) {
-        // Replicas are compared by their evidence alone: the files must be those that it names.
+        // Replicas are compared only by their evidence, so the files must match that evidence.
         Bytes32 evidence =
             FilePackage.readResult(plaintext, spec.resultBytesMax()).evidence().workRoot();
         if (!evidence.equals(commit.workRoot())) {
@@ -124,7 +125,7 @@ public record RevealedResult(Says says, String why) {
     return new RevealedResult(says, what + " is " + got + ", expected " + want);
   }
 
-  /** The plaintextRoot that belongs to an opened result; refuses by name what can be none. */
+  /** Computes a decrypted result's plaintextRoot. Throws ProtocolException if it is malformed. */
   private static Bytes32 root(JobSpec spec, byte[] plaintext) {
     return switch (spec.kind()) {
       case EMBEDDINGS -> embeddings(EmbeddingLeaves.readPlaintext(plaintext));

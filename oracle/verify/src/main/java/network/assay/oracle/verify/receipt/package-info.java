@@ -1,6 +1,6 @@
 /**
- * Checking a receipt alone, trusting nobody: every byte of its authenticated part is bound by a
- * named check. And what its sealed result is, once the key to it is known.
+ * Verifies receipts offline without trusting their source. A named check binds every byte of the
+ * authenticated part. Also checks a sealed result after its key is revealed.
  */
 @NullMarked
 package network.assay.oracle.verify.receipt;

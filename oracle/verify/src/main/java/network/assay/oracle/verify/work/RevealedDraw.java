@@ -9,28 +9,28 @@ import network.assay.contracts.protocol.DrawReveal;
 import network.assay.contracts.protocol.WorkCommit;
 
 /**
- * One oracle's draw, after its reveal.
+ * One oracle's draw, after the oracle has revealed its seed.
  *
- * @param oracle whose draw it is
- * @param seed what it revealed
- * @param due what becomes of a row that nobody opened
+ * @param oracle the oracle that made the draw
+ * @param seed the revealed draw seed
+ * @param due how a missing opening is treated
  */
 public record RevealedDraw(Address oracle, Bytes32 seed, Due due) {
 
   /** What a missing opening means. */
   public enum Due {
-    /** The provider still has time: the finding waits. */
+    /** The opening window has not ended, so the finding is inconclusive. */
     PENDING,
-    /** Its time is over: withheld, which counts as fraud. */
+    /** The opening window has ended. The opening counts as withheld, which is fraud. */
     OVERDUE,
     /** Means the same as {@link #PENDING}, because no sample is optional. Kept for old callers. */
     OPTIONAL
   }
 
   /**
-   * Whether a reveal is what its Ack committed to; both signatures are the caller's to check. A
-   * reveal that is not draws nothing: its oracle could have picked the rows after it had seen the
-   * work.
+   * Whether a reveal matches the commitment in its Ack. The caller must verify both signatures. A
+   * mismatched reveal must not be used, because its oracle could have chosen the rows after seeing
+   * the work.
    */
   public static boolean matches(Ack ack, DrawReveal reveal, Address oracle) {
     return ack.epoch() == reveal.epoch()

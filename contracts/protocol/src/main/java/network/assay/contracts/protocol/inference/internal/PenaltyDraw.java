@@ -5,16 +5,17 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * Decides which half of the less precise answers count as wrong. The others are only refunded.
+ * Selects the random half of the imprecise responses that are penalised. The others are only
+ * refunded.
  *
- * <p>No seed enters the draw, so that a cheat's own oracle cannot obtain a refund for an answer
- * that another oracle would penalise. The block's hash hides the result until the answer is
- * committed.
+ * <p>The draw uses no oracle seed. An oracle that colludes with the provider therefore cannot
+ * obtain a mere refund for a response that another oracle would penalise. The block hash keeps the
+ * outcome unpredictable until the response is committed.
  */
 public final class PenaltyDraw {
   private PenaltyDraw() {}
 
-  /** Whether the answer to this request costs the penalty, if an audit finds it less precise. */
+  /** Whether the response to this request is penalised if an audit finds it imprecise. */
   public static boolean isDrawn(Bytes32 request, Bytes32 commitBlockHash) {
     Bytes input =
         Bytes.start().utf8("assay/inference/penalty/v1").raw(request).raw(commitBlockHash);
