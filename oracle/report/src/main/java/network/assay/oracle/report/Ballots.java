@@ -14,9 +14,9 @@ import network.assay.contracts.protocol.consensus.Proposal;
 import network.assay.contracts.protocol.consensus.RoundChange;
 
 /**
- * What this node has signed at one height, at most one value a kind and round over restarts; and
- * the effects of the input at hand. A vote's {@link Effect.Persist} is emitted here, at signing, so
- * it always precedes the vote's sending.
+ * The votes that this node has signed at one height, and the effects of the current input. It signs
+ * at most one value per kind and round, even across restarts. A vote's {@link Effect.Persist} is
+ * emitted at signing, so it always precedes sending the vote.
  */
 final class Ballots {
   private record Slot(String kind, long round) {}
@@ -32,8 +32,8 @@ final class Ballots {
   }
 
   /**
-   * Signs and persists a vote; empty where another value was signed in its place before, in this
-   * life or an earlier one. The same value again is no new vote.
+   * Signs and persists a vote. Returns empty if a different value was signed for the same kind and
+   * round, even before a restart. For the same value, returns the existing vote.
    */
   @SuppressWarnings("unchecked") // a vote with an equal body has its type
   <T extends TypedStruct> Optional<Signed<T>> cast(T body) {
@@ -59,7 +59,7 @@ final class Ballots {
     effects.add(new Effect.Refused(from, reason));
   }
 
-  /** Reports the proof once a member and kind: one is enough, and a liar could make thousands. */
+  /** Reports evidence once per member and kind, because a faulty member could produce thousands. */
   void equivocated(
       int member,
       String kind,
@@ -86,7 +86,7 @@ final class Ballots {
     roundMax = Math.max(roundMax, round);
   }
 
-  /** The vote of this kind and round, whatever it says. */
+  /** Returns this node's vote of this kind and round, for any value. */
   Optional<Signed<? extends TypedStruct>> of(String kind, long round) {
     return Optional.ofNullable(cast.get(new Slot(kind, round)));
   }
@@ -102,15 +102,12 @@ final class Ballots {
     return cast.isEmpty();
   }
 
-  /**
-   * The highest round in which anything was signed: a restarted node goes on from there, never
-   * below.
-   */
+  /** The highest round in which this node signed a vote. A restart never resumes below it. */
   long roundMax() {
     return roundMax;
   }
 
-  /** By height, then round; in one round all kinds are equal. */
+  /** Orders votes by height, then round, ignoring their kind. */
   static int compare(TypedStruct one, TypedStruct other) {
     int bySeq = Long.compareUnsigned(seq(one), seq(other));
     return bySeq != 0 ? bySeq : Long.compare(round(one), round(other));

@@ -12,9 +12,9 @@ import network.assay.contracts.protocol.consensus.Prepare;
 import network.assay.contracts.protocol.consensus.RoundChange;
 
 /**
- * Checks what travels in place of trust: prepared certificates, commit certificates, and the
- * ROUND-CHANGEs that justify a proposal. Each check answers with the objection, or empty where
- * there is none.
+ * Verifies prepared certificates, commit certificates, and the ROUND-CHANGEs that justify a
+ * proposal. Each {@code objection} method returns the reason for rejection, or empty if the input
+ * is valid.
  */
 public final class Certificates {
   private final CommitteeView view;
@@ -27,7 +27,7 @@ public final class Certificates {
 
   /** What a justification obliges the proposal to be. */
   public sealed interface Justification {
-    /** Nobody was locked: any valid value. */
+    /** No ROUND-CHANGE carries a lock, so any valid value may be proposed. */
     record Free() implements Justification {}
 
     /** The value of the highest prepared certificate, and no other. */
@@ -36,7 +36,7 @@ public final class Certificates {
     record Missing(String reason) implements Justification {}
   }
 
-  /** A commit certificate for the outcome it carries. */
+  /** Checks that a decision has a valid commit certificate for its outcome. */
   public Optional<String> objection(Decision decision) {
     Bytes32 hash = decision.outcome().hash();
     long round = decision.commits().getFirst().body().round();
@@ -47,9 +47,7 @@ public final class Certificates {
     return quorum("commit certificate", decision.commits(), want);
   }
 
-  /**
-   * A prepared certificate for its outcome at {@code seq}, from a round below {@code roundBelow}.
-   */
+  /** Checks a prepared certificate for height {@code seq} and a round below {@code roundBelow}. */
   public Optional<String> objection(PreparedCertificate certificate, long seq, long roundBelow) {
     if (certificate.round() >= roundBelow) {
       return Optional.of(
@@ -63,7 +61,9 @@ public final class Certificates {
     return quorum("prepared certificate", certificate.prepares(), want);
   }
 
-  /** A ROUND-CHANGE whose certificate, if any, is exactly what its signed part says. */
+  /**
+   * Checks a ROUND-CHANGE and that its certificate, if any, is valid and matches the signed part.
+   */
   public Optional<String> objection(PeerMessage.ChangeRound change, long seq) {
     RoundChange body = change.roundChange().body();
     if (body.epoch() != view.epoch() || body.seq() != seq || body.round() == 0) {
@@ -121,8 +121,7 @@ public final class Certificates {
   }
 
   /**
-   * At least a quorum of members signed exactly {@code want}, each once, and nothing else is among
-   * them.
+   * Checks that all votes equal {@code want} and come from at least a quorum of distinct members.
    */
   private <T extends TypedStruct> Optional<String> quorum(
       String what, List<Signed<T>> votes, T want) {

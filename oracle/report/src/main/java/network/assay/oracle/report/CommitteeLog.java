@@ -19,32 +19,29 @@ import network.assay.contracts.protocol.consensus.Observation;
 import network.assay.contracts.protocol.consensus.Outcome;
 
 /**
- * One epoch's log: heights one after the other, each decided by an {@link OutcomeAgreement}; what
- * to propose, what to accept, and how to catch up with decisions that others made.
+ * One epoch's log of consecutive heights, each decided by an {@link OutcomeAgreement}. Chooses what
+ * to propose and accept, and catches up with decisions made by peers.
  */
 public final class CommitteeLog implements OutcomeAgreement.Values {
-  /** Heights ahead of ours whose messages are kept; who is further behind asks for decisions. */
+  /** Future heights whose messages are buffered. A node further behind requests decisions. */
   private static final long AHEAD_MAX = 2;
 
-  /** Messages kept of each peer for those heights: two rounds of four votes each, and room. */
+  /** Messages buffered per peer for those heights: two rounds of four votes, plus headroom. */
   private static final int EARLY_MAX = 16;
 
-  /**
-   * Decisions that one peer is sent between two blocks: an answer weighs a hundred times the
-   * question.
-   */
+  /** Decisions sent to one peer per block. A response is about 100 times the request's size. */
   private static final int ANSWERS_MAX = 32;
 
   /**
-   * Decided heights that the chain has not shown; with more, nothing new is proposed until the
-   * chain takes reports again.
+   * Limit on decided heights that are not on chain yet. At the limit, no new verdicts are proposed
+   * until the chain accepts reports again.
    */
   static final int UNREPORTED_MAX = 256;
 
-  /** Of the turns that a member lets pass who is there otherwise. */
+  /** A responsive leader that keeps missing its turns gets the full timeout once in this many. */
   private static final int FULL_TIME_EVERY = 4;
 
-  /** The proposer waits longer than validators demand, so that their clocks do not matter. */
+  /** Extra wait after a report expires before proposing it again, to tolerate clock skew. */
   static final long REDECIDE_MARGIN_S = 2 * OutcomeRules.OBSERVED_SKEW_MAX_S;
 
   private record Early(int from, PeerMessage message) {}
@@ -119,14 +116,14 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     return agreement.lock();
   }
 
-  /** Takes back a decision made before a crash. Decisions come first, in sequence. */
+  /** Restores a persisted decision. Call in height order, before restoring votes. */
   void restoreDecision(Decision decision) {
     decided.restore(decision);
     rememberLeaders(decision);
     agreement = next();
   }
 
-  /** Takes back a vote or lock; those of decided heights are ignored. */
+  /** Restores a persisted vote or lock. Those of decided heights are ignored. */
   void restoreVote(Durable record) {
     agreement.restore(record);
   }
@@ -137,8 +134,8 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /**
-   * After a start: asks f+1 peers whether they have decided the open height meanwhile. Votes on
-   * nothing until {@link #speakAbove}.
+   * After a start, requests the decision of the open height from f+1 peers. This node does not vote
+   * until {@link #speakAbove} is called.
    */
   List<Effect> listen() {
     silentUntil = StoreRollbackCheck.NOT_KNOWN;
@@ -149,10 +146,10 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /**
-   * From the first height above {@code seq} on this node votes, beginning with what it said last;
-   * those up to it are decided by the others.
+   * Enables voting at heights above {@code seq}, starting by resending this node's last votes.
+   * Heights up to {@code seq} are decided without this node.
    *
-   * @param last a decision that was shown, for when its height comes
+   * @param last a decision received from a peer, applied when its height is reached
    */
   List<Effect> speakAbove(long seq, Optional<Decision> last) {
     silentUntil = seq;
@@ -177,7 +174,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
         .ifPresent(decision -> receive(view.self(), decision));
   }
 
-  /** A member that has started again asks what is known of it here. */
+  /** Responds to a restarted member with its last known vote and the latest decision. */
   List<Effect> onRecall(int from, PeerMessage.Recall question) {
     if (answersLeft[from] > 0) {
       answersLeft[from]--;
@@ -192,8 +189,8 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /**
-   * The last vote of a member that is known here: at a height that is still to come, at this one,
-   * or for the last decision.
+   * Returns a member's latest known vote: at a future height, at the open height, or in the last
+   * decision.
    */
   private Optional<Signed<? extends TypedStruct>> lastVoteOf(int member, Optional<Decision> last) {
     List<Signed<? extends TypedStruct>> votes = new ArrayList<>();
@@ -217,7 +214,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     };
   }
 
-  /** A new block, by its time. */
+  /** Handles a new block with the given timestamp. */
   List<Effect> onBlock(long blockTimeS) {
     chainTimeS = Math.max(chainTimeS, blockTimeS);
     Arrays.fill(answersLeft, ANSWERS_MAX);
@@ -258,7 +255,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     } else if (order == 0) {
       absorb(deliver(from, message));
       if (message instanceof Decision && seq < height() && from != view.self()) {
-        out.add(new Effect.RequestDecision(from, height())); // what it had, it may have more of
+        out.add(new Effect.RequestDecision(from, height())); // the peer may have more
       }
     } else if (order < 0) {
       if (message instanceof PeerMessage.ChangeRound) {
@@ -303,7 +300,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     sawHeight(from, message instanceof Decision ? seq + 1 : seq);
     if (seq - height() <= AHEAD_MAX) {
       Deque<Early> queue = early.get(from);
-      if (message instanceof PeerMessage.Propose) { // large: one a height is enough
+      if (message instanceof PeerMessage.Propose) { // large: keep only one per height
         queue.removeIf(e -> e.message() instanceof PeerMessage.Propose && seq(e.message()) == seq);
       }
       queue.addLast(new Early(from, message));
@@ -313,7 +310,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     }
   }
 
-  /** A peer claims to be at this height. It may lie: then a question to it is all that is lost. */
+  /** Records a peer's claimed height. A false claim only causes useless decision requests. */
   private void sawHeight(int from, long seq) {
     seenHeight[from] = Math.max(seenHeight[from], seq);
     if (seq > height() && !catchingUp) {
@@ -322,7 +319,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     }
   }
 
-  /** A peer has shown its share of the report of this height, so it has decided it. */
+  /** Handles a peer's report share, which implies that the peer has decided this height. */
   List<Effect> onShareSeen(int from, long seq) {
     if (seq > 0 && seq < Long.MAX_VALUE) {
       sawHeight(from, seq + 1);
@@ -330,7 +327,10 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     return drain();
   }
 
-  /** Still behind after waiting: asks one peer after the other, each that claims to be ahead. */
+  /**
+   * Requests the missing decision from the next peer that claims to be ahead, or from any next peer
+   * if the committed outcome is missing.
+   */
   List<Effect> onCatchUpTimer() {
     catchingUp = false;
     for (int i = 0; i < view.n(); i++) {
@@ -348,8 +348,8 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /**
-   * A peer speaks of jobs, some of which may be decided: it has missed their heights, unless it has
-   * shown that it knows them.
+   * Sends a peer the decisions of already decided jobs that it still sends commitments for, unless
+   * the peer is known to be past those heights.
    */
   List<Effect> onLateJobs(int from, List<Long> jobIds) {
     if (seenHeight[from] >= height()) {
@@ -375,8 +375,8 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /**
-   * Takes the agreement's effects; on a decision goes on to the next height with what has come
-   * early.
+   * Collects the agreement's effects. After a decision, advances to the next height and processes
+   * the buffered messages.
    */
   private void absorb(List<Effect> effects) {
     out.addAll(effects);
@@ -403,7 +403,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     kept.forEach(message -> receive(message.from(), message.message()));
   }
 
-  /** The round that decided had a leader that spoke; those before it had none. */
+  /** Counts a missed turn for each leader before the deciding round, and resets its leader's. */
   private void rememberLeaders(Decision decision) {
     long round = decision.commits().getFirst().body().round();
     for (long passed = Math.max(0, round - view.n()); passed <= round; passed++) {
@@ -413,20 +413,20 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /**
-   * One missed turn means little: where all are busy, many leaders are late at once, and to hurry
-   * them would make each height dearer. Who goes on so is given its full time now and then, for it
-   * may only be slow.
+   * Whether a leader has missed enough turns to get a short timeout. One miss is tolerated: under
+   * load many leaders are late, and short timeouts would make each height more expensive. A leader
+   * that keeps missing turns periodically gets the full timeout, because it may only be slow.
    */
   private boolean letsTurnsPass(int member) {
     return turnsMissed[member] > 1 && turnsMissed[member] % FULL_TIME_EVERY != 0;
   }
 
-  /** Nobody hears these members any more, so nobody waits for them to lead. */
+  /** Records the removed members. Their messages are ignored, so they count as absent leaders. */
   void onRemoved(Set<Integer> members) {
     removed = Set.copyOf(members);
   }
 
-  /** Any message of this member has come. */
+  /** Records that a message from this member has arrived. */
   void heard(int member) {
     heard[member] = true;
   }
@@ -437,7 +437,8 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /**
-   * Who says nothing through a whole height or round is taken to be gone, as long as that lasts.
+   * Whether a member is removed, keeps missing its turns as leader, or has sent nothing during the
+   * current and the previous period. A period ends with each decision or round timeout.
    */
   @Override
   public boolean wasAbsent(int member) {
@@ -445,13 +446,16 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     return silent || removed.contains(member) || letsTurnsPass(member);
   }
 
-  /** Since the last height there was time for more to come together. */
+  /** Ends the batching delay that follows a decision. */
   List<Effect> onGatheredTimer() {
     gathering = false;
     return onReady();
   }
 
-  /** Right after a height only a full batch is worth the next one: each costs all members alike. */
+  /**
+   * Whether to start a height. During the batching delay, new verdicts must fill a batch, because
+   * every height has a cost for all members.
+   */
   private boolean anythingToDecide() {
     int enough = gathering ? PackedVerdict.COUNT_MAX : 1;
     return !expired(REDECIDE_MARGIN_S).isEmpty()
@@ -526,7 +530,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     return rules.objection(outcome, observations, chainTimeS);
   }
 
-  /** The chain shows the report of this height. */
+  /** Records that the report of this height is on chain. */
   void onReported(long seq) {
     decided.reported(seq);
   }

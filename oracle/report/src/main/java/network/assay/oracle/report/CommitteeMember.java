@@ -13,14 +13,14 @@ import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.consensus.Outcome;
 
 /**
- * One oracle's part in one epoch: observations, log and report signing joined. The node drives this
- * class and no other; see the package's description for how.
+ * One oracle's state machine for one epoch, combining observations, the log and report signing. The
+ * node drives only this class, as the package documentation describes.
  *
- * <p>Not thread-safe: one thread gives it inputs, one after the other, and carries out the effects
- * of each before the next.
+ * <p>Not thread-safe: one thread supplies the inputs and executes the effects of each input before
+ * the next.
  */
 public final class CommitteeMember {
-  /** So many of the newest decisions are wanted back after a start: peers that lag ask for them. */
+  /** How many of the newest decisions to restore at a start. Lagging peers request them. */
   public static final int RECENT_MAX = DecidedHeights.RECENT_MAX;
 
   private final CommitteeView view;
@@ -39,10 +39,13 @@ public final class CommitteeMember {
       Signer signer, SignatureChecker checker, SignOnce signOnce, PastVerdicts past) {}
 
   /**
-   * @param persisted what was persisted for this epoch, in the order of writing. Votes, locks and
-   *     observations of what was decided later may be missing, and so may decisions that the chain
-   *     has shown, but for the newest {@link #RECENT_MAX}
-   * @param nonce random, and not from the store: it tells this start from all earlier ones
+   * Creates the member and restores its persisted state.
+   *
+   * @param persisted this epoch's records, in write order. Votes, locks and observations may be
+   *     omitted once decided. Decisions that are on chain may be omitted, except the newest {@link
+   *     #RECENT_MAX}
+   * @param nonce a random value, not from the store, that distinguishes this start from earlier
+   *     ones
    */
   public CommitteeMember(
       CommitteeView view,
@@ -68,7 +71,7 @@ public final class CommitteeMember {
         new StoreRollbackCheck(view, committee, log.height(), log.ownVotes(), abstains, nonce);
   }
 
-  /** Returns up to which height nothing may be signed, for all that an earlier life knew. */
+  /** Restores the records and returns the persisted height up to which this node must not vote. */
   private long restore(List<Durable> persisted) {
     long abstains = 0;
     for (Durable record : persisted) {
@@ -89,8 +92,9 @@ public final class CommitteeMember {
   }
 
   /**
-   * The first call. What the chain already shows should have been told by {@link #onReported}
-   * before; effects say again what a crash may have cut off.
+   * Starts the member. Call it before any other input except {@link #onReported}, which should
+   * first be called for the reports already on chain. The effects resend messages that a crash may
+   * have lost.
    *
    * @param blockTimeS time of the newest block, Unix seconds
    */
@@ -107,7 +111,7 @@ public final class CommitteeMember {
     return List.copyOf(out);
   }
 
-  /** Before it votes it asks what the others heard from it last. */
+  /** Asks the peers for this node's last vote. The node does not vote until enough respond. */
   private void recall(List<Effect> out) {
     out.add(new Effect.Broadcast(recollection.question()));
     out.add(new Effect.SetTimer(new TimerId.Recall(), timings.resendMs()));
@@ -153,7 +157,9 @@ public final class CommitteeMember {
     take(out, log.speakAbove(silentUntil, recollection.last()));
   }
 
-  /** A new head. Times that run backwards, after a reorganisation, are ignored. */
+  /**
+   * Handles a new chain head. A timestamp that goes backwards after a reorganisation is ignored.
+   */
   public List<Effect> onBlock(long blockTimeS) {
     List<Effect> out = new ArrayList<>();
     reports.onBlock(blockTimeS);
@@ -175,9 +181,8 @@ public final class CommitteeMember {
   }
 
   /**
-   * A message that the member {@code from} delivered over its own authenticated connection. Votes,
-   * proposals and shares have to be signed by {@code from}; commitments, reveals and decisions may
-   * be passed on.
+   * Handles a message from the authenticated connection of member {@code from}. Votes, proposals
+   * and shares must be signed by {@code from}. Commitments, reveals and decisions may be relayed.
    */
   public List<Effect> onMessage(int from, PeerMessage message) {
     if (from < 0 || from >= view.n() || from == view.self()) {
@@ -225,10 +230,10 @@ public final class CommitteeMember {
   }
 
   /**
-   * The keys that the chain removed from all committees, whichever they are of. A removed member is
-   * one of the f that the committee can do without: quorums stay 2f+1 of all n, here as on chain.
-   * It is not heard any more, which is as if its messages were lost, and no report waits for it.
-   * What it signed before stays good in certificates: others may have decided by it.
+   * Sets the keys that the chain has removed, which may belong to any committee. A removed member
+   * counts as one of the f tolerated faults: quorums remain 2f+1 of all n, as on chain. Its
+   * messages are ignored, and no report waits for it. Its earlier signatures remain valid in
+   * certificates, because other members may have decided with them.
    */
   public List<Effect> onRemoved(Set<Address> keys) {
     removed =
@@ -240,20 +245,18 @@ public final class CommitteeMember {
     return reports.onRemoved(removed);
   }
 
-  /**
-   * The chain shows the report of this height, deep enough that no reorganisation takes it back.
-   */
+  /** Records that this height's report is on chain, deep enough to survive a reorganisation. */
   public void onReported(long seq) {
     log.onReported(seq);
     reports.onReported(seq);
   }
 
-  /** The chain needs no verdict of this job any more: it was refunded, cancelled or expired. */
+  /** Drops a job that no longer needs a verdict because it was refunded, cancelled or expired. */
   public void forget(long jobId) {
     observations.forget(jobId);
   }
 
-  /** Passes effects on; what one part decides, the others hear of. */
+  /** Appends effects to {@code out} and notifies the components of decisions and new agreements. */
   private void take(List<Effect> out, List<Effect> effects) {
     for (Effect effect : effects) {
       out.add(effect);
@@ -274,7 +277,7 @@ public final class CommitteeMember {
     return observations.attempt(jobId);
   }
 
-  /** Whether a job has its last verdict. */
+  /** Whether a job has its final verdict. */
   public boolean closed(long jobId) {
     return log.decidedHeights().closed(jobId);
   }
@@ -288,7 +291,7 @@ public final class CommitteeMember {
     return log.round();
   }
 
-  /** Whether it has heard from enough others what it signed before; until then it signs no vote. */
+  /** Whether the store rollback check has finished. Until then this node signs no vote. */
   public boolean recalled() {
     return recollection.over();
   }

@@ -47,15 +47,14 @@ public record CommitteeView(Committee committee, int self) {
     return key(self);
   }
 
-  /** Who proposes: (epoch + seq + round) mod n, epoch and seq unsigned. */
+  /** Returns the proposer's index: (epoch + seq + round) mod n, with epoch and seq unsigned. */
   public int leader(long seq, long round) {
     return (remainder(epoch()) + remainder(seq) + remainder(round)) % n();
   }
 
   /**
-   * How many others send the report of {@code seq} before this node. Turns go round from oracle seq
-   * mod n on, first among those who speak, then among the silent: all others would wait for each of
-   * these in vain.
+   * Returns how many members transmit the report of {@code seq} before this node. Turns rotate from
+   * member seq mod n. Silent members go last, so that the others do not wait for them.
    */
   public int transmissionRank(long seq, IntPredicate silent) {
     boolean last = silent.test(self);

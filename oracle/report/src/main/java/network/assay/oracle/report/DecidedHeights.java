@@ -11,15 +11,15 @@ import network.assay.contracts.protocol.consensus.Outcome;
 import network.assay.oracle.report.PastVerdicts.Last;
 
 /**
- * What an epoch's log has decided: the outcomes that the chain has not shown yet, and the newest
- * decisions in full. Of jobs the last verdict's height is remembered for a while, and then asked of
- * the node's store: an epoch may have millions.
+ * The decided state of an epoch's log: outcomes that are not on chain yet, and the newest decisions
+ * in full. Each job's last verdict is cached and otherwise read from the node's store, because an
+ * epoch may have millions of jobs.
  */
 final class DecidedHeights {
   /** Decisions kept in memory for peers that lag; older ones come from the node's store. */
   static final int RECENT_MAX = 64;
 
-  /** More than can be observed at once, so that each job is asked for once; some 10 MB. */
+  /** Cache size, about 10 MB. It exceeds the jobs observed at once, so each is loaded only once. */
   private static final int JOBS_MAX = 1 << 16;
 
   private final PastVerdicts past;
@@ -38,8 +38,8 @@ final class DecidedHeights {
   }
 
   /**
-   * Takes back a decision made before a start, in sequence: the newest, and those before them that
-   * the chain may not have shown. The others are in the node's store, as are all jobs.
+   * Restores a persisted decision. Call in height order for the newest decisions and for older ones
+   * that may not be on chain. Other decisions, and all jobs, remain in the node's store.
    */
   void restore(Decision decision) {
     if (decision.seq() < height) {
@@ -91,12 +91,12 @@ final class DecidedHeights {
     }
   }
 
-  /** What was last decided of a job. */
+  /** Returns the last decided verdict of a job. */
   Optional<Last> of(long jobId) {
     return byJob.computeIfAbsent(jobId, past::of);
   }
 
-  /** Whether a job has its last verdict. */
+  /** Whether a job has its final verdict. */
   boolean closed(long jobId) {
     return of(jobId).filter(last -> last.checkpointPaid().isEmpty()).isPresent();
   }
@@ -105,7 +105,7 @@ final class DecidedHeights {
     return Optional.ofNullable(recent.get(seq));
   }
 
-  /** The outcome of a height that the chain has not shown, as far as this node knows. */
+  /** Returns the outcome of a height whose report is not known to be on chain. */
   Optional<Outcome> unreported(long seq) {
     return Optional.ofNullable(unreported.get(seq));
   }

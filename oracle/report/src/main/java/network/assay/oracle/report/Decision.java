@@ -6,8 +6,8 @@ import network.assay.contracts.protocol.consensus.Commit;
 import network.assay.contracts.protocol.consensus.Outcome;
 
 /**
- * An outcome with its commit certificate: 2f+1 COMMITs of one round. Whoever holds it needs
- * nobody's word for what was decided. Unchecked until {@link Certificates} has said so.
+ * An outcome with its commit certificate: 2f+1 COMMITs of one round. It proves the decision without
+ * trust in the sender. Unverified until checked by {@link Certificates}.
  */
 public record Decision(Outcome outcome, List<Signed<Commit>> commits) implements PeerMessage {
   public Decision {

@@ -9,9 +9,9 @@ import network.assay.contracts.protocol.consensus.Proposal;
 import network.assay.contracts.protocol.consensus.RoundChange;
 
 /**
- * What must survive a crash so that a restarted node never contradicts what it sent. Written in the
- * order given, read back in that order into {@link CommitteeMember}; {@link DurableCodec} has the
- * bytes.
+ * State that must survive a crash so that a restarted node never contradicts what it sent. Records
+ * are written in order and passed to {@link CommitteeMember} in the same order. {@link
+ * DurableCodec} defines the encoding.
  */
 public sealed interface Durable {
 
@@ -40,8 +40,8 @@ public sealed interface Durable {
   record Locked(PreparedCertificate certificate) implements Durable {}
 
   /**
-   * The store turned out to be an older copy: nothing is signed at heights up to {@code seqMax}.
-   * The last one counts.
+   * The store was rolled back, so this node must not vote at heights up to {@code seqMax}. The
+   * latest record applies.
    */
   record Abstains(long epoch, long seqMax) implements Durable {}
 

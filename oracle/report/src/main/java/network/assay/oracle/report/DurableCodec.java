@@ -17,8 +17,8 @@ import network.assay.contracts.protocol.consensus.Proposal;
 import network.assay.contracts.protocol.consensus.RoundChange;
 
 /**
- * The bytes of a {@link Durable} in this node's own store: a tag, then fixed fields. Reading
- * refuses what it did not write; a store that holds such bytes must stop the node, not be skipped.
+ * Encodes a {@link Durable} for this node's store as a tag followed by fixed fields. Decoding
+ * rejects malformed bytes. The node must then stop rather than skip the record.
  */
 public final class DurableCodec {
   private static final int OBSERVED = 1;

@@ -3,13 +3,13 @@ package network.assay.oracle.report;
 import network.assay.contracts.protocol.PackedVerdict;
 
 /**
- * What the node must do, strictly in the order of the list. An effect that cannot be done stops the
- * node: to skip a {@link Persist} and go on to the {@link Broadcast} behind it is what gets an
- * oracle slashed.
+ * An action that the node must execute, strictly in list order. If an effect fails, the node must
+ * stop: skipping a {@link Persist} and executing the following {@link Broadcast} can get the oracle
+ * slashed.
  */
 public sealed interface Effect {
 
-  /** Make durable (fsync) before any effect behind this one is carried out. */
+  /** Make durable (fsync) before any later effect is executed. */
   record Persist(Durable record) implements Effect {}
 
   /** Send to every other member; best effort, losses are tolerated. */
@@ -21,22 +21,22 @@ public sealed interface Effect {
   /** Call {@code onTimer(id)} after {@code delayMs}, replacing an earlier timer of that id. */
   record SetTimer(TimerId id, long delayMs) implements Effect {}
 
-  /** A height is decided, in sequence. Its {@link Persist} came before. */
+  /** A height is decided. Emitted in height order, after the decision's {@link Persist}. */
   record Decide(Decision decision) implements Effect {}
 
   /** Fetch the Decision of {@code seq} from a peer and feed it back as a message of that peer. */
   record RequestDecision(int from, long seq) implements Effect {}
 
   /**
-   * The oracles did not agree about a job: exchange openings and telemetry conflicts, form the
-   * verdict anew, and call {@code observe} with this attempt.
+   * The oracles did not agree about a job: exchange openings and telemetry conflicts, compute the
+   * verdict again, and call {@code observe} with this attempt.
    */
   record ObserveAgain(long jobId, long attempt) implements Effect {}
 
   /** 2f+1 oracles agree on this verdict of a job; not decided yet. */
   record Agreed(long jobId, long attempt, PackedVerdict verdict) implements Effect {}
 
-  /** A report has its quorum; readers may have it now. */
+  /** A report has a quorum of signatures and may be served to clients. */
   record ReportReady(QuorumReport report) implements Effect {}
 
   /** It is our turn to send this report to the chain. */
@@ -46,17 +46,17 @@ public sealed interface Effect {
   record Equivocated(Evidence evidence) implements Effect {}
 
   /**
-   * An older copy of this node's store was put back. It follows the log and votes on nothing up to
-   * the height {@code seqMax}.
+   * This node's store was rolled back to an older copy. The node follows the log but does not vote
+   * at heights up to {@code seqMax}.
    */
   record StoreIsOld(long seqMax) implements Effect {}
 
-  /** A peer's message was refused, and why; for counters and logs. Not proof of bad will. */
+  /** A peer's message was rejected. For metrics and logs; it does not prove misbehaviour. */
   record Refused(int from, String reason) implements Effect {}
 
   /**
-   * Something that cannot happen while at most f members lie and the store is intact: a person must
-   * look.
+   * A condition that is impossible with at most f faulty members and an intact store. The operator
+   * must investigate.
    */
   record Alarm(String what) implements Effect {}
 

@@ -5,15 +5,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import network.assay.contracts.protocol.consensus.ListHashes;
 
-/**
- * All that is known of one job's observations until it is decided: a window of attempts, of which
- * one is current.
- */
+/** The observations of one undecided job: a window of attempts, of which one is current. */
 final class JobObservations {
-  /**
-   * Attempts ahead of ours that are kept: honest oracles are rarely further apart, and they repeat
-   * themselves.
-   */
+  /** Future attempts to keep. Honest oracles are rarely further apart, and they resend. */
   private static final long AHEAD_MAX = 2;
 
   /** Old attempts kept, because a late reveal may still complete one. */
@@ -22,7 +16,7 @@ final class JobObservations {
   /** After so many attempts without agreement the job is left to its deadline on chain. */
   static final long ATTEMPTS_MAX = 64;
 
-  /** What 2f+1 agree on, and what it is made of if our own observation was the same. */
+  /** A value that 2f+1 agree on, with this node's own observation if it matches. */
   record Supported(
       long jobId,
       long attempt,
@@ -37,13 +31,13 @@ final class JobObservations {
 
   long resends;
 
-  /** Decisions that this node had seen when it last thought of repeating itself. */
+  /** The node's count of decided verdicts when it last considered resending for this job. */
   long decisionsSeen;
 
-  /** How often it did not, because heights were being decided. */
+  /** How many resends were considered for skipping because heights were being decided. */
   int turnsWaited;
 
-  /** This attempt has had its time: it may be left as soon as there is a reason to. */
+  /** Whether the current attempt has timed out, which allows moving to the next one. */
   boolean patienceOver;
 
   private final CommitteeView view;
@@ -52,7 +46,7 @@ final class JobObservations {
   private final TreeMap<Long, Durable.Observed> own = new TreeMap<>();
   private long attempt = 1;
 
-  /** That of {@link #attempt}, of which nearly every message speaks. */
+  /** The round of {@link #attempt}, cached because nearly every message refers to it. */
   private ObservationRound current;
 
   private long firstAttempt = 1;
@@ -106,7 +100,7 @@ final class JobObservations {
     revealed = true;
   }
 
-  /** A member has committed in this attempt, whether or not that lies in our window. */
+  /** Records that a member has committed in an attempt, even one outside the window. */
   void sawAttempt(int member, long seen) {
     newestAttempt[member] = Math.max(newestAttempt[member], seen);
   }
@@ -122,7 +116,7 @@ final class JobObservations {
     return wanted >= firstAttempt && wanted < firstAttempt + ATTEMPTS_MAX;
   }
 
-  /** Goes on to a later attempt; what lies too far behind is forgotten. */
+  /** Advances to a later attempt and drops the attempts that leave the window. */
   void moveTo(long next) {
     attempt = next;
     current = kept(next);
@@ -137,7 +131,7 @@ final class JobObservations {
     return supported;
   }
 
-  /** Looks whether the attempt has an agreement; the first is enough until the job is decided. */
+  /** Checks the attempt for an agreement. The first one found suffices to decide the job. */
   void seekSupport(long inAttempt) {
     if (inWindow(inAttempt)) {
       supported = round(inAttempt).agreed().map(agreed -> support(inAttempt, agreed));

@@ -11,11 +11,11 @@ import java.util.SequencedSet;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.consensus.ListHashes;
 
-/** The jobs that are observed, oldest first, and who may open how many. */
+/** The observed jobs, oldest first, with limits on how many this node and each peer may open. */
 final class JobTable {
   /**
-   * Jobs that all peers together may open here before this node has seen them itself: a liar fills
-   * its own share only.
+   * Limit on jobs that peers may open before this node observes them. It is divided among the
+   * peers, so a faulty peer can only fill its own share.
    */
   private static final int OPENED_BY_PEERS_MAX = 1_024 * (Committee.SIZE_MAX - 1);
 
@@ -33,7 +33,10 @@ final class JobTable {
     }
   }
 
-  /** A small committee is fast: there a peer that is a second ahead is some thousand jobs ahead. */
+  /**
+   * Returns one peer's share of the limit. Small committees need large shares: they are fast, so a
+   * peer that is one second ahead is thousands of jobs ahead.
+   */
   static int shareOfAPeer(CommitteeView view) {
     return OPENED_BY_PEERS_MAX / (view.n() - 1);
   }
@@ -51,7 +54,10 @@ final class JobTable {
     return openedByUs;
   }
 
-  /** The record of a job that this node observes; empty where it observes too many. */
+  /**
+   * Finds or creates the record of a job that this node observes. Returns empty if there is no
+   * record and the node is at its job limit.
+   */
   Optional<JobObservations> openOwn(long jobId) {
     JobObservations job = jobs.get(jobId);
     if (openedByUs >= Observations.JOBS_MAX) {
@@ -62,13 +68,13 @@ final class JobTable {
     }
     if (job.openedBy >= 0) {
       release(job);
-      job.openedBy = -1; // ours now: the peer was right that it exists
+      job.openedBy = -1; // counts against this node's limit instead of the peer's
       charge(job);
     }
     return Optional.of(job);
   }
 
-  /** The record of a job that a peer speaks of, made where there is none. */
+  /** Finds or creates the record of a job named in a peer's message. */
   JobObservations openFor(int peer, long jobId) {
     JobObservations job = jobs.get(jobId);
     return job == null ? open(jobId, peer) : job;
@@ -89,7 +95,7 @@ final class JobTable {
     SequencedSet<Long> opened = openedByPeer.get(job.openedBy);
     opened.add(job.jobId);
     if (opened.size() > shareOfAPeer(view)) {
-      jobs.remove(opened.removeFirst()); // its oldest; who really saw that job repeats itself
+      jobs.remove(opened.removeFirst()); // evict the oldest; its real observers resend
     }
   }
 

@@ -16,12 +16,12 @@ import network.assay.contracts.protocol.consensus.ObservationList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some entries of one signed list as they travel: together they need few hashes besides, and none
- * where the whole list is shown.
+ * The wire form of some entries of one signed list. The entries share one Merkle multiproof, which
+ * is empty if the whole list is included.
  *
- * @param count entries of the whole list
- * @param indexes of the entries shown, ascending
- * @param others roots of the largest subtrees that hold no entry shown, from left to right
+ * @param count number of entries in the whole list
+ * @param indexes positions of the included entries, ascending
+ * @param others roots of the largest subtrees with no included entry, from left to right
  */
 public record ListPart<E extends ListedEntry>(
     long epoch,
@@ -52,12 +52,12 @@ public record ListPart<E extends ListedEntry>(
     }
   }
 
-  /** The entries shown, each with its own way to the root that follows from all of them. */
+  /** Computes the Merkle root and returns the included entries, each with its own path. */
   public List<Listed<E>> open() {
     return open(list -> new Signed<>(list, signature));
   }
 
-  /** The same, under the signature that {@code signer} gives to what follows from them. */
+  /** As {@link #open()}, but {@code signer} supplies the signature of the computed list. */
   List<Listed<E>> open(Function<ObservationList, Signed<ObservationList>> signer) {
     Climb climb = new Climb();
     Bytes32 root = climb.node(0, count, null);
@@ -75,7 +75,7 @@ public record ListPart<E extends ListedEntry>(
 
   /** From the leaves to the root; a subtree of m leaves is split at the largest power of 2 < m. */
   private final class Climb {
-    /** Right above each entry that was used. */
+    /** The parent node of each entry processed so far. */
     final List<Listed.@Nullable Fork> forks = new ArrayList<>(entries.size());
 
     final ListHashes hashes = new ListHashes();
@@ -109,10 +109,10 @@ public record ListPart<E extends ListedEntry>(
     return from + Integer.highestOneBit(to - from - 1);
   }
 
-  /** The same entries by the lists they are from, in the order in which those first appear. */
+  /** Groups entries by their signed list, in order of each list's first appearance. */
   public static <E extends ListedEntry> List<ListPart<E>> of(List<Listed<E>> listed) {
     Map<Signed<ObservationList>, List<Listed<E>>> byList = new LinkedHashMap<>();
-    // Entries that came together share their list, and comparing lists is dear.
+    // Entries received together share one list object, and comparing lists by value is slow.
     IdentityHashMap<Signed<ObservationList>, List<Listed<E>>> met = new IdentityHashMap<>();
     for (Listed<E> one : listed) {
       met.computeIfAbsent(one.list(), list -> byList.computeIfAbsent(list, _ -> new ArrayList<>()))
@@ -143,7 +143,7 @@ public record ListPart<E extends ListedEntry>(
     return new ListPart<>(list.body().epoch(), count, indexes, entries, others, list.signature());
   }
 
-  /** What {@link Climb} will miss between the leaves {@code from} and {@code to}. */
+  /** Collects the hashes that {@link Climb} needs between leaves {@code from} and {@code to}. */
   private static <E extends ListedEntry> void collect(
       List<Listed<E>> shown, int from, int to, List<Bytes32> others) {
     if (shown.size() == to - from) {

@@ -12,14 +12,13 @@ import network.assay.contracts.protocol.consensus.ObservationList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One entry of a signed list, with its way to the list's root: it stands alone, whatever becomes of
- * the others. The root always follows from the entry, for nothing else can be made here; whose the
- * signature is has not been checked.
+ * One entry of a signed list with its Merkle path, verifiable without the other entries. By
+ * construction, the entry and path always hash to the list's root. The signature is unverified.
  */
 public final class Listed<E extends ListedEntry> implements Statement {
   /**
-   * A node of the list's tree, shared by the entries below it. It knows only the way up: an entry
-   * that is kept keeps nothing but its path.
+   * An inner Merkle node, shared by the entries below it. It references only its parent, so a
+   * retained entry retains only its own path.
    */
   static final class Fork {
     /** Index of the first entry on its right. */
@@ -70,7 +69,7 @@ public final class Listed<E extends ListedEntry> implements Statement {
     return index;
   }
 
-  /** The other side of that fork above it which has this {@link Fork#middle}. */
+  /** Returns this entry's sibling hash at the ancestor with the given {@link Fork#middle}. */
   Bytes32 sibling(int middle) {
     Fork fork = Objects.requireNonNull(path);
     while (fork.middle != middle) {

@@ -12,9 +12,9 @@ import network.assay.contracts.protocol.consensus.ObservationCommit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of the committee to see the same in one job: salted commitments first, so that
- * copying earns nothing, then reveals. Holds at most one commitment and one reveal a member.
- * Signatures have been checked by the caller.
+ * One attempt of the committee to agree on a job's observation. Members send salted commitments
+ * before their reveals, so that they cannot copy each other. Holds at most one commitment and one
+ * reveal per member. The caller verifies the signatures.
  */
 public final class ObservationRound {
   private static final Added COUNTED = new Added.Counted();
@@ -26,7 +26,7 @@ public final class ObservationRound {
   private final List<@Nullable Listed<ObservationCommit>> commits;
   private final List<@Nullable Listed<Observation>> reveals;
 
-  /** A value that was revealed, and by whom of those that count. */
+  /** A revealed value and the bit set of members whose counted reveals have that value. */
   private static final class Alike {
     final Bytes32 verdictHash;
     final Bytes32 leafHash;
@@ -40,13 +40,13 @@ public final class ObservationRound {
     }
   }
 
-  /** The newest value, which leads to the others; mostly there is one. */
+  /** Head of the linked list of revealed values, newest first. Usually there is only one. */
   private @Nullable Alike values;
 
-  /** How many the largest group of them has. */
+  /** The largest number of members that revealed the same value. */
   private int most;
 
-  // A bit for each member, of whom there are 31 at most.
+  // Bit sets indexed by member. A committee has at most 31 members.
   private int committed;
   private int counted;
   private int liars;
@@ -58,11 +58,11 @@ public final class ObservationRound {
     this.reveals = new ArrayList<>(Collections.nCopies(view.n(), null));
   }
 
-  /** What became of a message. */
+  /** The result of adding a commitment or reveal. */
   public sealed interface Added {
     record Counted() implements Added {}
 
-    /** The same was here before. */
+    /** A duplicate, or another contradiction from a member that was already reported. */
     record Known() implements Added {}
 
     /** A reveal that waits for its commitment. */
@@ -72,7 +72,7 @@ public final class ObservationRound {
     record Contradiction(Effect.Evidence evidence) implements Added {}
   }
 
-  /** What 2f+1 oracles saw alike, with the proof of it. */
+  /** A value that 2f+1 oracles observed, with their signed observations as proof. */
   public record Agreement(
       Bytes32 verdictHash, Bytes32 leafHash, List<Listed<Observation>> observations) {
     public Agreement {
@@ -150,7 +150,7 @@ public final class ObservationRound {
     return Optional.ofNullable(commits.get(member));
   }
 
-  /** Empty, too, while it waits for its commitment. */
+  /** Returns a member's reveal, or empty if there is none or its commitment has not arrived. */
   public Optional<Listed<Observation>> reveal(int member) {
     return has(counted, member) ? Optional.ofNullable(reveals.get(member)) : Optional.empty();
   }
@@ -180,7 +180,7 @@ public final class ObservationRound {
     return theirs;
   }
 
-  /** Whether no value can reach 2f+1 any more, whatever those say who have not revealed. */
+  /** Whether no value can reach 2f+1, even with all outstanding reveals. */
   public boolean hopeless() {
     int silent = view.n() - Integer.bitCount(counted | liars);
     return silent + most < view.quorum();

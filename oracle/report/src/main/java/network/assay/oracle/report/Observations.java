@@ -18,14 +18,14 @@ import network.assay.contracts.protocol.consensus.ObservationCommit;
 import network.assay.contracts.protocol.consensus.ObservationList;
 
 /**
- * The observations of all undecided jobs. Commits, reveals once 2f+1 have committed, repeats itself
- * until the job is decided, and asks for another observation where the oracles cannot agree.
+ * The observations of all undecided jobs. Sends commitments, reveals once 2f+1 have committed, and
+ * resends until the job is decided. Requests a new observation if the oracles cannot agree.
  */
 public final class Observations {
-  /** Jobs that a node may observe at once; one that takes more would be silent about the rest. */
+  /** Limit on jobs that a node observes at once. It sends no observations for further jobs. */
   public static final int JOBS_MAX = 20_000;
 
-  /** With waits that double, seven times the first. */
+  /** Resends skipped under load. Delays double, so the total wait is seven times the first. */
   private static final int TURNS_MAX = 2;
 
   private static final int GATHER_TIMES_MAX = 8;
@@ -43,7 +43,9 @@ public final class Observations {
   private List<Effect> out = new ArrayList<>();
 
   /**
-   * @param closed whether a job is decided for good, so that nothing more is to be seen in it
+   * Creates an empty set of observations.
+   *
+   * @param closed whether a job has its final verdict and needs no more observations
    */
   public Observations(
       CommitteeView view, Signatures signatures, Timings timings, LongPredicate closed) {
@@ -61,7 +63,7 @@ public final class Observations {
     return jobs.find(jobId).map(JobObservations::attempt).orElse(1L);
   }
 
-  /** Takes back an own observation persisted before a crash. */
+  /** Restores one of this node's persisted observations. */
   public void restore(Durable.Observed observed) {
     if (!closed.test(observed.jobId())) {
       jobs.openOwn(observed.jobId())
@@ -74,7 +76,7 @@ public final class Observations {
     }
   }
 
-  /** After {@link #restore}: says the commitments again. */
+  /** Resends this node's commitments after {@link #restore}. */
   public List<Effect> resume() {
     for (JobObservations job : jobs.all()) {
       job.own().ifPresent(own -> commit(job, own));
@@ -116,7 +118,7 @@ public final class Observations {
     patience(job);
   }
 
-  /** Commitments, from their signer or passed on. */
+  /** Handles commitments, sent by their signer or relayed. */
   public List<Effect> onCommitments(int from, PeerMessage.Commitments message) {
     for (Listed<ObservationCommit> commit : admitted(from, message.commits())) {
       JobObservations job = jobs.openFor(from, commit.entry().jobId());
@@ -134,7 +136,7 @@ public final class Observations {
     return drain();
   }
 
-  /** Reveals, from their signer or passed on. */
+  /** Handles reveals, sent by their signer or relayed. */
   public List<Effect> onReveals(int from, PeerMessage.Reveals message) {
     for (Listed<Observation> reveal : admitted(from, message.observations())) {
       JobObservations job = jobs.openFor(from, reveal.entry().jobId());
@@ -148,7 +150,7 @@ public final class Observations {
     return drain();
   }
 
-  /** Those of this epoch's members about jobs that are not closed. */
+  /** Returns the entries that this epoch's members signed for jobs that are not closed. */
   private <E extends ListedEntry> List<Listed<E>> admitted(int from, List<Listed<E>> entries) {
     Set<Signed<ObservationList>> strange = new HashSet<>();
     List<Listed<E>> admitted = new ArrayList<>(entries.size());
@@ -165,18 +167,21 @@ public final class Observations {
     return admitted;
   }
 
-  /** A job leaves the table with its last verdict. */
+  /** A job in the table is never closed, because its final verdict removes it. */
   private boolean isClosed(long jobId) {
     return jobs.find(jobId).isEmpty() && closed.test(jobId);
   }
 
   /**
-   * Whether to leave the attempt for a later one. f+1 members in later attempts carry us along at
-   * once: one of them is honest and had a reason. A single member may lie, so it moves us by one
-   * attempt and only once ours has had its time; that is enough to bring all together, because who
-   * goes on says so until it is heard. Who has a quorum's observations keeps them, and follows f+1
-   * all the same: one of that quorum may have given them another commitment, and without us they
-   * would never be 2f+1 again.
+   * Moves the job to a later attempt if needed. If f+1 members are in later attempts, this node
+   * follows at once, because one of them is honest. A single member may be faulty, so it advances
+   * this node by only one attempt, and only after the timeout. That suffices to converge, because a
+   * member that advances keeps resending. An attempt also ends if it times out after this node's
+   * reveal.
+   *
+   * <p>A node with a quorum of observations keeps them but still follows f+1 members. A faulty
+   * member of that quorum may have sent them a different commitment, and without this node they
+   * could never reach 2f+1.
    */
   private void follow(JobObservations job) {
     long reached = job.reachedBy(view.weakQuorum());
@@ -189,7 +194,9 @@ public final class Observations {
     }
   }
 
-  /** After a word about this attempt. */
+  /**
+   * Reveals, records an agreement or starts the next attempt after a message about this attempt.
+   */
   private void advance(JobObservations job, long attempt) {
     if (!job.revealed() && job.round().mayReveal() && job.own().isPresent()) {
       job.setRevealed();
@@ -233,7 +240,7 @@ public final class Observations {
     }
   }
 
-  /** The attempt has had its time. */
+  /** Handles the timeout of an attempt. */
   public List<Effect> onAttemptTimer(long jobId, long attempt) {
     jobs.find(jobId)
         .filter(job -> job.attempt() == attempt)
@@ -244,7 +251,7 @@ public final class Observations {
     return drain();
   }
 
-  /** The job is still not decided: peers may have missed something. */
+  /** Resends the messages of an undecided job, which peers may have missed. */
   public List<Effect> onResendTimer(long jobId) {
     jobs.find(jobId)
         .ifPresent(job -> {
@@ -272,17 +279,18 @@ public final class Observations {
   }
 
   /**
-   * Each member passes on what others said every f+1st time only, about three of them at once: were
-   * it all of them always, a committee that is late would be kept busy by what it knows.
+   * Whether to relay other members' observations in this resend. Each member relays once in f+1
+   * resends, so about three relay at a time. If all always relayed, duplicates would overload a
+   * committee that is already behind.
    */
   private boolean passesOn(JobObservations job) {
     return Math.floorMod(job.jobId + job.resends + view.self(), view.weakQuorum()) == 0;
   }
 
   /**
-   * While heights are being decided a job's turn comes: to repeat all that waits would make a busy
-   * committee busier. One that this node could propose waits as long as that goes on, at the latest
-   * until this node leads; any other for a while only, for somebody may have missed it.
+   * Whether to skip a resend because heights are being decided and resending would add load. A job
+   * that this node can propose is skipped while decisions continue, at most until this node leads.
+   * Other jobs are skipped only a few times, because a peer may have missed their messages.
    */
   private boolean waitsItsTurn(JobObservations job, Optional<JobObservations.Supported> supported) {
     boolean busy = job.decisionsSeen != decisions;
@@ -297,9 +305,9 @@ public final class Observations {
   }
 
   /**
-   * Twice as long for each doubling of the heights that this node has work for, and longer where
-   * many have to speak. What has its quorum lacks only a height, and many oracles would repeat it:
-   * there is time.
+   * Schedules the next resend. The delay doubles with each doubling of this node's backlog in
+   * heights, and grows with the committee size. It is longer for a job with a quorum, which only
+   * waits for a height and which many oracles would resend.
    */
   private void resendLater(JobObservations job) {
     int heights = jobs.own() / PackedVerdict.COUNT_MAX;
@@ -310,20 +318,21 @@ public final class Observations {
     timer(new TimerId.Resend(job.jobId), timings.resend(job.resends + patience));
   }
 
-  /** Commitments may have gathered. */
+  /** Ends the batching delay for commitments. */
   public List<Effect> onCommitmentsTimer() {
     endSilence(commits, new TimerId.Commitments());
     return drain();
   }
 
-  /** Observations may have gathered. */
+  /** Ends the batching delay for reveals. */
   public List<Effect> onRevealsTimer() {
     endSilence(reveals, new TimerId.Reveals());
     return drain();
   }
 
   /**
-   * Work comes in bursts: a busy node that may speak would spend a list on the first job of each.
+   * Ends the batching delay, or restarts it if a busy node has nothing to send. Work arrives in
+   * bursts, and the first job of each burst would otherwise be sent in a list of its own.
    */
   private void endSilence(Outbox<?> outbox, TimerId timer) {
     outbox.speakAgain();
@@ -333,7 +342,7 @@ public final class Observations {
     }
   }
 
-  /** What this node says counts here only once it is signed and on its way. */
+  /** Broadcasts due commitments. This node counts its own only after signing and emitting them. */
   private void sayCommitments() {
     boolean said = false;
     while (commits.isDue()) {
@@ -376,9 +385,10 @@ public final class Observations {
   }
 
   /**
-   * With more to do than one height holds, a job waits for its height anyway: then fewer and longer
-   * lists cost everybody less. So they do in a committee of 31, where each word is 930 deliveries.
-   * Jobs that only peers speak of do not count: a liar could make them up.
+   * Returns the batching delay. It grows if the backlog exceeds one height: jobs wait anyway, and
+   * fewer, longer lists are cheaper. It also grows with the committee: with 31 members, one
+   * broadcast from each is 930 deliveries. Jobs opened only by peers do not count, because a faulty
+   * peer could invent them.
    */
   private long gatherMs() {
     int times = Math.clamp(jobs.own() / PackedVerdict.COUNT_MAX, 1, GATHER_TIMES_MAX);
@@ -395,14 +405,14 @@ public final class Observations {
     return all;
   }
 
-  /** Whether 2f+1 have come to agree on some job since this was last asked. */
+  /** Whether a job has become ready to decide since the last call. Clears the flag. */
   boolean takeNewlySupported() {
     boolean taken = newlySupported;
     newlySupported = false;
     return taken;
   }
 
-  /** What could be decided, oldest first. */
+  /** Returns the jobs on which 2f+1 agree, oldest first. */
   public Stream<JobObservations.Supported> supported() {
     return jobs.all().stream()
         .map(JobObservations::supported)

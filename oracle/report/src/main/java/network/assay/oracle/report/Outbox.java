@@ -11,13 +11,13 @@ import network.assay.contracts.protocol.consensus.ListedEntry;
 import network.assay.contracts.protocol.consensus.ObservationList;
 
 /**
- * What waits to be said to all members. After a word the node is silent for a moment, so that under
- * load one signature speaks for many jobs; a full list does not wait.
+ * Entries waiting to be broadcast. After each broadcast the node pauses briefly, so that under load
+ * one signature covers many jobs. A full list is sent without waiting.
  */
 final class Outbox<E extends ListedEntry> {
   /**
-   * Repeated entries of all members' words together, at ten words a second: it leaves everybody
-   * time for what is new.
+   * Limit on resent entries, summed over one broadcast from each member. At ten broadcasts per
+   * second, it leaves members time to process new entries.
    */
   private static final int REPEATED_MAX = 1_664;
 
@@ -32,23 +32,23 @@ final class Outbox<E extends ListedEntry> {
     this.signatures = signatures;
   }
 
-  /** To be signed by this node. */
+  /** Queues a new entry for this node to sign. */
   void add(E entry) {
     fresh.addLast(entry);
   }
 
-  /** Said before, by whomever. */
+  /** Queues an entry that any member has already signed, to be resent. */
   void repeat(Listed<E> entry) {
     repeated.addLast(entry);
   }
 
-  /** Whether to speak now. */
+  /** Whether a broadcast is due. */
   boolean isDue() {
     boolean full = fresh.size() >= ObservationList.COUNT_MAX;
     return full || (!silent && !(fresh.isEmpty() && repeated.isEmpty()));
   }
 
-  /** Signs the next list; empty where nothing new waits. */
+  /** Signs and returns the next list of new entries, or an empty list if none are queued. */
   List<Listed<E>> takeSigned() {
     List<E> entries = take(fresh, ObservationList.COUNT_MAX);
     return entries.isEmpty()

@@ -28,31 +28,31 @@ import network.assay.contracts.protocol.consensus.RoundChange;
  */
 public final class OutcomeAgreement {
   /**
-   * Values proposed or certified that are remembered, so that a commit quorum finds its bytes; 22
-   * KB each at most.
+   * Limit on cached proposed or certified outcomes, each at most 22 KB. The cache resolves the hash
+   * in a commit quorum to its outcome.
    */
   private static final int OUTCOMES_MAX = 16;
 
-  /** How often a round's time is given again to those who are behind. */
+  /** How many times a round's timeout is extended to wait for lagging members. */
   private static final int WAITS_MAX = 3;
 
-  /** What the agreement is about; the log knows. */
+  /** Supplies and validates the values to agree on. Implemented by the log. */
   public interface Values {
     /** What this node would propose now; empty while there is nothing to decide. */
     Optional<Candidate> toPropose();
 
     /**
-     * Why this node does not PREPARE the value; empty where it does. Never asked about a value that
-     * a lock binds.
+     * Returns why this node must not PREPARE the value, or empty if the value is valid. Never
+     * called for a value that a lock requires.
      */
     Optional<String> objection(Outcome outcome, List<Listed<Observation>> observations);
 
-    /** Whether there is something to decide, but all of it this node has seen otherwise. */
+    /** Whether jobs are ready to decide, but this node's observation differs for all of them. */
     default boolean sawOtherwise() {
       return false;
     }
 
-    /** Whether this member let pass the round in which it last led, or is silent altogether. */
+    /** Whether this member keeps missing its turns as leader, is silent, or was removed. */
     default boolean wasAbsent(int member) {
       return false;
     }
@@ -119,7 +119,7 @@ public final class OutcomeAgreement {
     return ballots.bodies();
   }
 
-  /** The last vote of each kind that a member cast here, in the order in which a round has them. */
+  /** Returns a member's latest vote of each kind at this height, in protocol order. */
   List<Signed<? extends TypedStruct>> lastVotesOf(int member) {
     List<Signed<? extends TypedStruct>> last = new ArrayList<>();
     changes.newest(member).ifPresent(last::add);
@@ -138,15 +138,12 @@ public final class OutcomeAgreement {
     return decision;
   }
 
-  /** 2f+1 have committed to a value whose bytes never came: the decision has to be fetched. */
+  /** Whether 2f+1 committed to an outcome that this node lacks, so it must fetch the decision. */
   public boolean outcomeMissing() {
     return outcomeMissing && decision.isEmpty();
   }
 
-  /**
-   * Takes back one record of this seq that was persisted before a crash; in the order of writing,
-   * before any input.
-   */
+  /** Restores a persisted record of this height. Call in write order, before any input. */
   public void restore(Durable record) {
     switch (record) {
       case Durable.Voted(var vote) when Ballots.seq(vote.body()) == seq -> restoreVote(vote);
@@ -170,7 +167,7 @@ public final class OutcomeAgreement {
     }
   }
 
-  /** After {@link #restore}: says again what was said last, and goes on from that round. */
+  /** After {@link #restore}, resends this node's last votes and continues from their round. */
   public List<Effect> resume() {
     if (ballots.isEmpty() || decision.isPresent()) {
       return ballots.drain();
@@ -206,7 +203,7 @@ public final class OutcomeAgreement {
     }
   }
 
-  /** There is something to decide: starts the clock, and proposes where it is this node's turn. */
+  /** Signals pending work: starts the round timer, and proposes if this node is the leader. */
   public List<Effect> onReady() {
     if (decision.isEmpty()) {
       if (!running) {
@@ -218,8 +215,9 @@ public final class OutcomeAgreement {
   }
 
   /**
-   * The round's time is over. Who is ahead of the others stays a while and says again where it is:
-   * round times are bounded, so nodes that went on at one pace would never meet.
+   * Handles a round timeout. A node that is ahead of the others extends its round and resends its
+   * ROUND-CHANGE. Timeouts are capped, so nodes that advanced at the same rate would otherwise
+   * never reach the same round.
    */
   public List<Effect> onTimer(long timedRound) {
     if (decision.isPresent() || !running || timedRound != round) {
@@ -258,7 +256,7 @@ public final class OutcomeAgreement {
     }
     proposals.add(from, message.proposal());
     if (body.round() < round || (body.round() == round && accepted.isPresent())) {
-      return; // late or repeated: nothing wrong with it
+      return; // late or duplicate, which is not a fault
     }
     Optional<String> objection = objection(message);
     if (objection.isPresent()) {
@@ -388,7 +386,7 @@ public final class OutcomeAgreement {
     }
   }
 
-  /** A decision that a peer shows; it convinces by its certificate alone. */
+  /** Handles a decision from a peer. Its commit certificate alone determines its validity. */
   public List<Effect> onDecision(int from, Decision shown) {
     if (decision.isEmpty()) {
       Optional<String> objection =
@@ -436,8 +434,9 @@ public final class OutcomeAgreement {
   }
 
   /**
-   * f+1 in higher rounds cannot all lie; a leader who has left its own round proposes nothing in it
-   * any more; a quorum in ours lets the leader propose.
+   * Advances the round or proposes. Follows f+1 members to a higher round, because one of them is
+   * honest. Leaves a round whose leader has left it, because no proposal will come. Otherwise
+   * proposes if this node leads and the round is justified.
    */
   private void followOrPropose() {
     long reached = changes.reachedBy(view.weakQuorum());
@@ -451,8 +450,8 @@ public final class OutcomeAgreement {
   }
 
   /**
-   * Tells a node in a lower round, once a round, where we are: what it missed may have been sent
-   * before it was up.
+   * Sends this node's ROUND-CHANGE to a member in a lower round, once per round. That member may
+   * have been offline when it was broadcast.
    */
   private void helpLaggard(int from) {
     if (helpedAtRound[from] < round) {
@@ -476,9 +475,9 @@ public final class OutcomeAgreement {
   }
 
   /**
-   * Who was silent when it last led is not waited for as long as others. That may cost an honest
-   * leader its round, but never the height: of the first f+1 rounds only are any cut short, and all
-   * others are given their full, growing time.
+   * Returns the round's timeout in milliseconds, which is shorter for an absent leader. That may
+   * cost an honest leader its round but cannot stall the height: only the first f+1 rounds can be
+   * shortened, and all others get the full, growing timeout.
    */
   private long patience() {
     long cutShort = 0;
@@ -489,8 +488,9 @@ public final class OutcomeAgreement {
   }
 
   /**
-   * Who would get a short time only is left out: its turn is round 0 of a height that it leads. So
-   * several silent leaders in a row cost the height one wait, not one each.
+   * Returns the next round, skipping those that would get a short timeout. Consecutive absent
+   * leaders therefore cost one timeout in total. A skipped leader still gets round 0 of the heights
+   * that it leads.
    */
   private long roundAfterThis() {
     long next = round + 1;
@@ -540,7 +540,7 @@ public final class OutcomeAgreement {
     if (candidate.isPresent()) {
       propose(candidate.get(), justification);
     } else if (values.sawOtherwise()) {
-      moveTo(roundAfterThis()); // so nobody waits for what cannot come
+      moveTo(roundAfterThis()); // this node cannot propose, so do not make peers wait
     }
   }
 
@@ -555,7 +555,7 @@ public final class OutcomeAgreement {
     }
   }
 
-  /** Signed by the very member that delivered it, for this height. */
+  /** Whether the vote is for this epoch and height and is signed by its sender. */
   private boolean authentic(int from, Signed<? extends TypedStruct> vote) {
     long itsSeq = Ballots.seq(vote.body());
     String name = vote.body().type().name();

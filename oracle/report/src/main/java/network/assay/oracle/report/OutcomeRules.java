@@ -14,12 +14,11 @@ import network.assay.contracts.protocol.consensus.Observation;
 import network.assay.contracts.protocol.consensus.Outcome;
 
 /**
- * When a proposed outcome is valid. But for the two rules about time, every honest node comes to
- * the same answer: support is judged by what travels with the proposal, never by what a node
- * happens to have seen.
+ * The validity rules for a proposed outcome. Except for the two time-dependent rules, all honest
+ * nodes reach the same result, because support is judged only by the observations in the proposal.
  */
 final class OutcomeRules {
-  /** Between the proposer's chain time and ours, either way. */
+  /** Maximum difference between the proposer's chain time and this node's, in either direction. */
   static final long OBSERVED_SKEW_MAX_S = 60;
 
   static final long VALIDITY_S = 3_600;
@@ -39,8 +38,8 @@ final class OutcomeRules {
   }
 
   /**
-   * Why the outcome is not to be PREPAREd; empty where it may be. {@code chainTimeS} 0 means not
-   * known.
+   * Returns why this node must not PREPARE the outcome, or empty if it is valid. A {@code
+   * chainTimeS} of 0 means that the chain time is unknown.
    */
   Optional<String> objection(
       Outcome outcome, List<Listed<Observation>> observations, long chainTimeS) {
@@ -91,7 +90,8 @@ final class OutcomeRules {
   }
 
   /**
-   * Whether a verdict may be decided for the first time, or after a CHECKPOINT that it goes beyond.
+   * Whether a verdict is the job's first, or follows a CHECKPOINT and is either final or a
+   * CHECKPOINT with a higher cumulative payment.
    */
   boolean undecided(PackedVerdict verdict) {
     Optional<PastVerdicts.Last> before = decided.of(verdict.jobId());
@@ -104,8 +104,7 @@ final class OutcomeRules {
   }
 
   /**
-   * Whether this is, unchanged, the last verdict of a job whose report has expired before any chain
-   * showed it.
+   * Whether the entry repeats a job's last verdict, whose report expired before reaching the chain.
    */
   private boolean redecides(Outcome.Entry entry, PastVerdicts.Last before, long chainTimeS) {
     Optional<Outcome> old = decided.unreported(before.seq());

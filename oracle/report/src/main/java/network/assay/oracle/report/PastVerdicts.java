@@ -6,17 +6,16 @@ import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.VerdictCode;
 
 /**
- * What this node's store knows of an epoch's jobs: all that was ever decided, of which the machine
- * remembers the newest only. Called synchronously; what the running input decides need not be there
- * yet.
+ * Looks up an epoch's decided jobs in this node's store. The state machine caches only recent ones.
+ * Called synchronously; decisions made by the current input need not be stored yet.
  */
 @FunctionalInterface
 public interface PastVerdicts {
   /**
-   * What was last decided of a job.
+   * A job's last decided verdict.
    *
-   * @param seq at which height
-   * @param checkpointPaid what a CHECKPOINT pays by then; empty where there is none to follow
+   * @param seq the height of the decision
+   * @param checkpointPaid the cumulative payment of a CHECKPOINT; empty if the verdict is final
    */
   record Last(long seq, Optional<BigInteger> checkpointPaid) {
     public static Last of(long seq, PackedVerdict verdict) {
@@ -30,6 +29,6 @@ public interface PastVerdicts {
     }
   }
 
-  /** Empty where nothing was decided of the job in this epoch. */
+  /** Returns the job's last verdict, or empty if none was decided in this epoch. */
   Optional<Last> of(long jobId);
 }

@@ -15,9 +15,9 @@ import network.assay.contracts.protocol.consensus.Proposal;
 import network.assay.contracts.protocol.consensus.RoundChange;
 
 /**
- * What oracles of one committee say to each other about observations, outcomes and reports: decoded
- * and bounded, but neither authenticated nor believed. The node maps them to and from {@code
- * assay.v1.PeerMessage}.
+ * A message between the oracles of one committee about observations, outcomes or reports. It is
+ * decoded and size-limited, but neither authenticated nor validated. The node maps it to and from
+ * {@code assay.v1.PeerMessage}.
  */
 public sealed interface PeerMessage
     permits PeerMessage.Commitments,
@@ -31,8 +31,8 @@ public sealed interface PeerMessage
         PeerMessage.Recalled,
         Decision {
   /**
-   * Entries of signed lists in one message: the support of 256 verdicts by 13 oracles. Larger
-   * committees decide less at a height.
+   * Limit on signed-list entries in one message: 256 verdicts observed by 13 oracles. Larger
+   * committees decide fewer verdicts per height.
    */
   int ENTRIES_MAX = PackedVerdict.COUNT_MAX * 13;
 
@@ -89,24 +89,24 @@ public sealed interface PeerMessage
   /** Second vote. */
   record CommitVote(Signed<Commit> commit) implements PeerMessage {}
 
-  /** Gives up a round; carries the lock of its signer, where it has one. */
+  /** Abandons a round. Carries the signer's lock, if it has one. */
   record ChangeRound(Signed<RoundChange> roundChange, Optional<PreparedCertificate> prepared)
       implements PeerMessage {}
 
   /**
-   * After a start: what did you hear from me last?
+   * Asks a peer, after a start, for the sender's last vote that the peer knows.
    *
-   * @param nonce another at each start
+   * @param nonce unique to each start
    */
   record Recall(long epoch, long nonce) implements PeerMessage {}
 
   /**
-   * The answer.
+   * The response to a {@link Recall}.
    *
-   * @param nonce the question's
-   * @param vote the last vote of who asks that is known here: a Proposal, Prepare, Commit or
+   * @param nonce the request's nonce
+   * @param vote the requester's last vote known to the responder: a Proposal, Prepare, Commit or
    *     RoundChange
-   * @param last the last height decided here
+   * @param last the responder's latest decision
    */
   record Recalled(
       long epoch, long nonce, Optional<Signed<? extends TypedStruct>> vote, Optional<Decision> last)

@@ -6,10 +6,10 @@ import network.assay.contracts.protocol.consensus.Outcome;
 import network.assay.contracts.protocol.consensus.Prepare;
 
 /**
- * A value with 2f+1 PREPAREs of one round: what a node is locked on. Unchecked until {@link
- * Certificates} has said so.
+ * A value with 2f+1 PREPAREs of one round, on which a node locks. Unverified until checked by
+ * {@link Certificates}.
  *
- * @param prepares at most one a member
+ * @param prepares at most one per member
  */
 public record PreparedCertificate(Outcome outcome, List<Signed<Prepare>> prepares) {
   public PreparedCertificate {

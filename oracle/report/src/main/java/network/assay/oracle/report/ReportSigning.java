@@ -17,21 +17,18 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.consensus.Outcome;
 
 /**
- * From a decision to a report on chain: derives the Report, signs it once, gathers 2f+1 signatures,
- * and sends it when it is this node's turn. Nothing here chooses anything: whoever signs for one
- * seq signs the same bytes.
+ * Turns a decision into a report on chain: derives the Report, signs it once, collects 2f+1
+ * signatures, and transmits it in this node's turn. The Report is deterministic, so all honest
+ * members sign the same bytes for one seq.
  */
 public final class ReportSigning {
-  /**
-   * Heights whose reports are being gathered; beyond, the oldest is given up and will be decided
-   * again.
-   */
+  /** Limit on open reports. Beyond it, the oldest is dropped and will be decided again. */
   static final int OPEN_MAX = 2 * CommitteeLog.UNREPORTED_MAX;
 
-  /** Shares kept of each peer for heights that are not decided here yet. */
+  /** Shares buffered per peer for heights that this node has not decided yet. */
   static final int EARLY_MAX = 16;
 
-  /** Doublings of the first wait: a report needs some blocks until it is known to be on chain. */
+  /** Extra doublings of the resend delay, because confirming a report takes several blocks. */
   private static final int BLOCKS_PATIENCE = 2;
 
   private static final class Gathering {
@@ -40,7 +37,7 @@ public final class ReportSigning {
     final Bytes32 digest;
     final SortedMap<Integer, Signature> shares = new TreeMap<>();
 
-    /** Came after the quorum, and are looked at only where one of it is lost. */
+    /** Shares received after the quorum. Verified only if one of its signers is removed. */
     final SortedMap<Integer, Signature> spare = new TreeMap<>();
 
     Optional<QuorumReport> complete = Optional.empty();
@@ -68,8 +65,10 @@ public final class ReportSigning {
   private List<Effect> out = new ArrayList<>();
 
   /**
-   * @param signatures of the Settlement domain, which Reports are signed in
-   * @param silent members that send after all others, for they may be dead
+   * Creates the report signer of one epoch.
+   *
+   * @param signatures for the Settlement domain, in which Reports are signed
+   * @param silent members that transmit last because they may be offline
    */
   public ReportSigning(
       CommitteeView view,
@@ -93,20 +92,20 @@ public final class ReportSigning {
     chainTimeS = Math.max(chainTimeS, blockTimeS);
   }
 
-  /** The reports that are complete and not known to be on chain. */
+  /** Returns this height's report if it has a quorum and is not known to be on chain. */
   public Optional<QuorumReport> complete(long seq) {
     return Optional.ofNullable(open.get(seq)).flatMap(gathering -> gathering.complete);
   }
 
-  /** A decision with its certificate, checked: the Report follows from it. */
+  /** Derives and signs the Report of a decision whose certificate has been verified. */
   public List<Effect> onDecided(Decision decision) {
     gather(decision.outcome());
     return drain();
   }
 
   /**
-   * An outcome decided before a crash that the chain has not shown: signs it again, which is the
-   * same signature's claim.
+   * Signs again the Report of a restored outcome that is not on chain. The digest is unchanged, so
+   * the earlier claim covers it.
    */
   public List<Effect> onRestored(Outcome outcome) {
     gather(outcome);
@@ -185,15 +184,15 @@ public final class ReportSigning {
       TreeMap<Long, Signature> kept = early.get(from);
       kept.putIfAbsent(share.seq(), share.signature());
       if (kept.size() > EARLY_MAX) {
-        kept.pollLastEntry(); // the lowest are needed first; a liar's far ones go
+        kept.pollLastEntry(); // the lowest heights are needed first, so drop the highest
       }
     }
     return drain();
   }
 
   /**
-   * The members whose keys the chain removed, all of them: it refuses a report that one of them
-   * signed. Where one is in a quorum another takes its place.
+   * Sets all members whose keys the chain has removed. The chain rejects a report with such a
+   * signature, so their shares are discarded and replaced by spare shares if available.
    */
   public List<Effect> onRemoved(Set<Integer> members) {
     removed = Set.copyOf(members);
@@ -250,9 +249,9 @@ public final class ReportSigning {
   }
 
   /**
-   * Doublings of the waits for a report: one while more than a full report is on its way. Then
-   * senders and chain are slow rather than gone, and to send again would make them slower and cost
-   * gas.
+   * Returns the extra doublings of report delays: 1 if the open reports hold more verdicts than one
+   * full report, otherwise 0. Under that load, senders and the chain are probably slow rather than
+   * down, and resending would slow them further and cost gas.
    */
   private int crowding() {
     int verdicts = open.values().stream().mapToInt(one -> one.outcome.entries().size()).sum();
@@ -265,7 +264,7 @@ public final class ReportSigning {
         new Effect.SetTimer(new TimerId.Transmit(report.seq()), view.n() * timings.staggerMs()));
   }
 
-  /** Our turn, unless the chain shows the report or would refuse it by now. */
+  /** Transmits the report in this node's turn, unless it is on chain or has expired. */
   public List<Effect> onTransmitTimer(long seq) {
     Gathering gathering = open.get(seq);
     if (gathering != null && !dropIfExpired(gathering)) {
@@ -274,7 +273,10 @@ public final class ReportSigning {
     return drain();
   }
 
-  /** Until the chain shows the report, a peer may have missed our share. */
+  /**
+   * Resends this node's share, which a peer may have missed, until the report is on chain or
+   * expires.
+   */
   public List<Effect> onShareTimer(long seq) {
     Gathering gathering = open.get(seq);
     if (gathering != null && !dropIfExpired(gathering) && gathering.own.isPresent()) {
@@ -284,7 +286,7 @@ public final class ReportSigning {
     return drain();
   }
 
-  /** The chain shows the report of this seq. */
+  /** Records that the report of this seq is on chain. */
   public void onReported(long seq) {
     open.remove(seq);
   }

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import network.assay.contracts.protocol.consensus.RoundChange;
 
-/** The ROUND-CHANGEs of one height, already checked: bounded a member like {@link Votes}. */
+/** The verified ROUND-CHANGEs of one height, limited per member like {@link Votes}. */
 final class RoundChanges {
-  /** A certificate weighs up to 30 KB: few are kept, the newest. */
+  /** Rounds kept per member. Only the newest few are kept, as a certificate takes up to 30 KB. */
   private static final int ROUNDS_MAX = 4;
 
   private final List<TreeMap<Long, PeerMessage.ChangeRound>> byMember = new ArrayList<>();
@@ -38,13 +38,13 @@ final class RoundChanges {
     return Optional.ofNullable(byMember.get(member).get(round));
   }
 
-  /** A member's call for its highest round. */
+  /** Returns a member's ROUND-CHANGE for its highest round. */
   Optional<Signed<RoundChange>> newest(int member) {
     return Optional.ofNullable(byMember.get(member).lastEntry())
         .map(entry -> entry.getValue().roundChange());
   }
 
-  /** All that call for exactly this round. */
+  /** Returns all ROUND-CHANGEs to exactly this round. */
   List<PeerMessage.ChangeRound> to(long round) {
     List<PeerMessage.ChangeRound> out = new ArrayList<>();
     for (TreeMap<Long, PeerMessage.ChangeRound> rounds : byMember) {
@@ -61,7 +61,7 @@ final class RoundChanges {
     return byMember.get(member).higherKey(round) != null;
   }
 
-  /** How many members but this one have called for this round or a later one. */
+  /** Counts the members other than {@code self} with a ROUND-CHANGE to this or a later round. */
   int othersAt(int self, long round) {
     int count = 0;
     for (int i = 0; i < byMember.size(); i++) {
@@ -71,8 +71,8 @@ final class RoundChanges {
   }
 
   /**
-   * The highest round that {@code members} members have all reached, going by each one's newest; 0
-   * where too few spoke.
+   * Returns the highest round that at least {@code members} members have reached, or 0 if fewer
+   * have sent a ROUND-CHANGE.
    */
   long reachedBy(int members) {
     List<Long> newest = new ArrayList<>();

@@ -4,13 +4,11 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * The record that keeps this key from ever signing two Reports at one (epoch, seq), which slashes
- * it.
+ * Prevents this key from signing two Reports for one (epoch, seq), for which it would be slashed.
  *
- * <p>Assumption, breaks safety: once {@link #claim} has answered {@link Granted}, the claim
- * outlives any crash of process, host and power. An older copy of the store is found out after the
- * start, by {@code StoreRollbackCheck}: the member then votes on nothing that it may have signed
- * before.
+ * <p>Safety assumption: once {@link #claim} has returned {@link Granted}, the claim survives any
+ * process crash, host crash or power loss. {@code StoreRollbackCheck} detects a rolled-back store
+ * after a start. The member then does not vote at heights at which it may have signed.
  */
 public interface SignOnce {
   /**

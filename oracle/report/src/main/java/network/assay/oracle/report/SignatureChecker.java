@@ -6,10 +6,10 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
 
-/** Says who signed. Must be a pure function: the same arguments always give the same answer. */
+/** Recovers the signer of a digest. Must be a pure function of its arguments. */
 @FunctionalInterface
 public interface SignatureChecker {
-  /** The signing address; empty where the signature is nobody's. */
+  /** Returns the signing address, or empty if the signature is invalid. */
   Optional<Address> signer(Bytes32 digest, Signature signature);
 
   /** The chain's own scheme: recoverable ECDSA on secp256k1, low s. */

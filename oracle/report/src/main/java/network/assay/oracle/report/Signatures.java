@@ -13,11 +13,11 @@ import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.consensus.ObservationList;
 
 /**
- * Signs and attributes structs of one EIP-712 domain. Remembers the signatures it has checked: a
- * certificate repeats votes that came alone before, and recovery is the dearest thing done here.
+ * Signs structs of one EIP-712 domain and identifies their signers. Caches verified signatures,
+ * because certificates repeat earlier votes and key recovery is the most expensive operation here.
  */
 public final class Signatures {
-  /** Some 2 MB: every vote and observation of a full batch on a committee of 13, and then some. */
+  /** About 2 MB: more than all votes and observations of a full batch in a committee of 13. */
   private static final int REMEMBERED_MAX = 16_384;
 
   private static final int LISTS_MAX = 256;
@@ -30,7 +30,7 @@ public final class Signatures {
   private final SignatureChecker checker;
   private final Map<Checked, Integer> remembered = BoundedMap.lru(REMEMBERED_MAX);
 
-  /** Of the lists last asked about: a proposal of this node's own names them in turn. */
+  /** Signers of recently checked lists. This node's own proposals refer to them repeatedly. */
   private final IdentityHashMap<Signed<ObservationList>, OptionalInt> listSigners =
       new IdentityHashMap<>();
 
@@ -58,7 +58,9 @@ public final class Signatures {
     return signer(digest(signed.body()), signed.signature());
   }
 
-  /** As {@link #signer(Signed)}, of an entry's list; the list's other entries cost nothing more. */
+  /**
+   * As {@link #signer(Signed)}, for an entry's list. The result is cached for its other entries.
+   */
   public OptionalInt signer(Listed<?> entry) {
     OptionalInt known = listSigners.get(entry.list());
     if (known == null) {
@@ -72,8 +74,8 @@ public final class Signatures {
   }
 
   /**
-   * As {@link #signer(Signed)}, of a digest. Only a member's signatures are remembered, so
-   * strangers push nothing out.
+   * As {@link #signer(Signed)}, for a digest. Only members' signatures are cached, so non-members
+   * cannot evict entries.
    */
   public OptionalInt signer(Bytes32 digest, Signature signature) {
     Checked key = new Checked(digest, signature);

@@ -6,7 +6,7 @@ import network.assay.contracts.protocol.Signature;
 /**
  * This node's oracle key.
  *
- * <p>Assumption, breaks safety: no other process signs with the same key from another store.
+ * <p>Safety assumption: no other process signs with the same key using another store.
  */
 @FunctionalInterface
 public interface Signer {

@@ -3,13 +3,13 @@ package network.assay.oracle.report;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TypedStruct;
 
-/** Something that was signed, complete: anybody can check what was said and by whom. */
+/** A self-contained signed statement, whose content and signer anyone can verify. */
 public sealed interface Statement permits Signed, Listed {
   /** What was signed. */
   TypedStruct body();
 
   Signature signature();
 
-  /** What the body only has the root of, with the way there; empty where the body says it all. */
+  /** Returns the list entry and its Merkle path to the body's root; empty for a plain struct. */
   byte[] shown();
 }

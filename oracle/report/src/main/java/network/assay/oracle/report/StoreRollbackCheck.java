@@ -7,13 +7,13 @@ import java.util.Set;
 import network.assay.contracts.protocol.TypedStruct;
 
 /**
- * Whether this member's store is the one that it wrote last. After each start it asks the others
- * for the last vote that they hold of it. One that the store does not know proves that an older
- * copy was put back: then the member only follows the log until it is past every height at which it
- * can have voted. Decision: docs/design/decisions/0020.
+ * Detects whether this member's store was replaced by an older copy. After each start, the member
+ * asks its peers for its last vote. A vote that is missing from the store proves a rollback. The
+ * member then follows the log without voting until it is past every height at which it may have
+ * voted. Decision: docs/design/decisions/0020.
  */
 final class StoreRollbackCheck {
-  /** In place of a height: an older copy was found out, and how far it is behind is not known. */
+  /** Placeholder height: a rollback was detected, but its extent is not known yet. */
   static final long NOT_KNOWN = Long.MAX_VALUE;
 
   private final CommitteeView view;
@@ -30,10 +30,12 @@ final class StoreRollbackCheck {
   private boolean over;
 
   /**
-   * @param height the open height, as the store has it
-   * @param known this member's votes there
-   * @param abstains up to which height an earlier life found that it must not vote; 0 for none
-   * @param nonce another at each start
+   * Creates the check for one start.
+   *
+   * @param height the open height according to the store
+   * @param known this member's stored votes at that height
+   * @param abstains the persisted height up to which this member must not vote; 0 for none
+   * @param nonce unique to each start
    */
   StoreRollbackCheck(
       CommitteeView view,
@@ -57,14 +59,14 @@ final class StoreRollbackCheck {
   }
 
   /**
-   * An answer to an earlier start's question can come late, from a peer's queue: it knows nothing
-   * of the votes that were cast since.
+   * Whether the check is running and the response is for this start. A delayed response to an
+   * earlier start's request would omit the votes cast since.
    */
   boolean waitsFor(PeerMessage.Recalled answer) {
     return !over && answer.nonce() == nonce;
   }
 
-  /** Takes an answer; says what is wrong with one that does not count. */
+  /** Processes a response. Returns the reason for rejection if it is invalid. */
   Optional<String> onAnswer(int from, PeerMessage.Recalled answer) {
     Optional<String> objection = answer.last().flatMap(certificates::objection);
     if (objection.isPresent()) {
@@ -90,36 +92,36 @@ final class StoreRollbackCheck {
     return Optional.empty();
   }
 
-  /** The question has been out for a while. */
+  /** Records that the request timed out and is being resent. */
   void askedAgain() {
     askedAgain = true;
   }
 
   /**
-   * Whether enough others have answered: 2f+1, or, where nothing speaks against the store, 2f after
-   * some patience. With fewer nothing can be decided anyway.
+   * Whether enough peers have responded: 2f+1, or 2f after a resend if no rollback was detected.
+   * With fewer peers, nothing can be decided anyway.
    */
   boolean enough() {
     int want = askedAgain && !older ? view.quorum() - 1 : view.quorum();
     return answered.size() >= want;
   }
 
-  /** An older copy of the store was put back. */
+  /** Whether a rollback to an older copy of the store was detected. */
   boolean older() {
     return older;
   }
 
   /**
-   * The last height at which this member must not vote: what others have decided; and of an older
-   * store two more. For who has voted at a height has seen the one before it decided, by 2f+1 who
-   * had all seen the one before that; one honest of them is among any 2f+1 that answer.
+   * Returns the last height at which this member must not vote: at least the peers' highest decided
+   * height, plus two after a rollback. A vote at height h implies that h-1 was decided by 2f+1
+   * members, which had all seen h-2 decided. Any 2f+1 responders include an honest one of them.
    */
   long silentUntil() {
     long decided = last.map(Decision::seq).orElse(0L);
     return Math.max(silentUntil, older ? decided + 2 : decided);
   }
 
-  /** The highest decision that was shown. */
+  /** The highest decision received from a peer. */
   Optional<Decision> last() {
     return last;
   }

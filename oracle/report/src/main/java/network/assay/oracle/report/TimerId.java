@@ -8,13 +8,13 @@ public sealed interface TimerId {
   /** The agreement's round is over. */
   record Round(long seq, long round) implements TimerId {}
 
-  /** More commitments may have gathered since the last were sent. */
+  /** The batching delay for commitments has ended. */
   record Commitments() implements TimerId {}
 
-  /** More observations may have gathered since the last were sent. */
+  /** The batching delay for reveals has ended. */
   record Reveals() implements TimerId {}
 
-  /** More verdicts may have gathered since the last height was decided. */
+  /** The batching delay for verdicts after a decision has ended. */
   record Gathered() implements TimerId {}
 
   /** Send again what peers may have missed about a job. */
@@ -23,10 +23,10 @@ public sealed interface TimerId {
   /** No agreement about a job in this attempt. */
   record Attempt(long jobId, long attempt) implements TimerId {}
 
-  /** Peers are ahead of us, and waiting did not help. */
+  /** Request a decision if this node is still behind its peers. */
   record CatchUp() implements TimerId {}
 
-  /** Ask again what the others heard from us last. */
+  /** Resend the request for this node's last vote. */
   record Recall() implements TimerId {}
 
   /** Send our share of a report again. */

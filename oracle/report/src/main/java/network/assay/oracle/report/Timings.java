@@ -1,16 +1,16 @@
 package network.assay.oracle.report;
 
 /**
- * Local waiting times, in milliseconds; nothing here needs to be equal on all nodes.
+ * Local timeouts and delays, in milliseconds. They may differ between nodes.
  *
- * @param roundMs time for round 0 of an agreement; doubles each round up to {@code roundMaxMs}
- * @param resendMs first wait before observations and shares are sent again; doubles up to {@code
+ * @param roundMs timeout of round 0 of an agreement; doubles each round up to {@code roundMaxMs}
+ * @param resendMs first delay before observations and shares are resent; doubles up to {@code
  *     resendMaxMs}
- * @param attemptMs wait for agreement after our reveal before a job is observed again
- * @param catchUpMs patience with being behind before a decision is asked for
- * @param staggerMs between one oracle's turn to transmit and the next one's
- * @param gatherMs silence after a list of observations and after a height, in which more may gather
- *     for the next; well below {@code roundMs}
+ * @param attemptMs wait for agreement after this node's reveal before a job is observed again
+ * @param catchUpMs delay before a lagging node requests a decision
+ * @param staggerMs delay between consecutive oracles' turns to transmit
+ * @param gatherMs batching delay after a list of observations and after a height; well below {@code
+ *     roundMs}
  */
 public record Timings(
     long roundMs,
@@ -30,7 +30,7 @@ public record Timings(
     positive("gatherMs", gatherMs, roundMs);
   }
 
-  /** For nodes that are some ten milliseconds apart. */
+  /** Defaults for nodes with tens of milliseconds of network latency between them. */
   public static Timings standard() {
     return new Timings(2_000, 60_000, 1_000, 15_000, 10_000, 500, 2_000, 100);
   }
@@ -39,7 +39,7 @@ public record Timings(
     return doubled(roundMs, round, roundMaxMs);
   }
 
-  /** For a leader that let its last height pass: enough for one that is back, and no more. */
+  /** The short timeout for an absent leader: just enough for one that has recovered to propose. */
   public long hurriedRound() {
     return Math.max(1, roundMs / 8);
   }

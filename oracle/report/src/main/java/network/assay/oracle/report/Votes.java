@@ -9,13 +9,13 @@ import java.util.function.ToLongFunction;
 import network.assay.contracts.protocol.TypedStruct;
 
 /**
- * One kind of vote at one height: at most one a member and round, and a bounded number of rounds a
- * member, of which the newest stay. So a member can only push out votes of its own.
+ * The votes of one kind at one height, at most one per member and round. Only each member's newest
+ * rounds are kept, so a member can evict only its own votes.
  */
 final class Votes<T extends TypedStruct> {
   /**
-   * Rounds kept a member. Honest members are rarely more than a few rounds apart; later rounds make
-   * up for what is lost.
+   * Rounds kept per member. Honest members are rarely more than a few rounds apart, and later
+   * rounds compensate for evicted votes.
    */
   static final int ROUNDS_MAX = 8;
 
@@ -29,7 +29,7 @@ final class Votes<T extends TypedStruct> {
     }
   }
 
-  /** The different vote that this member has cast in that round before, if it has. */
+  /** Returns the member's earlier vote in the same round, if it differs from this one. */
   Optional<Signed<T>> contradicted(int member, Signed<T> vote) {
     return of(member, round.applyAsLong(vote.body()))
         .filter(before -> !before.body().equals(vote.body()));
