@@ -235,7 +235,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
 
   List<Effect> onRoundTimer(TimerId.Round timer) {
     if (timer.seq() == height()) {
-      listenAnew();
+      startActivityPeriod();
       absorb(agreement.onTimer(timer.round()));
     }
     return drain();
@@ -385,7 +385,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     }
     decided.add(agreement.decision().get());
     rememberLeaders(agreement.decision().get());
-    listenAnew();
+    startActivityPeriod();
     agreement = next();
     gathering = true;
     out.add(new Effect.SetTimer(new TimerId.Gathered(), timings.gatherMs()));
@@ -431,7 +431,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     heard[member] = true;
   }
 
-  private void listenAnew() {
+  private void startActivityPeriod() {
     System.arraycopy(heard, 0, heardBefore, 0, heard.length);
     Arrays.fill(heard, false);
   }

@@ -115,7 +115,7 @@ public final class Observations {
     commits.add(new ObservationCommit(own.jobId(), own.attempt(), commitment));
     job.decisionsSeen = decisions;
     resendLater(job);
-    patience(job);
+    setAttemptTimer(job);
   }
 
   /** Handles commitments, sent by their signer or relayed. */
@@ -201,7 +201,7 @@ public final class Observations {
     if (!job.revealed() && job.round().mayReveal() && job.own().isPresent()) {
       job.setRevealed();
       job.patienceOver = false;
-      patience(job);
+      setAttemptTimer(job);
       reveals.add(revealOf(job.own().get()));
     }
     if (job.supported().isEmpty()) {
@@ -219,7 +219,7 @@ public final class Observations {
         own.jobId(), own.attempt(), own.verdict().hash(), own.leafHash(), own.salt());
   }
 
-  private void patience(JobObservations job) {
+  private void setAttemptTimer(JobObservations job) {
     timer(new TimerId.Attempt(job.jobId, job.attempt()), timings.attemptMs());
   }
 
@@ -311,11 +311,11 @@ public final class Observations {
    */
   private void resendLater(JobObservations job) {
     int heights = jobs.own() / PackedVerdict.COUNT_MAX;
-    int patience =
+    int extraDoublings =
         Integer.SIZE
             - Integer.numberOfLeadingZeros(heights)
             + (job.supported().isPresent() ? 2 + view.n() / 14 : view.n() / 10);
-    timer(new TimerId.Resend(job.jobId), timings.resend(job.resends + patience));
+    timer(new TimerId.Resend(job.jobId), timings.resend(job.resends + extraDoublings));
   }
 
   /** Ends the batching delay for commitments. */

@@ -471,7 +471,7 @@ public final class OutcomeAgreement {
   }
 
   private void setTimer() {
-    ballots.effect(new Effect.SetTimer(new TimerId.Round(seq, round), patience()));
+    ballots.effect(new Effect.SetTimer(new TimerId.Round(seq, round), roundTimeoutMs()));
   }
 
   /**
@@ -479,7 +479,7 @@ public final class OutcomeAgreement {
    * cost an honest leader its round but cannot stall the height: only the first f+1 rounds can be
    * shortened, and all others get the full, growing timeout.
    */
-  private long patience() {
+  private long roundTimeoutMs() {
     long cutShort = 0;
     for (long before = 0; before < round && before <= view.f(); before++) {
       cutShort += isCutShort(before) ? 1 : 0;

@@ -29,7 +29,7 @@ public final class ReportSigning {
   static final int EARLY_MAX = 16;
 
   /** Extra doublings of the resend delay, because confirming a report takes several blocks. */
-  private static final int BLOCKS_PATIENCE = 2;
+  private static final int SHARE_RESEND_DOUBLINGS = 2;
 
   private static final class Gathering {
     final Outcome outcome;
@@ -159,7 +159,7 @@ public final class ReportSigning {
     out.add(
         new Effect.SetTimer(
             new TimerId.Share(report.seq()),
-            timings.resend(gathering.resends + BLOCKS_PATIENCE + crowding())));
+            timings.resend(gathering.resends + SHARE_RESEND_DOUBLINGS + crowding())));
   }
 
   private void takeEarly(Gathering gathering) {
