@@ -59,7 +59,10 @@ final class Ballots {
     effects.add(new Effect.Refused(from, reason));
   }
 
-  /** Reports evidence once per member and kind, because a faulty member could produce thousands. */
+  /**
+   * Reports two contradicting votes of a member. Reports only once per member and kind, because a
+   * faulty member could produce thousands.
+   */
   void equivocated(
       int member,
       String kind,
@@ -91,7 +94,7 @@ final class Ballots {
     return Optional.ofNullable(cast.get(new Slot(kind, round)));
   }
 
-  /** What was signed here. */
+  /** Returns the bodies of the votes that this node has signed at this height. */
   Set<TypedStruct> bodies() {
     Set<TypedStruct> bodies = new HashSet<>();
     cast.values().forEach(vote -> bodies.add(vote.body()));

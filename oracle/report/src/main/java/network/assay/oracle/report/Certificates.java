@@ -25,12 +25,12 @@ public final class Certificates {
     this.signatures = signatures;
   }
 
-  /** What a justification obliges the proposal to be. */
+  /** The constraint that a round's ROUND-CHANGEs place on the leader's proposal. */
   public sealed interface Justification {
-    /** No ROUND-CHANGE carries a lock, so any valid value may be proposed. */
+    /** No ROUND-CHANGE carries a prepared certificate, so any valid value may be proposed. */
     record Free() implements Justification {}
 
-    /** The value of the highest prepared certificate, and no other. */
+    /** The leader must propose the value of the prepared certificate with the highest round. */
     record Bound(Bytes32 outcomeHash) implements Justification {}
 
     record Missing(String reason) implements Justification {}
@@ -83,7 +83,10 @@ public final class Certificates {
     return objection(shown, seq, body.round());
   }
 
-  /** What 2f+1 distinct members' ROUND-CHANGEs to {@code round} oblige its leader to propose. */
+  /**
+   * Returns what the leader of {@code round} may propose, given these ROUND-CHANGEs. Returns {@code
+   * Missing} unless all are valid and come from at least 2f+1 distinct members.
+   */
   public Justification justify(List<PeerMessage.ChangeRound> changes, long seq, long round) {
     Set<Integer> members = new HashSet<>();
     Optional<PreparedCertificate> highest = Optional.empty();
@@ -111,7 +114,7 @@ public final class Certificates {
         .orElseGet(Justification.Free::new);
   }
 
-  /** The certificate of the higher round. */
+  /** Returns the certificate with the higher round, or empty if both are empty. */
   static Optional<PreparedCertificate> higher(
       Optional<PreparedCertificate> one, Optional<PreparedCertificate> other) {
     if (one.isEmpty() || other.isEmpty()) {

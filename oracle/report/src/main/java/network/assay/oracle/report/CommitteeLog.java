@@ -23,13 +23,22 @@ import network.assay.contracts.protocol.consensus.Outcome;
  * to propose and accept, and catches up with decisions made by peers.
  */
 public final class CommitteeLog implements OutcomeAgreement.Values {
-  /** Future heights whose messages are buffered. A node further behind requests decisions. */
+  /**
+   * Number of future heights whose messages are buffered. A node that is further behind requests
+   * the decisions from its peers.
+   */
   private static final long AHEAD_MAX = 2;
 
-  /** Messages buffered per peer for those heights: two rounds of four votes, plus headroom. */
+  /**
+   * Limit on buffered messages per peer for future heights: two rounds of four votes, plus
+   * headroom.
+   */
   private static final int EARLY_MAX = 16;
 
-  /** Decisions sent to one peer per block. A response is about 100 times the request's size. */
+  /**
+   * Limit on decisions sent to one peer per block, because a response is about 100 times the
+   * request's size.
+   */
   private static final int ANSWERS_MAX = 32;
 
   /**
@@ -38,10 +47,16 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    */
   static final int UNREPORTED_MAX = 256;
 
-  /** A responsive leader that keeps missing its turns gets the full timeout once in this many. */
+  /**
+   * A responsive leader that keeps failing to get a decision in its rounds still gets the full
+   * round timeout once in this number of turns.
+   */
   private static final int FULL_TIME_EVERY = 4;
 
-  /** Extra wait after a report expires before proposing it again, to tolerate clock skew. */
+  /**
+   * Extra wait after a report expires before its verdicts are proposed again, to tolerate clock
+   * skew.
+   */
   static final long REDECIDE_MARGIN_S = 2 * OutcomeRules.OBSERVED_SKEW_MAX_S;
 
   private record Early(int from, PeerMessage message) {}
@@ -69,7 +84,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   private List<Effect> out = new ArrayList<>();
 
   /**
-   * @param supported the jobs on which 2f+1 agree, oldest first; may contain decided ones
+   * @param supported the jobs on which 2f+1 members agree, oldest first; may include decided jobs
    */
   CommitteeLog(
       CommitteeView view,
@@ -123,19 +138,19 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     agreement = next();
   }
 
-  /** Restores a persisted vote or lock. Those of decided heights are ignored. */
+  /** Restores a persisted vote or lock. Records of heights that are already decided are ignored. */
   void restoreVote(Durable record) {
     agreement.restore(record);
   }
 
-  /** What this node has signed at the open height. */
+  /** Returns the votes that this node has signed at the height being decided. */
   Set<TypedStruct> ownVotes() {
     return agreement.ownVotes();
   }
 
   /**
-   * After a start, requests the decision of the open height from f+1 peers. This node does not vote
-   * until {@link #speakAbove} is called.
+   * After a start, requests the decision of the current height from f+1 peers. This node does not
+   * vote until {@link #speakAbove} is called.
    */
   List<Effect> listen() {
     silentUntil = StoreRollbackCheck.NOT_KNOWN;
@@ -189,7 +204,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /**
-   * Returns a member's latest known vote: at a future height, at the open height, or in the last
+   * Returns a member's latest known vote: at a future height, at the current height, or in the last
    * decision.
    */
   private Optional<Signed<? extends TypedStruct>> lastVoteOf(int member, Optional<Decision> last) {
@@ -221,7 +236,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     return onReady();
   }
 
-  /** Something may have become ready to be decided. */
+  /** Called when a job may have become ready for a decision. */
   List<Effect> onReady() {
     wake();
     return drain();
@@ -241,7 +256,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     return drain();
   }
 
-  /** An agreement message or a decision. */
+  /** Handles a peer's consensus message (a proposal or vote) or decision. */
   List<Effect> onMessage(int from, PeerMessage message) {
     receive(from, message);
     return drain();
@@ -328,8 +343,8 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /**
-   * Requests the missing decision from the next peer that claims to be ahead, or from any next peer
-   * if the committed outcome is missing.
+   * Requests the current height's decision from the next peer that claims to be ahead. If a quorum
+   * has committed to an outcome that this node lacks, any peer may be chosen.
    */
   List<Effect> onCatchUpTimer() {
     catchingUp = false;
@@ -348,8 +363,8 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /**
-   * Sends a peer the decisions of already decided jobs that it still sends commitments for, unless
-   * the peer is known to be past those heights.
+   * Helps a lagging peer that still sends commitments for decided jobs by sending it those
+   * decisions. Skips heights that the peer is known to have passed.
    */
   List<Effect> onLateJobs(int from, List<Long> jobIds) {
     if (seenHeight[from] >= height()) {
@@ -403,7 +418,10 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     kept.forEach(message -> receive(message.from(), message.message()));
   }
 
-  /** Counts a missed turn for each leader before the deciding round, and resets its leader's. */
+  /**
+   * Counts a missed turn for the leader of each round before the deciding round. Resets the count
+   * for the leader of the deciding round.
+   */
   private void rememberLeaders(Decision decision) {
     long round = decision.commits().getFirst().body().round();
     for (long passed = Math.max(0, round - view.n()); passed <= round; passed++) {
@@ -453,8 +471,8 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /**
-   * Whether to start a height. During the batching delay, new verdicts must fill a batch, because
-   * every height has a cost for all members.
+   * Whether there is enough work to start consensus on a height. During the batching delay, new
+   * verdicts must fill a batch, because every height has a cost for all members.
    */
   private boolean anythingToDecide() {
     int enough = gathering ? PackedVerdict.COUNT_MAX : 1;
@@ -505,8 +523,8 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /**
-   * The entries, at most one batch, of reports that expired {@code marginS} ago or more and are not
-   * on chain.
+   * Returns at most one batch of entries from reports that are not on chain and expired more than
+   * {@code marginS} seconds ago.
    */
   private List<Outcome.Entry> expired(long marginS) {
     List<Outcome.Entry> entries = new ArrayList<>();

@@ -34,7 +34,7 @@ public final class CommitteeMember {
   /** The EIP-712 domains of the two contracts whose messages are signed here. */
   public record Domains(Eip712Domain oracleCommittee, Eip712Domain settlement) {}
 
-  /** What the machine may call, synchronously. */
+  /** The external dependencies that the state machine calls synchronously. */
   public record Ports(
       Signer signer, SignatureChecker checker, SignOnce signOnce, PastVerdicts past) {}
 
@@ -168,8 +168,8 @@ public final class CommitteeMember {
   }
 
   /**
-   * This node's verdict on a job in the attempt that {@link #attempt} or {@link
-   * Effect.ObserveAgain} names.
+   * Submits this node's verdict on a job. The attempt (the number of the committee's try to agree
+   * on the job) must come from {@link #attempt} or {@link Effect.ObserveAgain}.
    *
    * @param salt 32 fresh random bytes
    */
@@ -210,7 +210,7 @@ public final class CommitteeMember {
     return List.copyOf(out);
   }
 
-  /** A timer set by an effect has come due. Late and repeated ones do no harm. */
+  /** Handles the expiry of a timer that an effect set. Late and repeated calls are harmless. */
   public List<Effect> onTimer(TimerId timer) {
     List<Effect> out = new ArrayList<>();
     switch (timer) {
@@ -272,7 +272,7 @@ public final class CommitteeMember {
     }
   }
 
-  /** The attempt in which a job is to be observed next, from 1. */
+  /** Returns the attempt number to pass to {@link #observe} for this job. Attempts start at 1. */
   public long attempt(long jobId) {
     return observations.attempt(jobId);
   }
@@ -296,7 +296,7 @@ public final class CommitteeMember {
     return recollection.over();
   }
 
-  /** A recent decision, to answer a peer's query; older ones are in the node's own store. */
+  /** Returns a recent decision for a peer's query. Older decisions must be read from the store. */
   public Optional<Decision> decision(long seq) {
     return log.decidedHeights().decision(seq);
   }

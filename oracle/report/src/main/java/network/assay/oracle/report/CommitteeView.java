@@ -29,12 +29,12 @@ public record CommitteeView(Committee committee, int self) {
     return committee.f();
   }
 
-  /** 2f+1: any two quorums share an honest member. */
+  /** Returns the quorum size, 2f+1. Any two quorums share an honest member. */
   public int quorum() {
     return committee.quorum();
   }
 
-  /** f+1: at least one of them is honest. */
+  /** Returns f+1, the smallest number of members that must include an honest member. */
   public int weakQuorum() {
     return committee.f() + 1;
   }

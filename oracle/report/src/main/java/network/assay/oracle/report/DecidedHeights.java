@@ -16,10 +16,13 @@ import network.assay.oracle.report.PastVerdicts.Last;
  * epoch may have millions of jobs.
  */
 final class DecidedHeights {
-  /** Decisions kept in memory for peers that lag; older ones come from the node's store. */
+  /** Number of decisions kept in memory for lagging peers. Older ones are read from the store. */
   static final int RECENT_MAX = 64;
 
-  /** Cache size, about 10 MB. It exceeds the jobs observed at once, so each is loaded only once. */
+  /**
+   * Number of jobs whose last verdict is cached, about 10 MB. This exceeds the number of jobs
+   * observed at once, so each job is loaded only once.
+   */
   private static final int JOBS_MAX = 1 << 16;
 
   private final PastVerdicts past;
@@ -56,7 +59,7 @@ final class DecidedHeights {
     forgetIfSuperseded(decision.seq());
   }
 
-  /** Takes the decision of exactly {@link #height}. */
+  /** Adds the next decision. Throws unless the decision is for {@link #height}. */
   void add(Decision decision) {
     if (decision.seq() != height) {
       throw new IllegalStateException(
@@ -80,7 +83,10 @@ final class DecidedHeights {
     }
   }
 
-  /** An old height of which every job has been decided again need not reach the chain any more. */
+  /**
+   * Stops tracking an unreported height if all its jobs were decided again at later heights,
+   * because its report is then not needed on chain.
+   */
   private void forgetIfSuperseded(long seq) {
     Outcome old = unreported.get(seq);
     if (old != null

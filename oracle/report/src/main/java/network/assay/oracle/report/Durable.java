@@ -15,12 +15,15 @@ import network.assay.contracts.protocol.consensus.RoundChange;
  */
 public sealed interface Durable {
 
-  /** Own observation of a job: its commitment, salt and content are fixed from here on. */
+  /**
+   * This node's observation of a job. Once stored, the commitment, salt and content are fixed for
+   * this attempt.
+   */
   record Observed(
       long epoch, long jobId, long attempt, PackedVerdict verdict, Bytes32 leafHash, Bytes32 salt)
       implements Durable {}
 
-  /** Own vote: a Proposal, Prepare, Commit or RoundChange. */
+  /** A vote that this node signed: a Proposal, Prepare, Commit or RoundChange. */
   record Voted(Signed<? extends TypedStruct> vote) implements Durable {
     public Voted {
       switch (vote.body()) {
@@ -36,7 +39,10 @@ public sealed interface Durable {
     }
   }
 
-  /** Own lock; supersedes those of lower rounds of the same seq. */
+  /**
+   * The prepared certificate on which this node is locked. It supersedes locks from lower rounds of
+   * the same height.
+   */
   record Locked(PreparedCertificate certificate) implements Durable {}
 
   /**
@@ -46,8 +52,8 @@ public sealed interface Durable {
   record Abstains(long epoch, long seqMax) implements Durable {}
 
   /**
-   * A height is decided; votes and locks of its seq and below may be forgotten once this is
-   * durable.
+   * A decided height. Once this record is durable, the votes and locks of that height and lower
+   * heights may be deleted.
    */
   record Decided(Decision decision) implements Durable {}
 }

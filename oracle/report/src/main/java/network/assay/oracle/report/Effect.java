@@ -9,13 +9,13 @@ import network.assay.contracts.protocol.PackedVerdict;
  */
 public sealed interface Effect {
 
-  /** Make durable (fsync) before any later effect is executed. */
+  /** Write the record durably (fsync) before executing any later effect. */
   record Persist(Durable record) implements Effect {}
 
-  /** Send to every other member; best effort, losses are tolerated. */
+  /** Send the message to every other member. Delivery is best effort, and losses are tolerated. */
   record Broadcast(PeerMessage message) implements Effect {}
 
-  /** Send to one member; best effort. */
+  /** Send the message to one member. Delivery is best effort. */
   record Send(int to, PeerMessage message) implements Effect {}
 
   /** Call {@code onTimer(id)} after {@code delayMs}, replacing an earlier timer of that id. */
@@ -24,25 +24,29 @@ public sealed interface Effect {
   /** A height is decided. Emitted in height order, after the decision's {@link Persist}. */
   record Decide(Decision decision) implements Effect {}
 
-  /** Fetch the Decision of {@code seq} from a peer and feed it back as a message of that peer. */
+  /**
+   * Fetch the Decision of {@code seq} from a peer and pass it to {@code onMessage} as that peer's
+   * message.
+   */
   record RequestDecision(int from, long seq) implements Effect {}
 
   /**
-   * The oracles did not agree about a job: exchange openings and telemetry conflicts, compute the
-   * verdict again, and call {@code observe} with this attempt.
+   * The oracles did not agree on a job. The node must exchange openings (sampled data with proofs)
+   * and telemetry conflicts with its peers, recompute the verdict, and call {@code observe} with
+   * this attempt number.
    */
   record ObserveAgain(long jobId, long attempt) implements Effect {}
 
-  /** 2f+1 oracles agree on this verdict of a job; not decided yet. */
+  /** 2f+1 oracles observed this verdict for the job. Consensus has not decided the verdict yet. */
   record Agreed(long jobId, long attempt, PackedVerdict verdict) implements Effect {}
 
   /** A report has a quorum of signatures and may be served to clients. */
   record ReportReady(QuorumReport report) implements Effect {}
 
-  /** It is our turn to send this report to the chain. */
+  /** Send this report to the chain, because it is this node's turn. */
   record Transmit(QuorumReport report) implements Effect {}
 
-  /** Two signatures of one key that contradict each other. */
+  /** A member has signed two statements that contradict each other. */
   record Equivocated(Evidence evidence) implements Effect {}
 
   /**
@@ -61,7 +65,7 @@ public sealed interface Effect {
   record Alarm(String what) implements Effect {}
 
   /**
-   * Two contradicting statements of one signer, as anybody can check.
+   * Two contradicting statements by one signer, which anyone can verify.
    *
    * @param kind e.g. "two PREPAREs in one round"
    */

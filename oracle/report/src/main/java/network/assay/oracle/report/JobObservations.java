@@ -5,18 +5,27 @@ import java.util.Optional;
 import java.util.TreeMap;
 import network.assay.contracts.protocol.consensus.ListHashes;
 
-/** The observations of one undecided job: a window of attempts, of which one is current. */
+/**
+ * The members' observations of one undecided job, grouped by attempt. An attempt is one
+ * commit-reveal exchange. Only a window of attempts around the current one is tracked.
+ */
 final class JobObservations {
-  /** Future attempts to keep. Honest oracles are rarely further apart, and they resend. */
+  /**
+   * Number of future attempts to track. Honest oracles are rarely further apart, and they resend
+   * dropped messages.
+   */
   private static final long AHEAD_MAX = 2;
 
-  /** Old attempts kept, because a late reveal may still complete one. */
+  /** Number of past attempts to track, because a late reveal may still complete a quorum in one. */
   private static final long BEHIND_MAX = 2;
 
-  /** After so many attempts without agreement the job is left to its deadline on chain. */
+  /**
+   * Limit on attempts without agreement. At the limit, no further attempt starts and the job is
+   * left to its deadline on chain.
+   */
   static final long ATTEMPTS_MAX = 64;
 
-  /** A value that 2f+1 agree on, with this node's own observation if it matches. */
+  /** A value that 2f+1 members agree on, with this node's own observation if it matches. */
   record Supported(
       long jobId,
       long attempt,
@@ -26,7 +35,7 @@ final class JobObservations {
 
   final long jobId;
 
-  /** The peer whose message opened the record, or -1 for this node itself. */
+  /** The peer whose message created this record, or -1 if this node observes the job itself. */
   int openedBy;
 
   long resends;
@@ -34,7 +43,10 @@ final class JobObservations {
   /** The node's count of decided verdicts when it last considered resending for this job. */
   long decisionsSeen;
 
-  /** How many resends were considered for skipping because heights were being decided. */
+  /**
+   * How many of this job's resends fell due while the committee was busy deciding other jobs.
+   * Resends of a job that this node can propose are not counted.
+   */
   int turnsWaited;
 
   /** Whether the current attempt has timed out, which allows moving to the next one. */
@@ -100,12 +112,15 @@ final class JobObservations {
     revealed = true;
   }
 
-  /** Records that a member has committed in an attempt, even one outside the window. */
+  /**
+   * Records the highest attempt for which a member has sent a commitment, even if that attempt is
+   * not tracked.
+   */
   void sawAttempt(int member, long seen) {
     newestAttempt[member] = Math.max(newestAttempt[member], seen);
   }
 
-  /** The highest attempt that {@code members} members have all reached. */
+  /** Returns the highest attempt that at least {@code members} members have reached. */
   long reachedBy(int members) {
     long[] sorted = newestAttempt.clone();
     Arrays.sort(sorted);
@@ -126,12 +141,15 @@ final class JobObservations {
     own.headMap(next - BEHIND_MAX).clear();
   }
 
-  /** What {@link #seekSupport} found. */
+  /** Returns the quorum agreement that {@link #seekSupport} found, or empty if there is none. */
   Optional<Supported> supported() {
     return supported;
   }
 
-  /** Checks the attempt for an agreement. The first one found suffices to decide the job. */
+  /**
+   * Checks whether 2f+1 members revealed the same value in this attempt. The first such agreement
+   * suffices to decide the job.
+   */
   void seekSupport(long inAttempt) {
     if (inWindow(inAttempt)) {
       supported = round(inAttempt).agreed().map(agreed -> support(inAttempt, agreed));
@@ -148,7 +166,10 @@ final class JobObservations {
     return new Supported(jobId, inAttempt, agreement, same, sawOtherwise);
   }
 
-  /** After a CHECKPOINT was decided: the next observation is a new attempt with a clean table. */
+  /**
+   * Discards all observations and starts a new attempt. Called after a CHECKPOINT (an interim
+   * verdict) is decided.
+   */
   void checkpointed() {
     supported = Optional.empty();
     rounds.clear();

@@ -11,11 +11,11 @@ import java.util.SequencedSet;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.consensus.ListHashes;
 
-/** The observed jobs, oldest first, with limits on how many this node and each peer may open. */
+/** The observed jobs, oldest first, with limits on how many this node and each peer may add. */
 final class JobTable {
   /**
-   * Limit on jobs that peers may open before this node observes them. It is divided among the
-   * peers, so a faulty peer can only fill its own share.
+   * Limit on jobs that peers may add before this node observes them. It is divided among the peers,
+   * so a faulty peer can only fill its own share.
    */
   private static final int OPENED_BY_PEERS_MAX = 1_024 * (Committee.SIZE_MAX - 1);
 
@@ -49,7 +49,7 @@ final class JobTable {
     return jobs.values();
   }
 
-  /** How many this node observes itself. */
+  /** Returns the number of jobs that this node observes itself. */
   int own() {
     return openedByUs;
   }

@@ -73,7 +73,10 @@ public record ListPart<E extends ListedEntry>(
     return listed;
   }
 
-  /** From the leaves to the root; a subtree of m leaves is split at the largest power of 2 < m. */
+  /**
+   * Computes the Merkle root from the included entries and the proof hashes. A subtree of m leaves
+   * is split at the largest power of 2 below m.
+   */
   private final class Climb {
     /** The parent node of each entry processed so far. */
     final List<Listed.@Nullable Fork> forks = new ArrayList<>(entries.size());

@@ -21,7 +21,7 @@ public final class Listed<E extends ListedEntry> implements Statement {
    * retained entry retains only its own path.
    */
   static final class Fork {
-    /** Index of the first entry on its right. */
+    /** Index of the first entry in this node's right subtree. */
     final int middle;
 
     final @Nullable Fork above;
@@ -44,7 +44,7 @@ public final class Listed<E extends ListedEntry> implements Statement {
   private final Signed<ObservationList> list;
 
   /**
-   * @param path the fork right above it; null in a list of one
+   * @param path the entry's parent Merkle node; null if the list has only one entry
    */
   Listed(E entry, int index, @Nullable Fork path, Signed<ObservationList> list) {
     this.entry = entry;
@@ -53,7 +53,7 @@ public final class Listed<E extends ListedEntry> implements Statement {
     this.list = list;
   }
 
-  /** Signs 1 to 256 entries at once. */
+  /** Signs 1 to 256 entries as one list and returns each entry with its Merkle path. */
   static <E extends ListedEntry> List<Listed<E>> sign(
       long epoch, List<E> entries, Function<ObservationList, Signed<ObservationList>> signer) {
     List<Integer> all = IntStream.range(0, entries.size()).boxed().toList();
@@ -96,7 +96,7 @@ public final class Listed<E extends ListedEntry> implements Statement {
     return list.signature();
   }
 
-  /** {@code index u16 ‖ entry ‖ path}. */
+  /** Returns the encoding {@code index u16 ‖ entry ‖ path}. */
   @Override
   public byte[] shown() {
     Bytes out = Bytes.start().u16(index).raw(entry.encode());

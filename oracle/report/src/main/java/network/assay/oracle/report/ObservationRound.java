@@ -22,7 +22,7 @@ public final class ObservationRound {
   private final CommitteeView view;
   private final ListHashes hashes;
 
-  // By member.
+  // Both lists are indexed by member.
   private final List<@Nullable Listed<ObservationCommit>> commits;
   private final List<@Nullable Listed<Observation>> reveals;
 
@@ -65,10 +65,10 @@ public final class ObservationRound {
     /** A duplicate, or another contradiction from a member that was already reported. */
     record Known() implements Added {}
 
-    /** A reveal that waits for its commitment. */
+    /** The reveal is held until its commitment arrives. */
     record Parked() implements Added {}
 
-    /** It contradicts what its signer signed before, and does not count. */
+    /** The entry contradicts an earlier entry by the same signer and is not counted. */
     record Contradiction(Effect.Evidence evidence) implements Added {}
   }
 
@@ -155,12 +155,12 @@ public final class ObservationRound {
     return has(counted, member) ? Optional.ofNullable(reveals.get(member)) : Optional.empty();
   }
 
-  /** Whether 2f+1 have committed, this node among them: only then may it reveal. */
+  /** Whether this node may reveal: 2f+1 members, including this node, have sent commitments. */
   public boolean mayReveal() {
     return Integer.bitCount(committed) >= view.quorum() && has(committed, view.self());
   }
 
-  /** The value of 2f+1 reveals. */
+  /** Returns the value that at least 2f+1 members revealed, or empty if there is none. */
   public Optional<Agreement> agreed() {
     for (Alike same = values; same != null; same = same.other) {
       if (Integer.bitCount(same.members) >= view.quorum()) {

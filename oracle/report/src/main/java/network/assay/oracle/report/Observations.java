@@ -18,14 +18,18 @@ import network.assay.contracts.protocol.consensus.ObservationCommit;
 import network.assay.contracts.protocol.consensus.ObservationList;
 
 /**
- * The observations of all undecided jobs. Sends commitments, reveals once 2f+1 have committed, and
- * resends until the job is decided. Requests a new observation if the oracles cannot agree.
+ * The observations of all undecided jobs. Sends commitments, reveals once 2f+1 members have
+ * committed, and resends until the job is decided. Requests a new observation if the oracles cannot
+ * agree.
  */
 public final class Observations {
   /** Limit on jobs that a node observes at once. It sends no observations for further jobs. */
   public static final int JOBS_MAX = 20_000;
 
-  /** Resends skipped under load. Delays double, so the total wait is seven times the first. */
+  /**
+   * Maximum resends skipped for a job while the committee is busy, if this node cannot propose the
+   * job. Delays double, so the job waits 1+2+4 = 7 times the initial delay.
+   */
   private static final int TURNS_MAX = 2;
 
   private static final int GATHER_TIMES_MAX = 8;
@@ -58,7 +62,7 @@ public final class Observations {
     this.reveals = new Outbox<>(view, signatures);
   }
 
-  /** The attempt that {@link #observe} expects for this job. */
+  /** Returns the attempt number that {@link #observe} expects for this job. */
   public long attempt(long jobId) {
     return jobs.find(jobId).map(JobObservations::attempt).orElse(1L);
   }
@@ -85,7 +89,7 @@ public final class Observations {
   }
 
   /**
-   * This node's own verdict on a job.
+   * Records this node's verdict on a job and queues a salted commitment to it for broadcast.
    *
    * @param salt 32 fresh random bytes, secret until revealed
    */
@@ -167,7 +171,10 @@ public final class Observations {
     return admitted;
   }
 
-  /** A job in the table is never closed, because its final verdict removes it. */
+  /**
+   * Whether a job has its final verdict. A job in the table cannot have one, because a final
+   * verdict removes the job from the table.
+   */
   private boolean isClosed(long jobId) {
     return jobs.find(jobId).isEmpty() && closed.test(jobId);
   }
@@ -180,8 +187,8 @@ public final class Observations {
    * reveal.
    *
    * <p>A node with a quorum of observations keeps them but still follows f+1 members. A faulty
-   * member of that quorum may have sent them a different commitment, and without this node they
-   * could never reach 2f+1.
+   * member of that quorum may have sent those members a different commitment, and without this node
+   * they could never reach 2f+1.
    */
   private void follow(JobObservations job) {
     long reached = job.reachedBy(view.weakQuorum());
@@ -195,7 +202,8 @@ public final class Observations {
   }
 
   /**
-   * Reveals, records an agreement or starts the next attempt after a message about this attempt.
+   * Advances a job after a message about the given attempt. Reveals this node's observation if
+   * allowed. Then records a quorum agreement, or starts the next attempt if none is possible.
    */
   private void advance(JobObservations job, long attempt) {
     if (!job.revealed() && job.round().mayReveal() && job.own().isPresent()) {
@@ -288,9 +296,10 @@ public final class Observations {
   }
 
   /**
-   * Whether to skip a resend because heights are being decided and resending would add load. A job
-   * that this node can propose is skipped while decisions continue, at most until this node leads.
-   * Other jobs are skipped only a few times, because a peer may have missed their messages.
+   * Whether to skip a job's resend to reduce load while the committee is deciding other jobs. If
+   * this node can propose the job, resends are skipped while decisions continue, at most until this
+   * node is the leader. Otherwise only a few are skipped, because a peer may have missed the
+   * messages.
    */
   private boolean waitsItsTurn(JobObservations job, Optional<JobObservations.Supported> supported) {
     boolean busy = job.decisionsSeen != decisions;
@@ -305,9 +314,9 @@ public final class Observations {
   }
 
   /**
-   * Schedules the next resend. The delay doubles with each doubling of this node's backlog in
-   * heights, and grows with the committee size. It is longer for a job with a quorum, which only
-   * waits for a height and which many oracles would resend.
+   * Schedules the job's next resend. The delay doubles whenever this node's backlog, counted in
+   * full batches, doubles. It also grows with the committee size. A job with a quorum gets a longer
+   * delay, because it only waits for a decision and many oracles would resend it.
    */
   private void resendLater(JobObservations job) {
     int heights = jobs.own() / PackedVerdict.COUNT_MAX;
@@ -385,10 +394,10 @@ public final class Observations {
   }
 
   /**
-   * Returns the batching delay. It grows if the backlog exceeds one height: jobs wait anyway, and
-   * fewer, longer lists are cheaper. It also grows with the committee: with 31 members, one
-   * broadcast from each is 930 deliveries. Jobs opened only by peers do not count, because a faulty
-   * peer could invent them.
+   * Returns the batching delay. It grows if the backlog exceeds one batch of verdicts: jobs wait
+   * anyway, and fewer, longer lists are cheaper. It also grows with the committee: with 31 members,
+   * one broadcast from each is 930 deliveries. Jobs opened only by peers do not count, because a
+   * faulty peer could invent them.
    */
   private long gatherMs() {
     int times = Math.clamp(jobs.own() / PackedVerdict.COUNT_MAX, 1, GATHER_TIMES_MAX);
@@ -412,7 +421,7 @@ public final class Observations {
     return taken;
   }
 
-  /** Returns the jobs on which 2f+1 agree, oldest first. */
+  /** Returns the jobs on which 2f+1 members agree, oldest first. */
   public Stream<JobObservations.Supported> supported() {
     return jobs.all().stream()
         .map(JobObservations::supported)
@@ -420,7 +429,7 @@ public final class Observations {
         .map(Optional::get);
   }
 
-  /** The log has decided this job. */
+  /** Handles a decided verdict. A CHECKPOINT starts a new attempt; any other code drops the job. */
   public void decided(long jobId, VerdictCode code) {
     decisions++;
     if (code == VerdictCode.CHECKPOINT) {
@@ -430,7 +439,7 @@ public final class Observations {
     }
   }
 
-  /** The chain needs no verdict of this job any more. */
+  /** Drops a job that no longer needs a verdict. */
   public void forget(long jobId) {
     jobs.forget(jobId);
   }

@@ -17,7 +17,7 @@ import network.assay.contracts.protocol.consensus.ObservationList;
 final class Outbox<E extends ListedEntry> {
   /**
    * Limit on resent entries, summed over one broadcast from each member. At ten broadcasts per
-   * second, it leaves members time to process new entries.
+   * second, this limit leaves members time to process new entries.
    */
   private static final int REPEATED_MAX = 1_664;
 

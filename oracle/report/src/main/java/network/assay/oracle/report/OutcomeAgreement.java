@@ -17,12 +17,13 @@ import network.assay.contracts.protocol.consensus.Proposal;
 import network.assay.contracts.protocol.consensus.RoundChange;
 
 /**
- * QBFT for one (epoch, seq): PROPOSAL, PREPARE, COMMIT, ROUND-CHANGE; docs/PROTOCOL.md §6. Source:
- * H. Moniz, "The Istanbul BFT Consensus Algorithm" (2020), with the certificates carried in full.
+ * Runs QBFT consensus for one height (epoch, seq), using PROPOSAL, PREPARE, COMMIT and ROUND-CHANGE
+ * messages. See docs/PROTOCOL.md §6. Source: H. Moniz, "The Istanbul BFT Consensus Algorithm"
+ * (2020), with the certificates carried in full.
  *
- * <p>What a hostile leader may do: stay silent, or propose two values, a value without support, or
- * one that ignores a lock; all of it costs a round. What it cannot do with at most f accomplices:
- * have two values decided.
+ * <p>A malicious leader can stay silent, propose two values, propose a value without a quorum of
+ * observations, or ignore a lock. Each costs one round. With at most f faulty members, two
+ * different values cannot be decided.
  *
  * <p>Not thread-safe; every method returns the effects of that input, in order.
  */
@@ -38,12 +39,12 @@ public final class OutcomeAgreement {
 
   /** Supplies and validates the values to agree on. Implemented by the log. */
   public interface Values {
-    /** What this node would propose now; empty while there is nothing to decide. */
+    /** Returns the value that this node would propose, or empty if there is nothing to decide. */
     Optional<Candidate> toPropose();
 
     /**
      * Returns why this node must not PREPARE the value, or empty if the value is valid. Never
-     * called for a value that a lock requires.
+     * called for a value that the leader must propose again because of a prepared certificate.
      */
     Optional<String> objection(Outcome outcome, List<Listed<Observation>> observations);
 
@@ -58,7 +59,7 @@ public final class OutcomeAgreement {
     }
   }
 
-  /** A value with its support. */
+  /** An outcome to propose, with the signed observations that support its verdicts. */
   public record Candidate(Outcome outcome, List<Listed<Observation>> observations) {
     public Candidate {
       observations = List.copyOf(observations);
@@ -114,7 +115,7 @@ public final class OutcomeAgreement {
     return round;
   }
 
-  /** What this node has signed here. */
+  /** Returns the votes that this node has signed at this height. */
   Set<TypedStruct> ownVotes() {
     return ballots.bodies();
   }
@@ -129,7 +130,7 @@ public final class OutcomeAgreement {
     return last;
   }
 
-  /** What this node is locked on. */
+  /** Returns the prepared certificate on which this node is locked, or empty if there is none. */
   public Optional<PreparedCertificate> lock() {
     return lock;
   }
@@ -138,7 +139,10 @@ public final class OutcomeAgreement {
     return decision;
   }
 
-  /** Whether 2f+1 committed to an outcome that this node lacks, so it must fetch the decision. */
+  /**
+   * Whether this node must fetch the decision because 2f+1 members committed to an outcome that it
+   * has not received.
+   */
   public boolean outcomeMissing() {
     return outcomeMissing && decision.isEmpty();
   }
@@ -292,7 +296,7 @@ public final class OutcomeAgreement {
 
   private void accept(Outcome outcome, long inRound) {
     if (!running || inRound > round) {
-      enter(inRound); // 2f+1 ROUND-CHANGEs justify it: the committee is there already
+      enter(inRound); // a later round is justified by 2f+1 ROUND-CHANGEs to it
     }
     Bytes32 hash = outcome.hash();
     accepted = Optional.of(new Accepted(outcome, hash));
@@ -321,7 +325,10 @@ public final class OutcomeAgreement {
     return ballots.drain();
   }
 
-  /** 2f+1 PREPAREs, our own among them, for the value accepted in this round: lock, then COMMIT. */
+  /**
+   * Locks on the value accepted in this round and sends a COMMIT once the value has 2f+1 PREPAREs,
+   * including this node's.
+   */
   private void countPrepares(Prepare like) {
     if (decision.isPresent() || like.round() != round || accepted.isEmpty()) {
       return;
@@ -361,7 +368,9 @@ public final class OutcomeAgreement {
     return ballots.drain();
   }
 
-  /** 2f+1 COMMITs of any one round decide, whatever round this node is in. */
+  /**
+   * Decides once 2f+1 matching COMMITs of one round exist, even if this node is in another round.
+   */
   private void countCommits(Commit like) {
     List<Signed<Commit>> votes = commits.like(like);
     if (decision.isPresent() || votes.size() < view.quorum()) {
@@ -435,8 +444,8 @@ public final class OutcomeAgreement {
 
   /**
    * Advances the round or proposes. Follows f+1 members to a higher round, because one of them is
-   * honest. Leaves a round whose leader has left it, because no proposal will come. Otherwise
-   * proposes if this node leads and the round is justified.
+   * honest. Moves to the next round if the leader has abandoned the current one, because no
+   * proposal will come. Otherwise proposes if this node leads and the round is justified.
    */
   private void followOrPropose() {
     long reached = changes.reachedBy(view.weakQuorum());

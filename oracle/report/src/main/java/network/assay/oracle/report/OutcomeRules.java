@@ -90,8 +90,8 @@ final class OutcomeRules {
   }
 
   /**
-   * Whether a verdict is the job's first, or follows a CHECKPOINT and is either final or a
-   * CHECKPOINT with a higher cumulative payment.
+   * Whether the job can still receive this verdict. A job's first verdict is always allowed. After
+   * a CHECKPOINT, the verdict must be final or a CHECKPOINT with a higher cumulative payment.
    */
   boolean undecided(PackedVerdict verdict) {
     Optional<PastVerdicts.Last> before = decided.of(verdict.jobId());
@@ -114,8 +114,8 @@ final class OutcomeRules {
   }
 
   /**
-   * How many members observed each claim in its best attempt; observations signed by no member are
-   * left out and support nothing.
+   * Returns, for each claimed result, the largest number of members that observed it in a single
+   * attempt. Observations that no member signed are ignored.
    */
   private Map<Claim, Integer> support(List<Listed<Observation>> observations) {
     Map<Attempt, BitSet> signers = new HashMap<>();

@@ -37,7 +37,7 @@ public sealed interface PeerMessage
   int ENTRIES_MAX = PackedVerdict.COUNT_MAX * 13;
 
   /**
-   * Salted commitments to observations. May be passed on by others than their signers.
+   * Salted commitments to observations. Any member may relay them.
    *
    * @param commits 1 to {@link #ENTRIES_MAX}
    */
@@ -48,7 +48,7 @@ public sealed interface PeerMessage
   }
 
   /**
-   * Observations opened. May be passed on by others than their signers.
+   * Observations revealed after their commitments. Any member may relay them.
    *
    * @param observations 1 to {@link #ENTRIES_MAX}
    */
@@ -61,7 +61,7 @@ public sealed interface PeerMessage
   /**
    * A leader's proposal.
    *
-   * @param observations the support of the outcome's entries, at most n an entry
+   * @param observations the signed observations that support the outcome, at most n per entry
    * @param justification in a round above 0, 2f+1 ROUND-CHANGEs to that round
    */
   record Propose(
@@ -83,18 +83,22 @@ public sealed interface PeerMessage
     }
   }
 
-  /** First vote. */
+  /** A PREPARE vote, sent after accepting the leader's proposal. */
   record PrepareVote(Signed<Prepare> prepare) implements PeerMessage {}
 
-  /** Second vote. */
+  /** A COMMIT vote, sent after a quorum of PREPARE votes. */
   record CommitVote(Signed<Commit> commit) implements PeerMessage {}
 
-  /** Abandons a round. Carries the signer's lock, if it has one. */
+  /**
+   * A ROUND-CHANGE vote to move to a later round. Carries the prepared certificate on which the
+   * signer is locked, if any.
+   */
   record ChangeRound(Signed<RoundChange> roundChange, Optional<PreparedCertificate> prepared)
       implements PeerMessage {}
 
   /**
-   * Asks a peer, after a start, for the sender's last vote that the peer knows.
+   * Requests the sender's own last vote, as known to the peer. A node sends this request after each
+   * start to detect a rollback of its store.
    *
    * @param nonce unique to each start
    */

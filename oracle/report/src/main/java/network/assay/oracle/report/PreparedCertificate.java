@@ -20,7 +20,7 @@ public record PreparedCertificate(Outcome outcome, List<Signed<Prepare>> prepare
     }
   }
 
-  /** The round of its first PREPARE; the checker demands the same of all. */
+  /** Returns the round of the first PREPARE. In a valid certificate, all have the same round. */
   public long round() {
     return prepares.getFirst().body().round();
   }

@@ -5,8 +5,7 @@ import network.assay.contracts.protocol.Report;
 import network.assay.contracts.protocol.consensus.Outcome;
 
 /**
- * A Report with the signatures of exactly 2f+1 oracles: what goes on chain, and what a receipt
- * shows.
+ * A Report with the signatures of exactly 2f+1 oracles, as sent to the chain and shown in receipts.
  */
 public record QuorumReport(Outcome outcome, Report report, QuorumSignatures signatures) {
   public long seq() {

@@ -22,10 +22,13 @@ import network.assay.contracts.protocol.consensus.Outcome;
  * members sign the same bytes for one seq.
  */
 public final class ReportSigning {
-  /** Limit on open reports. Beyond it, the oldest is dropped and will be decided again. */
+  /**
+   * Limit on tracked reports that are not on chain yet. Above the limit, the oldest report is
+   * dropped, and its verdicts are decided again after it expires.
+   */
   static final int OPEN_MAX = 2 * CommitteeLog.UNREPORTED_MAX;
 
-  /** Shares buffered per peer for heights that this node has not decided yet. */
+  /** Limit on shares (report signatures) buffered per peer for heights not yet decided here. */
   static final int EARLY_MAX = 16;
 
   /** Extra doublings of the resend delay, because confirming a report takes several blocks. */
@@ -37,7 +40,10 @@ public final class ReportSigning {
     final Bytes32 digest;
     final SortedMap<Integer, Signature> shares = new TreeMap<>();
 
-    /** Shares received after the quorum. Verified only if one of its signers is removed. */
+    /**
+     * Signatures received after the quorum was complete. They are verified only if a signer in the
+     * quorum is removed.
+     */
     final SortedMap<Integer, Signature> spare = new TreeMap<>();
 
     Optional<QuorumReport> complete = Optional.empty();
@@ -105,7 +111,7 @@ public final class ReportSigning {
 
   /**
    * Signs again the Report of a restored outcome that is not on chain. The digest is unchanged, so
-   * the earlier claim covers it.
+   * the earlier {@link SignOnce} claim still permits the signature.
    */
   public List<Effect> onRestored(Outcome outcome) {
     gather(outcome);
@@ -172,7 +178,7 @@ public final class ReportSigning {
     }
   }
 
-  /** A member's share, from that member. */
+  /** Handles a share (one member's signature of a report). The sender must be the signer. */
   public List<Effect> onShare(int from, PeerMessage.ReportShare share) {
     Gathering gathering = open.get(share.seq());
     if (share.epoch() != view.epoch()) {
@@ -274,8 +280,8 @@ public final class ReportSigning {
   }
 
   /**
-   * Resends this node's share, which a peer may have missed, until the report is on chain or
-   * expires.
+   * Resends this node's signature of a report, which a peer may have missed, until the report is on
+   * chain or expires.
    */
   public List<Effect> onShareTimer(long seq) {
     Gathering gathering = open.get(seq);

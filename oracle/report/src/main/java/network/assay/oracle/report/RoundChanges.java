@@ -56,7 +56,7 @@ final class RoundChanges {
     return out;
   }
 
-  /** Whether a member has called for a later round than this. */
+  /** Whether the member has sent a ROUND-CHANGE to a round above {@code round}. */
   boolean hasLeft(int member, long round) {
     return byMember.get(member).higherKey(round) != null;
   }

@@ -12,8 +12,9 @@ import network.assay.contracts.protocol.Bytes32;
  */
 public interface SignOnce {
   /**
-   * Claims the one signature of (epoch, seq) for {@code digest}. Effects: durable before it
-   * returns. Idempotent for the same digest. A failure to write must throw, never grant.
+   * Reserves the only permitted signature of (epoch, seq) for {@code digest}. The claim is durable
+   * before this method returns. Repeating it with the same digest is harmless. If the write fails,
+   * the method must throw instead of granting the claim.
    */
   @CheckReturnValue
   Claim claim(long epoch, long seq, Bytes32 digest);

@@ -12,7 +12,7 @@ public interface SignatureChecker {
   /** Returns the signing address, or empty if the signature is invalid. */
   Optional<Address> signer(Bytes32 digest, Signature signature);
 
-  /** The chain's own scheme: recoverable ECDSA on secp256k1, low s. */
+  /** Returns a checker for the chain's signature scheme: recoverable ECDSA on secp256k1, low s. */
   static SignatureChecker secp256k1() {
     return Secp256k1::recover;
   }

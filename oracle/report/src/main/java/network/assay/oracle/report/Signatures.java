@@ -17,7 +17,10 @@ import network.assay.contracts.protocol.consensus.ObservationList;
  * because certificates repeat earlier votes and key recovery is the most expensive operation here.
  */
 public final class Signatures {
-  /** About 2 MB: more than all votes and observations of a full batch in a committee of 13. */
+  /**
+   * Number of cached signatures, about 2 MB. This exceeds the votes and observations of a full
+   * batch in a committee of 13.
+   */
   private static final int REMEMBERED_MAX = 16_384;
 
   private static final int LISTS_MAX = 256;
@@ -53,7 +56,7 @@ public final class Signatures {
     return new Signed<>(body, signature);
   }
 
-  /** The index of the member who signed; empty where no member did. */
+  /** Returns the signer's index in the committee, or empty if no member made the signature. */
   public OptionalInt signer(Signed<? extends TypedStruct> signed) {
     return signer(digest(signed.body()), signed.signature());
   }

@@ -10,6 +10,6 @@ import network.assay.contracts.protocol.Signature;
  */
 @FunctionalInterface
 public interface Signer {
-  /** A signature that the checker attributes to {@link CommitteeView#selfKey()}. */
+  /** Signs the digest. The signature must recover to {@link CommitteeView#selfKey()}. */
   Signature sign(Bytes32 digest);
 }

@@ -5,7 +5,7 @@ import network.assay.contracts.protocol.TypedStruct;
 
 /** A self-contained signed statement, whose content and signer anyone can verify. */
 public sealed interface Statement permits Signed, Listed {
-  /** What was signed. */
+  /** Returns the struct that was signed. */
   TypedStruct body();
 
   Signature signature();

@@ -32,7 +32,7 @@ final class StoreRollbackCheck {
   /**
    * Creates the check for one start.
    *
-   * @param height the open height according to the store
+   * @param height the height being decided, according to the store
    * @param known this member's stored votes at that height
    * @param abstains the persisted height up to which this member must not vote; 0 for none
    * @param nonce unique to each start

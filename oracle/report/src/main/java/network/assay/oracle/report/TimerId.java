@@ -5,7 +5,7 @@ package network.assay.oracle.report;
  * fires too late is recognised and ignored.
  */
 public sealed interface TimerId {
-  /** The agreement's round is over. */
+  /** Fires when a consensus round times out. */
   record Round(long seq, long round) implements TimerId {}
 
   /** The batching delay for commitments has ended. */
@@ -17,10 +17,10 @@ public sealed interface TimerId {
   /** The batching delay for verdicts after a decision has ended. */
   record Gathered() implements TimerId {}
 
-  /** Send again what peers may have missed about a job. */
+  /** Fires when a job's commitments and reveals are due to be resent to peers. */
   record Resend(long jobId) implements TimerId {}
 
-  /** No agreement about a job in this attempt. */
+  /** Fires when this attempt to agree on the job's observation times out. */
   record Attempt(long jobId, long attempt) implements TimerId {}
 
   /** Request a decision if this node is still behind its peers. */
@@ -29,9 +29,9 @@ public sealed interface TimerId {
   /** Resend the request for this node's last vote. */
   record Recall() implements TimerId {}
 
-  /** Send our share of a report again. */
+  /** Fires when this node's signature of a report is due to be resent. */
   record Share(long seq) implements TimerId {}
 
-  /** Our turn to send the report to the chain. */
+  /** Fires when it is this node's turn to send the report to the chain. */
   record Transmit(long seq) implements TimerId {}
 }

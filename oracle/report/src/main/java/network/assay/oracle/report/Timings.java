@@ -4,13 +4,13 @@ package network.assay.oracle.report;
  * Local timeouts and delays, in milliseconds. They may differ between nodes.
  *
  * @param roundMs timeout of round 0 of an agreement; doubles each round up to {@code roundMaxMs}
- * @param resendMs first delay before observations and shares are resent; doubles up to {@code
- *     resendMaxMs}
+ * @param resendMs first delay before observations and report signatures are resent; doubles up to
+ *     {@code resendMaxMs}
  * @param attemptMs wait for agreement after this node's reveal before a job is observed again
  * @param catchUpMs delay before a lagging node requests a decision
- * @param staggerMs delay between consecutive oracles' turns to transmit
- * @param gatherMs batching delay after a list of observations and after a height; well below {@code
- *     roundMs}
+ * @param staggerMs delay between consecutive oracles' turns to send a report to the chain
+ * @param gatherMs batching delay after broadcasting a list of observations and after deciding a
+ *     height; well below {@code roundMs}
  */
 public record Timings(
     long roundMs,
@@ -39,7 +39,10 @@ public record Timings(
     return doubled(roundMs, round, roundMaxMs);
   }
 
-  /** The short timeout for an absent leader: just enough for one that has recovered to propose. */
+  /**
+   * Returns the short round timeout for a leader that seems to be offline. It is just long enough
+   * for a leader that has recovered to propose.
+   */
   public long hurriedRound() {
     return Math.max(1, roundMs / 8);
   }

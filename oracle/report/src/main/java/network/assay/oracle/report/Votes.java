@@ -53,7 +53,7 @@ final class Votes<T extends TypedStruct> {
     return Optional.ofNullable(byMember.get(member).lastEntry()).map(Map.Entry::getValue);
   }
 
-  /** The votes exactly like {@code body}, ascending by member. */
+  /** Returns the votes whose body equals {@code body}, in order of member index. */
   List<Signed<T>> like(T body) {
     List<Signed<T>> out = new ArrayList<>();
     for (int i = 0; i < byMember.size(); i++) {
@@ -62,7 +62,7 @@ final class Votes<T extends TypedStruct> {
     return out;
   }
 
-  /** The members whose vote in that round is {@code body}. */
+  /** Returns the indexes of the members that cast a vote equal to {@code body}. */
   List<Integer> members(T body) {
     List<Integer> out = new ArrayList<>();
     for (int i = 0; i < byMember.size(); i++) {
