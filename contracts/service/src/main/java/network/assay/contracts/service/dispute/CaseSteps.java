@@ -11,7 +11,7 @@ import network.assay.contracts.client.assay.PanelCalls.Panel;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.JobIds;
 
-/** Builds the permissionless transactions that draw an open case's panel or close the case. */
+/** Builds the permissionless transactions that select an appeal case's panel or close the case. */
 public final class CaseSteps {
   private static final long ROUNDS_PER_WINDOW = 120;
 
@@ -25,7 +25,7 @@ public final class CaseSteps {
    */
   public record Step(String purpose, Function<String, TxIntent> intent) {}
 
-  /** Takes the voting window from the address book, without an RPC request. */
+  /** Takes the voting window from the deployment file, without an RPC request. */
   public CaseSteps(AssayContracts contracts) {
     this.contracts = contracts;
     this.voteWindowS =
@@ -41,7 +41,7 @@ public final class CaseSteps {
     return Duration.ofSeconds(Math.clamp(voteWindowS / ROUNDS_PER_WINDOW, 1, 120));
   }
 
-  /** The step that is due at this chain time, if any. */
+  /** Returns the transaction that the case needs at chain time {@code nowS}, if any. */
   public Optional<Step> due(Shown shown, Case last, long nowS) {
     if (!last.isOpen()) {
       return Optional.empty();

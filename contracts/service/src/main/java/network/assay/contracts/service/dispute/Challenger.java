@@ -17,9 +17,10 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobIds;
 
 /**
- * Challenges verdicts within a budget, and follows each case to its end. A bond counts against the
- * budget from before it is sent until the verdict is overturned, so the budget bounds the total
- * loss across restarts.
+ * Challenges verdicts within a budget, and follows each case to its end. Each challenge's bond is
+ * charged to the budget before the challenge is sent. The charge is released only if the verdict is
+ * overturned or the challenge is too late. The budget therefore limits the total loss, even across
+ * restarts.
  */
 public final class Challenger {
   private static final List<String> STEPS =
@@ -59,7 +60,11 @@ public final class Challenger {
     }
   }
 
-  /** The challenge of one verdict; {@code number} is the lowest possible number of its case. */
+  /**
+   * The stored record of one challenge and its bond.
+   *
+   * @param number the lowest case number that the challenge can have on chain
+   */
   private record Bond(
       long jobId, long challengeUntil, long number, BigInteger amount, State state) {
     Bond in(State next) {
@@ -72,7 +77,9 @@ public final class Challenger {
   }
 
   /**
-   * @param budget token base units
+   * Creates a challenger and migrates its database table.
+   *
+   * @param budget the maximum total of bonds at risk or lost, in token base units
    * @param note the public reason of each challenge
    */
   public Challenger(
@@ -105,7 +112,7 @@ public final class Challenger {
   }
 
   /**
-   * Reserves the bond of a challenge, which {@link #advance} then sends.
+   * Reserves a challenge's bond from the budget. {@link #advance} then sends the challenge.
    *
    * @param last the job's last case, which must be closed
    */
@@ -158,7 +165,7 @@ public final class Challenger {
       return bond.state();
     }
     boolean isPending =
-        sender.isPending(purpose(bond)); // Read first: it could be mined after the case is read.
+        sender.isPending(purpose(bond)); // Read before the case: the challenge may be mined meanwhile.
     Case last = contracts.panel().caseOf(shown.jobId());
     State next;
     if (last.number() < bond.number()) {

@@ -5,10 +5,10 @@ import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
 /**
- * A request to one oracle for a job's evidence, signed in the DisputeCourt's domain.
+ * A request to one oracle for a job's evidence, signed in the DisputeCourt's EIP-712 domain.
  *
  * @param oracle the recipient; naming it prevents a replay of the request to another oracle
- * @param validUntil chain time, seconds
+ * @param validUntil when the request expires, in seconds of chain time
  */
 public record EvidenceAccess(long jobId, Address oracle, long validUntil) implements TypedStruct {
   public static final StructType TYPE =

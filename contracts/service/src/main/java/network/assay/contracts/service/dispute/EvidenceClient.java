@@ -33,8 +33,9 @@ import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.TlsKeyQuery;
 
 /**
- * Exchanges a job's evidence with one oracle. The address always comes from the operator's
- * configuration. Calls throw {@link StatusException} if the oracle refuses, fails or is too slow.
+ * Exchanges a job's evidence with one oracle. The oracle's network address always comes from the
+ * operator's configuration. Calls throw {@link StatusException} if the oracle refuses, fails or is
+ * too slow.
  */
 public final class EvidenceClient implements AutoCloseable {
   /** The total timeout for a connection's calls, so that a slow oracle cannot block the caller. */
@@ -73,8 +74,8 @@ public final class EvidenceClient implements AutoCloseable {
   }
 
   /**
-   * Connects to an oracle. A committee member's TLS pin comes from the chain. Any other oracle must
-   * present a pin signed with its oracle key.
+   * Connects to an oracle. A committee member's pin (TLS key fingerprint) comes from the chain. Any
+   * other oracle must present a pin signed with its oracle key.
    */
   public static EvidenceClient connect(Source source, Caller caller) throws StatusException {
     return connect(source, caller, Optional.empty());
@@ -128,7 +129,10 @@ public final class EvidenceClient implements AutoCloseable {
         .withDeadline(deadline.minimum(Deadline.after(QUERY_TIMEOUT_S, TimeUnit.SECONDS)));
   }
 
-  /** Sends the reveals that the caller knows, and returns the oracle's reveals and files. */
+  /**
+   * Sends the committee members' signed sample seeds that the caller has. Returns the seeds that
+   * the oracle has, and the hashes of its evidence files.
+   */
   public EvidenceList list(Collection<SignedStruct> reveals) throws StatusException {
     EvidenceList list =
         stub()
@@ -175,7 +179,7 @@ public final class EvidenceClient implements AutoCloseable {
     }
   }
 
-  /** The calls for the files of a program's job. */
+  /** Returns a client that transfers the files of a program job over this connection. */
   public ProgramTransfer programs() {
     return new ProgramTransfer(channel, access, grant);
   }

@@ -16,19 +16,30 @@ import network.assay.contracts.wire.OpeningMessage;
 import network.assay.contracts.wire.PeerMessage;
 import network.assay.contracts.wire.SignedStruct;
 
-/** The evidence file of a job, and the parts in which it is transferred. */
+/** Encodes a job's evidence as a file, and splits the file into parts for transfer. */
 public final class EvidenceFiles {
   public static final int PART_BYTES = 256 * 1024;
 
-  /** Allows 72 MiB, enough for the largest bundle and all openings that a verifier reads. */
+  /**
+   * The maximum number of parts per file. This allows 72 MiB, enough for the largest evidence
+   * bundle and all sampled data that a verifier reads.
+   */
   public static final int PARTS_MAX = 288;
 
-  /** An oracle holds its own file, the provider's file and a proof of fraud. */
+  /**
+   * The maximum number of files that an oracle holds per job: its own evidence, the provider's
+   * upload and a proof of fraud.
+   */
   public static final int FILES_MAX = 3;
 
   private EvidenceFiles() {}
 
-  /** Writes the bundle, certificate, reveals and openings as length-prefixed messages. */
+  /**
+   * Encodes a job's evidence as length-prefixed messages.
+   *
+   * @param reveals the committee members' signed sample seeds
+   * @param openings the provider's sampled data with its proofs
+   */
   public static byte[] write(
       byte[] bundle,
       AckCertificate certificate,
@@ -68,7 +79,7 @@ public final class EvidenceFiles {
         .toList();
   }
 
-  /** Refuses a part from the network that is out of bounds. */
+  /** Returns a received part, or throws if its count, index, size or hash length is invalid. */
   public static EvidencePart checked(EvidencePart part) {
     if (part.getCount() > PARTS_MAX
         || part.getIndex() < 0

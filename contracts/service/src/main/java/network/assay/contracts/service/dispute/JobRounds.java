@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
- * Runs a step for each listed job once per round. Jobs run concurrently, so a slow verification or
- * an unresponsive oracle delays only its own job. A step that throws is retried in the next round.
+ * Runs a step for each listed job once per polling round. Jobs run concurrently, so a slow
+ * verification or an unresponsive oracle delays only its own job. A step that throws is retried in
+ * the next round.
  */
 public final class JobRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JobRounds.class);

@@ -12,8 +12,8 @@ import network.assay.contracts.protocol.Address;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a transaction that may need several attempts. An attempt that is still pending, also one
- * from before a restart, is awaited instead of being repeated.
+ * Sends a transaction that may need several attempts. If an earlier attempt is still pending, even
+ * from before a restart, this class waits for it instead of sending again.
  */
 public final class Retries {
   private static final int ATTEMPTS_MAX = 1_000;
@@ -39,8 +39,8 @@ public final class Retries {
   }
 
   /**
-   * Returns once the transaction has succeeded. The caller decides from the chain's state whether
-   * it is still needed.
+   * Sends the transaction and waits until it has succeeded, or throws {@link NotDone}. The caller
+   * must first check on chain that the transaction is still needed.
    *
    * @param intent builds the transaction for a given attempt id
    */
@@ -58,7 +58,7 @@ public final class Retries {
     }
   }
 
-  /** Whether an attempt may still be mined. */
+  /** Whether a transaction for this purpose is queued or sent, and so may still be mined. */
   public boolean isPending(String purpose) {
     return sender.status(currentAttempt(purpose)).isPresent();
   }

@@ -10,13 +10,16 @@ import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.wire.SignedStruct;
 
-/** Selects the revealed samples of a job from messages of unknown origin. */
+/**
+ * Selects a job's valid reveals from untrusted messages. A reveal is a committee member's signed
+ * seed, which determines that member's random sample.
+ */
 public final class Reveals {
   private Reveals() {}
 
   /**
    * Returns the first valid reveal of each committee member. A faulty member can sign any number of
-   * seeds, so a provider has to open only one for each member.
+   * seeds, so a provider has to answer only one sample per member.
    */
   public static Map<Address, SignedStruct> byMember(
       List<SignedStruct> reveals, long jobId, Committee committee, Eip712Domain domain) {

@@ -10,7 +10,7 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TypedStruct;
 import network.assay.contracts.wire.SignedStruct;
 
-/** Signs a struct for the wire, and recovers its signer. */
+/** Signs an EIP-712 struct for transmission, and recovers its signer. */
 public final class SignedStructs {
   private SignedStructs() {}
 
@@ -21,7 +21,10 @@ public final class SignedStructs {
         .build();
   }
 
-  /** Throws {@link ProtocolException} if the signature is malformed. */
+  /**
+   * Recovers the signer's address, or returns empty if recovery fails. Throws {@link
+   * ProtocolException} if the signature is malformed.
+   */
   public static Optional<Address> signer(
       TypedStruct body, SignedStruct signed, Eip712Domain domain) {
     return Secp256k1.recover(

@@ -4,7 +4,10 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
-/** Binds a TLS pin to the oracle key that signs it, in the DisputeCourt's domain. */
+/**
+ * An oracle's statement of its TLS key fingerprint (pin). The oracle signs the statement with its
+ * oracle key, in the DisputeCourt's EIP-712 domain.
+ */
 public record TlsKey(Bytes32 pin) implements TypedStruct {
   public static final StructType TYPE = StructType.of("TlsKey(bytes32 pin)");
 

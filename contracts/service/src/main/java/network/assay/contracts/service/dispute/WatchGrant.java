@@ -10,10 +10,11 @@ import network.assay.contracts.protocol.TypedStruct;
 import network.assay.contracts.wire.SignedStruct;
 
 /**
- * A consumer's permission for a watchtower to read the evidence of its paid jobs, signed in the
- * DisputeCourt's domain. It is useless without the watchtower's key, and moves no funds.
+ * A consumer's permission for a watchtower to read the evidence of the consumer's paid jobs, signed
+ * in the DisputeCourt's EIP-712 domain. The grant is useless without the watchtower's key, and
+ * moves no funds.
  *
- * @param validUntil chain time, seconds
+ * @param validUntil when the grant expires, in seconds of chain time
  */
 public record WatchGrant(Address watcher, long validUntil) implements TypedStruct {
   public static final StructType TYPE =
@@ -36,7 +37,10 @@ public record WatchGrant(Address watcher, long validUntil) implements TypedStruc
         : Optional.empty();
   }
 
-  /** Encodes a grant as text for users to share: its words and signature in hexadecimal. */
+  /**
+   * Encodes a grant as text for users to share: its ABI-encoded fields and signature in
+   * hexadecimal.
+   */
   public static String text(SignedStruct signed) {
     return Hex.encode(signed.getWords().concat(signed.getSignature()).toByteArray());
   }

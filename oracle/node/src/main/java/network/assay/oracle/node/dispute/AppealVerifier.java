@@ -22,8 +22,9 @@ import network.assay.oracle.verify.ChainJob;
 import network.assay.oracle.verify.Checked;
 
 /**
- * Judges an appealed verdict from the evidence that the job's committee had. It returns a ruling
- * only if omitted evidence could not change it. Otherwise it tells the operator what to check.
+ * Judges an appealed verdict from the evidence that the job's committee had. A ruling is returned
+ * only if evidence omitted from the file could not change the outcome. Otherwise an exception tells
+ * the operator what to check.
  */
 public final class AppealVerifier {
   private final RpcEndpoints rpc;
@@ -68,7 +69,8 @@ public final class AppealVerifier {
 
   /**
    * Rules on a file that shows correct work. A file that omits the proof of a fraud also looks
-   * correct, so it cannot overturn a FRAUD verdict and must open enough samples.
+   * correct, so such a file never overturns a FRAUD verdict. The file must also contain the
+   * provider's data for the required number of oracles' samples.
    */
   private Ruling done(
       Appeal appeal, Shown shown, PackedVerdict verdict, AppealEvidence.Judged found, String why) {

@@ -15,9 +15,14 @@ import network.assay.contracts.protocol.VerdictCode;
 import network.assay.contracts.service.dispute.CaseSteps;
 import network.assay.oracle.node.store.DisputeStore;
 
-/** Advances a watched job's case, its opening demands and its slash. */
+/**
+ * Advances the disputes of a watched job: its appeal case, the on-chain demands that the provider
+ * reveal part of its work, and the slash after a FRAUD verdict.
+ */
 final class CaseKeeper {
-  /** Rounds to wait before a slash, so that the coordinator can slash its own jobs first. */
+  /**
+   * Polling rounds to wait before a slash, so that the coordinator can slash its own jobs first.
+   */
   private static final int SLASH_GRACE_ROUNDS = 15;
 
   private static final int GRACE_ROUNDS = 2;
@@ -43,7 +48,7 @@ final class CaseKeeper {
     this.member = member;
   }
 
-  /** Runs one round for a job. Returns true once the job needs no further action. */
+  /** Runs one polling round for a job. Returns true once the job needs no further action. */
   boolean advance(DisputeStore.Watched job) {
     Optional<ReportedVerdict> found = ReportedVerdict.of(tools.chain(), job.jobId());
     if (found.isEmpty()) {
@@ -80,7 +85,7 @@ final class CaseKeeper {
     Case last = contracts.panel().caseOf(jobId);
     if (!last.isOpen()) {
       release(jobId);
-      return last.number() < job.caseNumber(); // The endpoint is behind the followed events.
+      return last.number() < job.caseNumber(); // True if the RPC node lags behind the events.
     }
     List<Address> members = contracts.panel().members(jobId, last);
     policy.opened(jobId, members);
@@ -92,8 +97,9 @@ final class CaseKeeper {
   }
 
   /**
-   * Offers the transactions that are due for the job's open demands, and returns whether any demand
-   * is open. Only fixed-price jobs have opening demands.
+   * Schedules the transactions that are due for the job's open demands, and returns whether any
+   * demand is open. A demand requires the provider to reveal part of its work on chain. Only
+   * fixed-price jobs have demands.
    */
   private boolean hasOpenDemands(Shown shown, boolean isOverturned) {
     long jobId = shown.jobId();

@@ -8,7 +8,7 @@ import network.assay.oracle.node.chain.ChainRecord;
 import network.assay.oracle.node.store.DisputeStore;
 import network.assay.oracle.report.QuorumReport;
 
-/** Records from the followed chain events which jobs may need a transaction. */
+/** Observes chain events, and records the jobs that may need a dispute or slash transaction. */
 record DisputeLog(Equivocations equivocations) implements ChainObserver {
   @Override
   public void onEvent(Connection tx, ChainRecord.Place place, AssayEvent event) {

@@ -49,7 +49,7 @@ public final class Disputes implements AutoCloseable {
   /**
    * The dependencies that dispute handling needs in addition to the node's shared parts.
    *
-   * @param pin the pin of this node's TLS key
+   * @param pin the fingerprint of this node's TLS key
    */
   public record Parts(
       OracleConfig.Disputes config,
@@ -61,7 +61,9 @@ public final class Disputes implements AutoCloseable {
       GasAllowance purse,
       Bytes32 pin) {}
 
-  /** Migrates the store and observes the chain, which must not have been started yet. */
+  /**
+   * Migrates the store and registers the chain observers. Call it before the chain follower starts.
+   */
   public Disputes(OracleParts node, Parts parts) {
     chain = parts.chain();
     store = node.store();
@@ -101,8 +103,8 @@ public final class Disputes implements AutoCloseable {
   }
 
   /**
-   * Watches every open case. A store written by an earlier release can contain challenges whose
-   * jobs are not watched.
+   * Adds every job with an open appeal case to the watched jobs. A store written by an earlier
+   * release can contain challenges whose jobs are not watched.
    */
   private void watchOpenCases() {
     try {

@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Challenges a paid verdict that this committee member's own evidence contradicts. A provider that
- * delays messages between oracles can get one oracle outvoted, but cannot hide that oracle's sample
- * from the panel. The challenge needs no bond, except on a DisputeCourt of the first release, where
- * the bond comes from the configured budget.
+ * Challenges a verdict that pays the provider if this committee member's evidence contradicts it. A
+ * provider that delays messages between oracles can get one oracle outvoted, but cannot hide that
+ * oracle's sample from the appeal panel. The challenge needs no bond, except on a DisputeCourt of
+ * the first release, where the bond comes from the configured budget.
  */
 final class Dissent implements ChainObserver {
   private static final Logger LOG = LoggerFactory.getLogger(Dissent.class);
@@ -66,7 +66,7 @@ final class Dissent implements ChainObserver {
     return tools.store().inTransaction(WatchStore::jobs);
   }
 
-  /** One round for one job. */
+  /** Runs one polling round for a job, and stops watching the job if nothing is left to do. */
   void advance(long jobId) {
     Optional<ReportedVerdict> verdict = ReportedVerdict.of(tools.chain(), jobId);
     if (verdict.map(this::isDone).orElse(true)) {
@@ -117,7 +117,10 @@ final class Dissent implements ChainObserver {
     return !mayDissent.get();
   }
 
-  /** Sends the dissent. The next round sends it again if the case is not on chain. */
+  /**
+   * Sends a dissent, which is a committee member's challenge without a bond. The next round sends
+   * it again if no appeal case has opened on chain.
+   */
   private void dissent(ReportedVerdict verdict, String reason) {
     String job = JobIds.text(verdict.jobId());
     LOG.warn("Challenging the paid verdict of job {}. {}", job, reason);
@@ -126,7 +129,10 @@ final class Dissent implements ChainObserver {
     sender.send("dissent/" + job, id -> contracts.panel().dissent(id, verdict.shown(), signature));
   }
 
-  /** Whether this node revealed a sample, and has not itself found the work correct. */
+  /**
+   * Whether this node revealed its random sample for the job, and has not itself reached a verdict
+   * that pays the provider.
+   */
   private boolean mayDisagree(Connection tx, long jobId) {
     return EvidenceStore.reveal(tx, jobId, tools.key().address()).isPresent()
         && CaseStore.get(tx, jobId)
@@ -135,7 +141,7 @@ final class Dissent implements ChainObserver {
             .isEmpty();
   }
 
-  /** Reviews this node's own file as a panel member would. */
+  /** Reviews this node's own evidence for the job, as a panel member would. */
   private Optional<FileReview> ownReview(ReportedVerdict verdict) {
     return tools
         .store()
@@ -144,8 +150,8 @@ final class Dissent implements ChainObserver {
   }
 
   /**
-   * Reserves a challenge bond, and returns whether it did. It reserves none if the job has had a
-   * case, because every panel requests evidence from all committee members.
+   * Reserves a challenge bond, and returns whether it did. No bond is reserved if the job has
+   * already been appealed, because every appeal panel requests evidence from all committee members.
    */
   private boolean reserve(ReportedVerdict verdict, String reason) {
     PanelCalls.Case last = contracts.panel().caseOf(verdict.jobId());

@@ -4,15 +4,17 @@ import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 
 /**
- * Decides when a committee member challenges a paid verdict, and why. It has no side effects.
+ * Decides when a committee member challenges a verdict that pays the provider, and why. A provider
+ * "opens" an oracle's random sample by sending the sampled data with its proofs. The rule has no
+ * side effects.
  *
  * @param evidenceWindowS the minimum time that a party gets to produce evidence
  * @param reportedS when the verdict was mined
  */
 public record DissentRule(long evidenceWindowS, long reportedS, long challengeUntil) {
   /**
-   * The minimum wait before an unopened sample justifies a challenge. An agent opens the samples
-   * that the verdict did not use after one minute.
+   * The minimum wait before an unopened sample justifies a challenge. A provider's agent waits one
+   * minute before it opens the samples that the verdict did not use.
    */
   private static final long LATE_OPENING_S = 120;
 
@@ -27,9 +29,9 @@ public record DissentRule(long evidenceWindowS, long reportedS, long challengeUn
   }
 
   /**
-   * Returns the reason to challenge, if there is one. An unopened sample that was revealed after
-   * the verdict is not a reason: the provider did not hide it from the quorum, and an agent of an
-   * earlier release never opens it.
+   * Returns the reason to challenge, if there is one. An unopened sample is not a reason if the
+   * member revealed it after the verdict. The provider did not hide such a sample from the quorum,
+   * and provider agents of earlier releases never open it.
    *
    * @param own the review of the member's own evidence
    * @param revealedAtS when the member revealed its sample, by its own clock

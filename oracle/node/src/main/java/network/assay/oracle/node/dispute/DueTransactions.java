@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends permissionless transactions once they are due. Each node waits a different number of
- * rounds, so that usually only one node pays gas and the challenger or the coordinator can send
- * first.
+ * polling rounds, so that usually only one node pays gas and the challenger or the coordinator can
+ * send first.
  */
 final class DueTransactions {
   private static final Logger LOG = LoggerFactory.getLogger(DueTransactions.class);
@@ -35,8 +35,8 @@ final class DueTransactions {
   }
 
   /**
-   * Sends the step after the grace rounds and this node's turn have passed, if the gas allowance
-   * permits. Call it once per round while the step is due.
+   * Sends the step's transaction after waiting {@code graceRounds} plus this node's extra rounds,
+   * if the gas allowance permits. Call this method once per round while the step is due.
    */
   void offer(long jobId, CaseSteps.Step step, int graceRounds) {
     int turn = turn(step.purpose());

@@ -31,7 +31,8 @@ import network.assay.oracle.node.store.DisputeStore;
 import network.assay.oracle.report.QuorumReport;
 
 /**
- * Proves on chain that an oracle signed two reports for one height, or two verdicts for one job.
+ * Proves on chain that an oracle signed two reports with the same epoch and sequence number, or two
+ * verdicts for one job.
  */
 final class Equivocations {
   private static final int OWN_REPORTS_MAX = 256;
@@ -60,7 +61,7 @@ final class Equivocations {
 
   /**
    * Returns a conflict if the accepted report differs from the quorum-signed report that this node
-   * holds for the same height.
+   * holds for the same epoch and sequence number.
    */
   synchronized Optional<DisputeStore.Conflict> conflict(
       AssayEvent.ReportAccepted accepted, String transaction) {
@@ -95,7 +96,7 @@ final class Equivocations {
               read(conflict.transaction()).map(other -> proofs(conflict.jobId(), one, other)))
           .orElse(List.of());
     } catch (ProtocolException e) {
-      return List.of(); // Settled through another contract, whose call has another format.
+      return List.of(); // The report came through another contract, so its call is unreadable.
     }
   }
 

@@ -26,7 +26,11 @@ final class EvidencePolicy {
   private final Set<Address> watchers;
   private final Map<Long, List<Address>> panels = new ConcurrentHashMap<>();
 
-  /** A request that was allowed. */
+  /**
+   * An authorized request for a job's evidence.
+   *
+   * @param isDevice whether the caller is the job's device and the job has an open appeal case
+   */
   record Allowed(ReportedVerdict verdict, boolean isDevice) {}
 
   EvidencePolicy(Chain chain, Eip712Domain domain, Address self, Set<Address> watchers) {
@@ -36,7 +40,10 @@ final class EvidencePolicy {
     this.watchers = Set.copyOf(watchers);
   }
 
-  /** Records that the job has an open case. The member list is empty until the panel is drawn. */
+  /**
+   * Records that the job has an open appeal case. The member list is empty until the panel is
+   * selected.
+   */
   void opened(long jobId, List<Address> members) {
     panels.put(jobId, members);
   }
@@ -50,8 +57,8 @@ final class EvidencePolicy {
   }
 
   /**
-   * Returns the request's signer. Refuses a request for another oracle, an expired one, and one
-   * that is valid for too long.
+   * Returns the request's signer. Refuses the request if it is addressed to another oracle, has
+   * expired, or expires too far in the future.
    */
   Address caller(SignedStruct signed) {
     EvidenceAccess access = EvidenceAccess.fromWords(Wire.words(signed).words());
@@ -62,7 +69,11 @@ final class EvidencePolicy {
     return SignedStructs.signer(access, signed, domain).orElseThrow(EvidencePolicy::denied);
   }
 
-  /** Refuses a caller that may not read the job. {@code grant} may be empty. */
+  /**
+   * Authorizes a request, and throws if the caller may not read the job's evidence.
+   *
+   * @param grant the consumer's signed permission for a watchtower; may be empty
+   */
   Allowed check(SignedStruct signed, SignedStruct grant) {
     EvidenceAccess access = EvidenceAccess.fromWords(Wire.words(signed).words());
     Address caller = caller(signed);

@@ -33,7 +33,9 @@ import org.springframework.util.function.SingletonSupplier;
 
 /** Serves a job's evidence to authorized callers, and accepts the provider's evidence file. */
 final class EvidenceService extends OracleDisputesGrpc.OracleDisputesImplBase {
-  /** How long the file copy of this oracle's evidence is kept. Each listing rebuilds the copy. */
+  /**
+   * How long the file copy of this oracle's evidence is kept. Each list request rebuilds the copy.
+   */
   private static final long COPY_KEEP_S = 3_600;
 
   private final Inquiry.Tools tools;
@@ -85,7 +87,7 @@ final class EvidenceService extends OracleDisputesGrpc.OracleDisputesImplBase {
         });
   }
 
-  /** Writes this oracle's evidence as a file, and returns its reveals. */
+  /** Stores this oracle's evidence as a file, and returns the signed sample seeds in that file. */
   private List<SignedStruct> copyOwnEvidence(long jobId) {
     copying.acquireUninterruptibly();
     try {

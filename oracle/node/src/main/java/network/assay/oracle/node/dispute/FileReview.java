@@ -9,10 +9,10 @@ import network.assay.contracts.protocol.Bytes32;
  * The result of reviewing one evidence file. Files are reviewed separately and never merged, so
  * that one source cannot displace another source's evidence.
  *
- * @param opened the committee members whose sample the file opens
+ * @param opened the committee members whose random sample the file answers with the provider's data
  * @param isSampled false for work that is paid on the consumer's acceptance or a TEE quote alone
  * @param resultHash the hash of the result that the file's commitment names
- * @param paid what correct work earns, cumulative for a metered job
+ * @param paid the provider's payment if the work is correct; cumulative for a metered job
  */
 public record FileReview(
     Kind kind,
@@ -22,16 +22,16 @@ public record FileReview(
     Bytes32 resultHash,
     BigInteger paid) {
   public enum Kind {
-    /** The device signed something that is wrong. */
+    /** Data signed by the provider's device proves fraud. */
     FRAUD,
-    /** Enough samples are opened, and the work is correct. */
+    /** The file has the provider's data for enough samples, and the work is correct. */
     CORRECT,
     /**
-     * Enough samples are opened, but they prove neither correct work nor fraud. An example is a
-     * value between the tolerance bands.
+     * The file has the provider's data for enough samples, but proves neither correct work nor
+     * fraud. An example is an error too large to accept but too small to prove fraud.
      */
     INCONCLUSIVE,
-    /** Too few samples are opened. */
+    /** The file has the provider's data for too few samples. */
     INCOMPLETE,
     /** This node lacks the model or the attestation rules, or cannot read the specification. */
     UNVERIFIABLE

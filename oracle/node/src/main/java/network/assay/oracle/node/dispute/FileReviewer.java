@@ -31,7 +31,7 @@ import network.assay.oracle.verify.opening.Ruling;
 import network.assay.oracle.verify.receipt.RevealedResult;
 import network.assay.oracle.verify.work.RevealedDraw;
 
-/** Verifies one evidence file with the committee's own rule and verifier. */
+/** Verifies one evidence file with the same decision rule and verifier that the committee uses. */
 public final class FileReviewer {
   private static final Set<Check> LOCAL_SETUP = Set.of(Check.GRADE, Check.MODEL, Check.ATTESTATION);
 
@@ -57,8 +57,8 @@ public final class FileReviewer {
   /**
    * Reviews a file. Returns empty if its evidence cannot be attributed to the job's device.
    *
-   * @param reveals the file's verified reveals, by committee member
-   * @throws ProtocolException if the file is malformed or not certified
+   * @param reveals the file's signed sample seeds, already verified, by committee member
+   * @throws ProtocolException if the file is malformed or lacks a valid committee certificate
    */
   public Optional<FileReview> review(AppealEvidence file, Map<Address, SignedStruct> reveals) {
     Assessment intake = judge.assess(file.toCase(job, committee, domains, List.of()));
@@ -87,7 +87,8 @@ public final class FileReviewer {
 
   /**
    * Returns the last finding if the specification matches the order but cannot be parsed. The
-   * consumer signed it and a quorum parsed it, so this node's release may be too old.
+   * consumer signed the specification and a quorum of oracles parsed it, so this node's release may
+   * be too old.
    */
   private static Optional<Checked> unknownFormat(Assessment intake, EvidenceBundle bundle) {
     boolean isOrdered =
@@ -126,7 +127,8 @@ public final class FileReviewer {
     return switch (CaseRule.decide(evidence, Long.MAX_VALUE, judge::assess)) {
       case Ruling.Decided(Assessment assessment) ->
           decided(bundle, (Assessment.Judged) assessment, draws);
-      // The other samples may be enough: the caller decides which ones the provider had to open.
+      // Retry without the samples that the provider did not answer, as the rest may be enough.
+      // The caller decides which samples were required.
       case Ruling.Waiting(var _, var unopened) when !unopened.isEmpty() ->
           sampled(file, bundle, draws.stream().filter(draw -> !unopened.contains(draw)).toList());
       case Ruling.Waiting(var reason, var _) ->

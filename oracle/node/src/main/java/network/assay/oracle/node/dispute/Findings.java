@@ -13,7 +13,8 @@ import network.assay.contracts.protocol.VerdictCode;
 
 /**
  * The evidence that a reviewer has collected about one verdict, and the conclusions that it
- * supports. It has no side effects.
+ * supports. A provider "opens" an oracle's random sample by sending the sampled data with its
+ * proofs. The methods have no side effects.
  *
  * @param sampledSinceS the chain time at which the reviewer learned of each member's sample
  * @param unanswered why a committee member's evidence is missing, by member
@@ -30,10 +31,10 @@ public record Findings(
     /** The work is correct and earns {@code paid}, which is cumulative for a metered job. */
     record Correct(BigInteger paid, String reason) implements Conclusion {}
 
-    /** Nothing supports a FRAUD verdict. */
+    /** The reported verdict is FRAUD, but no evidence supports it. */
     record Refuted(String reason) implements Conclusion {}
 
-    /** Nothing contradicts a verdict that neither pays nor slashes. */
+    /** The reported verdict neither pays nor slashes the provider, and no evidence refutes it. */
     record Unrefuted(String reason) implements Conclusion {}
 
     /** The evidence does not decide the case, or not yet. */
@@ -103,7 +104,10 @@ public record Findings(
         .collect(Collectors.toSet());
   }
 
-  /** A complete file that opens these samples and, for a paid job, is about the paid result. */
+  /**
+   * Finds a complete evidence file that opens all given samples, if the work is sampled. If the
+   * verdict pays the provider, the file must also match {@code resultHash}.
+   */
   private Optional<FileReview> answer(
       VerdictCode verdict, Bytes32 resultHash, Set<Address> samples) {
     return files.stream()
@@ -114,8 +118,8 @@ public record Findings(
   }
 
   /**
-   * Concludes from a complete file. A job whose FRAUD verdict is refuted is never paid, because a
-   * ruling is final and the consumer could not complain about the result.
+   * Concludes from a complete file. Refuting a FRAUD verdict never pays the provider: the panel's
+   * ruling is final, so the consumer would have no chance to dispute the result.
    */
   private static Conclusion from(VerdictCode verdict, FileReview file) {
     if (verdict == VerdictCode.FRAUD) {

@@ -39,13 +39,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects and reviews the evidence for one verdict over several rounds. The evidence comes from
- * the provider's upload and from each configured oracle. Only one thread may use it at a time.
+ * Collects and reviews the evidence for one verdict over several polling rounds. The evidence comes
+ * from the provider's upload and from each configured oracle. Only one thread may use an instance
+ * at a time.
  */
 public final class Inquiry {
   private static final Logger LOG = LoggerFactory.getLogger(Inquiry.class);
 
-  /** Each download may hold {@link EvidenceFiles#PARTS_MAX} parts in memory. */
+  /**
+   * The maximum number of oracles that are queried at once. Each download may hold {@link
+   * EvidenceFiles#PARTS_MAX} parts in memory.
+   */
   private static final int SOURCES_AT_ONCE = 4;
 
   private final Tools tools;
@@ -90,7 +94,11 @@ public final class Inquiry {
     return gather(sources, Optional.empty());
   }
 
-  /** Queries each source once, with the consumer's grant if this watchtower has one. */
+  /**
+   * Queries each source once, and returns all findings so far.
+   *
+   * @param grant the consumer's signed permission, if the caller is a watchtower that has one
+   */
   public Findings gather(List<EvidenceClient.Source> sources, Optional<SignedStruct> grant) {
     long jobId = verdict.jobId();
     tools
@@ -136,8 +144,9 @@ public final class Inquiry {
 
   /**
    * Downloads and reviews a new file, and returns the failure, if any. Downloads are limited,
-   * because an honest file changes only about once per sample. Limits and failures apply per slot,
-   * so that a provider's uploads cannot hide the other files of an honest oracle.
+   * because an honest file changes only about once per sample. Limits and failures apply per
+   * position in an oracle's file list, so that a provider's uploads cannot hide the other files of
+   * an honest oracle.
    */
   private Optional<String> download(EvidenceClient client, Slot slot, ByteString hash) {
     if (hash.isEmpty() || reviews.containsKey(hash) || hasProof()) {
@@ -159,7 +168,7 @@ public final class Inquiry {
     }
   }
 
-  /** The files that a program's signed openings need, and that this node lacks. */
+  /** Returns the files that this node lacks and needs to re-run the samples of a program job. */
   private List<FileRef> missingFiles(byte[] bytes) {
     if (tools.reruns().isEmpty()) {
       return List.of();
@@ -189,8 +198,8 @@ public final class Inquiry {
   }
 
   /**
-   * Reviews a file and caches the result. Returns empty if it is not evidence of this job, or if
-   * this node lacks program files that it needs.
+   * Reviews a file and caches the result. Returns empty if the file is not evidence of this job, or
+   * if this node lacks program files needed for the review.
    */
   Optional<FileReview> review(byte[] bytes) {
     if (!missingFiles(bytes).isEmpty()) {

@@ -36,11 +36,11 @@ public final class ManualVotes {
   /**
    * This panel member's ruling on an appealed verdict.
    *
-   * @param paid token base units for the provider
+   * @param paid the provider's payment, in token base units
    */
   public record Ruling(
       Appeal appeal, Shown shown, VerdictCode verdict, BigInteger paid, String why) {
-    /** Returns a ruling that upholds the first verdict. */
+    /** Returns a ruling that upholds the committee's verdict. */
     static Ruling upheld(Appeal appeal, Shown shown, String why) {
       return new Ruling(appeal, shown, shown.verdict(), shown.outcome().paid(), why);
     }
@@ -51,7 +51,7 @@ public final class ManualVotes {
     }
   }
 
-  /** Open cases, oldest first. */
+  /** Returns the open appeals whose panel includes this key, oldest first. */
   public List<Appeal> appeals() {
     return contracts.panel().recent().stream()
         .map(each -> contracts.panel().appeal(each, key.address()))
@@ -82,10 +82,10 @@ public final class ManualVotes {
   }
 
   /**
-   * Judges a complaint about a result, using the secret that the challenge's note reveals.
+   * Judges a complaint about a result, using the decryption secret published with the challenge.
    *
    * @param receipt the receipt as JSON; untrusted
-   * @param sealed the sealed result; untrusted
+   * @param sealed the encrypted result; untrusted
    * @throws OracleProblem if the evidence does not decide the case; the member must then not vote
    */
   public Ruling judge(Appeal appeal, ResultComplaint complaint, byte[] receipt, byte[] sealed) {

@@ -26,7 +26,7 @@ import network.assay.oracle.node.chain.ChainException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Judges and votes on the cases whose panel includes this node's key. */
+/** Judges and votes on the appeal cases whose panel includes this node's key. */
 final class PanelMember {
   private static final Logger LOG = LoggerFactory.getLogger(PanelMember.class);
 
@@ -59,7 +59,10 @@ final class PanelMember {
     this.oracles = oracles;
   }
 
-  /** One round of an open case. Does nothing if this key has no vote in it. */
+  /**
+   * Collects evidence for an open appeal case once, and votes if a decision is due. Drops the case
+   * if this key is not on the panel, is excluded from it, or has already voted.
+   */
   void hear(ReportedVerdict verdict, Case open, List<Address> members) {
     int index = members.indexOf(tools.key().address());
     if (index < 0 || ((open.excluded() | open.voted()) >> index & 1) != 0) {
@@ -72,7 +75,7 @@ final class PanelMember {
         withCommitteeSilence(hearing.inquiry().gather(sources(committee, members)), committee);
     long nowS = tools.chain().head().timestampS();
     if (hearing.isJoined() && nowS <= verdict.challengeUntil()) {
-      return; // Each further challenge would discard the vote.
+      return; // Wait for the challenge window to end: a further challenge would discard the vote.
     }
     Shown shown = verdict.shown();
     // A committee that runs an earlier release cannot serve evidence, which is no party's fault.
@@ -93,7 +96,8 @@ final class PanelMember {
   private Hearing hearing(ReportedVerdict verdict, Case open, Committee committee) {
     Hearing known = hearings.get(verdict.jobId());
     List<Address> unknown = withoutAddress(committee);
-    // A newly learned member address restarts the hearing, so that member gets the full window.
+    // Learning a committee member's network address restarts the evidence window, so that the
+    // member has the full time to respond.
     if (known != null && known.number() == open.number() && known.unknown().equals(unknown)) {
       return known;
     }
@@ -131,8 +135,8 @@ final class PanelMember {
   }
 
   /**
-   * Keeps only committee members in the unanswered sources. Other panel members only relay
-   * evidence, so the vote does not wait for them.
+   * Removes oracles outside the job's committee from the sources that have not responded. Other
+   * panel members only relay evidence, so the vote does not wait for them.
    */
   private static Findings withCommitteeSilence(Findings findings, Committee committee) {
     Map<Address, String> silent = new HashMap<>(findings.unanswered());

@@ -9,16 +9,16 @@ import network.assay.contracts.protocol.VerdictCode;
  *
  * @param voteWindowS the DisputeCourt's voting window
  * @param evidenceWindowS the minimum time that a party gets to produce evidence
- * @param requiresLateSamples whether a paid provider must open samples beyond the 2f+1 of its
- *     verdict. False on a market without a liability window, whose agents may be unable to open
- *     them.
+ * @param requiresLateSamples whether a paid provider must also send the data for the oracles'
+ *     samples that the verdict did not use. False on markets without a liability window, where
+ *     provider agents may be unable to send that data.
  */
 public record PanelRule(long voteWindowS, long evidenceWindowS, boolean requiresLateSamples) {
   /**
-   * A member's view of a case, in chain time.
+   * A panel member's view of an appeal case. All times are chain time, in seconds.
    *
    * @param askingSinceS when the member began to request evidence; a restart resets it
-   * @param canAskCommittee whether the member has every committee member's address, and the
+   * @param canAskCommittee whether this node has every committee member's network address, and the
    *     committee can serve evidence
    */
   public record Situation(long nowS, long voteUntil, long askingSinceS, boolean canAskCommittee) {}
@@ -44,7 +44,7 @@ public record PanelRule(long voteWindowS, long evidenceWindowS, boolean requires
       return Optional.of(findings.afterDeadline(verdict, resultHash, samplesUntilS));
     }
     if (now.nowS() < now.voteUntil() - voteWindowS / 8) {
-      return Optional.empty(); // A member that started late may still complete its window.
+      return Optional.empty(); // A member that started late may still finish its evidence window.
     }
     // The evidence that this member could not collect may be decisive, so it abstains.
     return Optional.of(

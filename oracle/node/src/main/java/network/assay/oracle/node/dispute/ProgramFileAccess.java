@@ -16,7 +16,7 @@ import network.assay.oracle.node.evidence.Wire;
 import network.assay.oracle.node.program.FileAccess;
 import network.assay.oracle.verify.ChainJob;
 
-/** Applies the rules for a job's evidence to the files of a program's job. */
+/** Controls access to the files of a program job, using the access rules for job evidence. */
 final class ProgramFileAccess implements FileAccess {
   private final Inquiry.Tools tools;
   private final EvidencePolicy policy;
@@ -27,7 +27,10 @@ final class ProgramFileAccess implements FileAccess {
     this.policy = policy;
   }
 
-  /** Only the job's device uploads, and only for a certified program or an open case. */
+  /**
+   * Authorizes an upload and returns the job. The caller must be the job's device. The job must be
+   * a program job whose committee certificate this oracle holds, or have an open appeal case.
+   */
   @Override
   public ChainJob checkUpload(SignedStruct access) {
     long jobId = EvidenceAccess.fromWords(Wire.words(access).words()).jobId();

@@ -11,7 +11,7 @@ import network.assay.oracle.node.chain.JobOnChain;
 import network.assay.oracle.verify.ChainJob;
 
 /**
- * A job's last reported verdict, rebuilt from followed events without an RPC request.
+ * A job's last reported verdict, rebuilt from stored chain events without an RPC request.
  *
  * @param job the job's state when the committee judged it
  * @param place the position of the verdict's event on chain
@@ -19,7 +19,7 @@ import network.assay.oracle.verify.ChainJob;
  */
 public record ReportedVerdict(
     Shown shown, ChainJob job, ChainRecord.Place place, boolean isSlashed) {
-  /** Empty if the job has no verdict. */
+  /** Returns the job's last reported verdict, or empty if the job has none. */
   public static Optional<ReportedVerdict> of(ChainRecord chain, long jobId) {
     List<Said> events = chain.said(jobId);
     JobCardFold cards = new JobCardFold();

@@ -14,7 +14,10 @@ import network.assay.contracts.protocol.VerdictCode;
 public final class Votes {
   private Votes() {}
 
-  /** Signs a vote, which anyone may send. {@code member} is the key's index in the panel. */
+  /**
+   * Signs a vote and returns its transaction, which any account may send. {@code member} is the
+   * key's index in the panel.
+   */
   public static TxIntent intent(
       String id,
       AssayContracts contracts,
@@ -28,7 +31,8 @@ public final class Votes {
 
   /**
    * Converts the verifier's amount to the amount in a vote. For a metered job, the verifier counts
-   * the cumulative payment, but the court counts only the last verdict's part.
+   * the cumulative payment, but the DisputeCourt counts only the amount that the last verdict
+   * added.
    */
   public static BigInteger paid(AssayContracts contracts, Shown shown, BigInteger cumulative) {
     return JobIds.isMetered(shown.jobId())
@@ -38,7 +42,7 @@ public final class Votes {
         : cumulative;
   }
 
-  /** The code of a ruling that pays this amount. */
+  /** Returns OK if {@code paid} equals the job's full price, and PARTIAL otherwise. */
   public static VerdictCode paying(Shown shown, BigInteger paid) {
     return paid.equals(shown.price()) ? VerdictCode.OK : VerdictCode.PARTIAL;
   }

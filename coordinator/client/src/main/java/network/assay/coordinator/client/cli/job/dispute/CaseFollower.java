@@ -10,16 +10,17 @@ import network.assay.contracts.client.rpc.RpcException;
 import network.assay.coordinator.client.ConsumerException;
 
 /**
- * Follows a complaint's case, and draws its panel or closes it if no other account does. The
- * consumer can lose the bond if the panel is never drawn, so only the court's deadline ends the
- * wait for the draw.
+ * Follows a complaint's appeal case until it ends. If no other account does so, this class triggers
+ * the draw (the random selection of the panel) and closes an overdue case. The consumer can lose
+ * the bond if no panel is drawn, so the wait for the draw ignores the caller's timeout and lasts
+ * until the DisputeCourt's deadline.
  */
 final class CaseFollower {
   /** One job's case on chain. Every method may fail and can be repeated. */
   interface Court {
     Case lastCase();
 
-    /** Whether the time for the draw, or for the vote, has passed. */
+    /** Whether the deadline for selecting the panel, or for its vote, has passed. */
     boolean isOverdue(Case open);
 
     /** Draws the panel if the block that seeds the draw has been mined. */
@@ -44,7 +45,8 @@ final class CaseFollower {
   }
 
   /**
-   * Returns the closed case, or the open one once its panel is drawn and {@code limit} has passed.
+   * Waits for the case to close, and returns it. Returns the case while still open if {@code limit}
+   * has passed and the panel has been selected.
    */
   Case follow(Duration limit) {
     boolean awaitsDraw = true;

@@ -87,10 +87,11 @@ final class ChainChallenge {
   }
 
   /**
-   * Demands that the provider open an entry, unless such a demand is already open, and waits. If
-   * the provider misses the deadline, this method closes the demand and the consumer pays the gas.
+   * Demands that the provider reveal a matrix entry on chain, unless such a demand is already open,
+   * and waits. If the provider misses the deadline, this method closes the demand and the consumer
+   * pays the gas.
    *
-   * @return the closed demand, or the open one once {@code limit} has passed
+   * @return the demand, which is still open if {@code limit} passed before it closed
    */
   Demand demand(Entry entry, Duration limit) {
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(rpcUrls, deployment.chainId()))) {

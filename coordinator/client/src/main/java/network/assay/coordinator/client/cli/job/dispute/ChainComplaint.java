@@ -28,8 +28,8 @@ import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.oracle.verify.receipt.ReportedJob;
 
 /**
- * Appeals a result that differs from the device's commitment, and ensures that the panel is drawn.
- * The consumer's wallet sends the transactions and pays their gas.
+ * Appeals a result that differs from the device's commitment, and ensures that an appeal panel is
+ * selected. The consumer's wallet sends the transactions and pays their gas.
  */
 final class ChainComplaint {
   private static final String REFUSAL = "NOT_DISPUTED";
@@ -53,7 +53,8 @@ final class ChainComplaint {
   /**
    * The current state of a complaint.
    *
-   * @param isFraud whether the job's verdict is FRAUD now
+   * @param isFraud whether the job's current verdict is FRAUD; for a metered job, whether a panel
+   *     changed the verdict to FRAUD
    */
   record Standing(Case last, boolean isFraud) {}
 
@@ -74,7 +75,8 @@ final class ChainComplaint {
    *     forged receipt would cost the consumer the bond.
    * @param bond receives the bond amount before any transaction is sent
    * @param notes receives a sentence about each new reason for waiting
-   * @return the closed case, or the open one once its panel is drawn and {@code limit} has passed
+   * @return the complaint's state. The case is still open if {@code limit} passed first; this
+   *     method always waits for the panel's selection.
    */
   Standing complain(
       Receipt receipt,
@@ -90,7 +92,7 @@ final class ChainComplaint {
       if (!isFiled(contracts, shown, secret, nowS)) {
         requireTime(shown, nowS);
         // Wait for as long as the challenge can be mined. If it were mined after a timeout, this
-        // command would not draw its panel.
+        // command would have exited without triggering the panel's selection.
         long timeoutS =
             shown.outcome().challengeUntil()
                 - nowS
@@ -111,7 +113,10 @@ final class ChainComplaint {
     }
   }
 
-  /** Whether this complaint is part of the open case, or the job's dispute is over. */
+  /**
+   * Whether no challenge needs to be sent. An open case must already include this complaint. A
+   * closed case counts if this consumer was its challenger or the challenge window has ended.
+   */
   private boolean isFiled(AssayContracts contracts, Shown shown, Bytes32 secret, long nowS) {
     Case last = contracts.panel().caseOf(jobId);
     if (last.isOpen()) {
@@ -128,8 +133,8 @@ final class ChainComplaint {
   }
 
   /**
-   * Whether the job's verdict is FRAUD. The metered market does not expose this, so a metered job
-   * uses the panel's ruling.
+   * Whether the job's verdict is FRAUD. The metered market does not expose this, so for a metered
+   * job this method checks whether a panel changed the verdict to FRAUD.
    */
   private boolean isFraud(AssayContracts contracts) {
     return JobIds.isMetered(jobId)
@@ -215,7 +220,8 @@ final class ChainComplaint {
     }
 
     /**
-     * Returns a transaction id that is unique per block, because a case can need a call repeatedly.
+     * Returns a transaction id that is unique per block, because a case can need the same contract
+     * call more than once.
      */
     private String atHead(String what) {
       return id(what + "/" + rpc.read("the head", RpcNode::headNumber));
