@@ -6,17 +6,20 @@ import java.util.TreeSet;
 
 /**
  * Derives the rows that one oracle samples from its secret seed. The oracle commits to the seed in
- * its Ack, before the provider can know the rows.
+ * its Ack (the acknowledgement of the job's evidence), before the provider can know the rows.
  */
 public final class Draw {
   private Draw() {}
 
-  /** {@code H(u64 jobId ‖ bundleHash ‖ oracle ‖ drawSeed)}. */
+  /**
+   * Returns an oracle's commitment to its sampling seed:
+   * {@code H(u64 jobId ‖ bundleHash ‖ oracle ‖ drawSeed)}.
+   */
   public static Bytes32 commitment(long jobId, Bytes32 bundleHash, Address oracle, Bytes32 seed) {
     return Keccak.hash(Bytes.start().u64(jobId).raw(bundleHash).raw(oracle).raw(seed).toArray());
   }
 
-  /** The drawn row numbers, ascending, without repeats. */
+  /** Returns the row numbers that the seed samples, in ascending order and without repeats. */
   public static SortedSet<Integer> rows(Bytes32 seed, long jobId, Bytes32 workRoot, int rows) {
     if (rows < 1) {
       throw new ProtocolException("OUT_OF_RANGE", "at least one row", rows);
@@ -28,7 +31,7 @@ public final class Draw {
     return drawn;
   }
 
-  /** Returns only the first row drawn, for callers that need a single one. */
+  /** Returns the first row that the seed samples, for callers that need only one row. */
   public static int first(Bytes32 seed, long jobId, Bytes32 workRoot, int rows) {
     return row(seed, jobId, workRoot, 0, rows);
   }

@@ -1,6 +1,9 @@
 package network.assay.contracts.protocol;
 
-/** An oracle's draw seed, revealed after 2f+1 oracles have acknowledged the bundle. */
+/**
+ * Reveals the secret seed of an oracle's random sample. The oracle sends this message after 2f+1
+ * oracles have acknowledged the job's evidence bundle.
+ */
 public record DrawReveal(long epoch, long jobId, Bytes32 bundleHash, Bytes32 drawSeed)
     implements TypedStruct {
   public static final StructType TYPE =

@@ -31,18 +31,21 @@ import tools.jackson.databind.module.SimpleModule;
 
 /**
  * A job's receipt, format {@code assay-receipt/1}; see docs/reference/receipt-format.md. Everything
- * in {@link Authenticated} is bound by a hash or a signature; everything in {@code unauthenticated}
- * is a hint.
+ * in {@link Authenticated} is bound by a hash or a signature. The entries of
+ * {@code unauthenticated}, called hints, are not covered by the committee's signatures.
  */
 public record Receipt(
     String format, Authenticated authenticated, Map<String, String> unauthenticated) {
   public static final String FORMAT = "assay-receipt/1";
   public static final int BYTES_MAX = 256 * 1024;
 
-  /** Hint: when input and results were deleted, in chain seconds; see {@link Deletion}. */
+  /**
+   * The key of the hint that gives the chain time, in seconds, at which the input and results were
+   * deleted; see {@link Deletion}.
+   */
   public static final String DELETED_AT = "deletedAtS";
 
-  /** Hint: the matcher's signature of the {@link Deletion}. */
+  /** The key of the hint that holds the coordinator's signature of the {@link Deletion}. */
   public static final String DELETION_SIGNATURE = "deletionSignature";
 
   private static final int HINTS_MAX = 64;
@@ -190,7 +193,10 @@ public record Receipt(
   /** The consumer's EIP-3009 authorisation; from, to, value and nonce follow from the order. */
   public record Payment(String validAfter, String validBefore, String signature) {}
 
-  /** The committee's keys and TLS pins by index; {@code digest} is the epoch digest. */
+  /**
+   * The committee's signing keys and TLS pins, in member order. {@code digest} is the hash that
+   * identifies this committee and its epoch on chain.
+   */
   public record CommitteePart(String epoch, List<String> keys, List<String> pins, String digest) {
     public Committee toCommittee() {
       return new Committee(
@@ -200,7 +206,10 @@ public record Receipt(
     }
   }
 
-  /** The evidence leaf's data with its place in the report's tree. */
+  /**
+   * The job's evidence record (a Merkle leaf), with its index and its Merkle proof against the
+   * report's evidence root.
+   */
   public record LeafPart(String data, int index, List<String> path) {}
 
   /** The quorum's report as it was accepted on chain. */
@@ -267,7 +276,7 @@ public record Receipt(
     return field == null ? "missing or extra members" : "a bad or unknown " + field;
   }
 
-  /** The hints in a fixed order, for printing. */
+  /** Returns the unauthenticated entries sorted by key, for printing. */
   public Map<String, String> hints() {
     return new TreeMap<>(unauthenticated);
   }

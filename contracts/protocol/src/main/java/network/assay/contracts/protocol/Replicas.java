@@ -15,8 +15,8 @@ import tools.jackson.databind.node.ObjectNode;
  * @param count the number of devices that do the work, each from a different provider
  * @param offers one offer per provider; {@link ReplicaGroup} draws from them
  * @param listedUntilS the chain time until which orders may use this list
- * @param signature the Order's matcher's signature of {@link #listText}, which prevents a consumer
- *     from choosing the list
+ * @param signature the signature of {@link #listText} by the Order's matcher (the coordinator),
+ *     which prevents a consumer from choosing the list
  * @param pictures the required similarity of images; if empty, all files must be byte-identical
  */
 public record Replicas(
@@ -27,13 +27,22 @@ public record Replicas(
     Optional<Likeness> pictures) {
   public static final int COUNT_MIN = 2;
 
-  /** Every replica is paid. A consumer that needs more assurance should use another grade. */
+  /**
+   * The maximum number of replicas, each of which is paid. A consumer that needs more assurance
+   * should use another verification grade.
+   */
   public static final int COUNT_MAX = 7;
 
-  /** At 114 bytes per offer, a full list leaves half of the specification's size for the job. */
+  /**
+   * The maximum number of candidate offers. At 114 bytes per offer, a full list leaves half of the
+   * specification's size limit for the job.
+   */
   public static final int OFFERS_MAX = 64;
 
-  /** The size limit of a result whose images are compared. All of its files are opened. */
+  /**
+   * The size limit of a result whose images are compared. The provider reveals all files of such a
+   * result to the oracles.
+   */
   public static final int SHOWN_BYTES_MAX = 1 << 20;
 
   private static final Set<String> MEMBERS = Set.of("count", "offers", "until", "signature");
@@ -81,13 +90,16 @@ public record Replicas(
     return PersonalMessage.digest(listText(offers, listedUntilS));
   }
 
-  /** Whether this matcher signed the list. */
+  /** Whether the given matcher (the coordinator named in the Order) signed the list of offers. */
   public boolean isListedBy(Address matcher) {
     return Secp256k1.recover(listDigest(offers, listedUntilS), signature)
         .equals(Optional.of(matcher));
   }
 
-  /** Returns a strict majority of all replicas, including those that did not respond. */
+  /**
+   * Returns the number of replicas that form a strict majority. Replicas that did not respond count
+   * towards the total.
+   */
   public int majority() {
     return count / 2 + 1;
   }

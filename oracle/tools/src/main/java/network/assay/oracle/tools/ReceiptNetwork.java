@@ -9,10 +9,10 @@ import network.assay.oracle.verify.receipt.ReceiptVerdict.Check;
 
 /**
  * Checks that a receipt belongs to a network that the user trusts. Anyone can deploy the same
- * contracts with their own committee, and its receipts pass every other check, even on chain. Only
- * an address book or committee digest from the user distinguishes the networks.
+ * contracts with their own committee, and that network's receipts pass every other check, even on
+ * chain. Only an address book or committee digest from the user distinguishes the networks.
  *
- * @param book the user's address book
+ * @param book the user's address book, which lists the trusted network's contract addresses
  */
 record ReceiptNetwork(Receipt.Authenticated receipt, Optional<Deployment> book) {
   /** Checks the receipt against the address book. Returns empty if there is no address book. */

@@ -107,7 +107,7 @@ final class ReceiptOnChain {
     return new ChainFindings(checks, state, true);
   }
 
-  /** A job of either market. */
+  /** The on-chain state of a fixed-price or metered job. */
   private record Found(JobState state, long deadline, long epoch, boolean slashed) {}
 
   private Found find(long jobId) {
@@ -120,9 +120,9 @@ final class ReceiptOnChain {
   }
 
   /**
-   * Whether the receipt matches the market's hash of the job card and, for a fixed-price job, the
-   * outcome. The device's provider and index are not in the receipt. They never change, so they are
-   * read from the registry.
+   * Whether the receipt matches the market's hash of the job card (the job's terms, parties and
+   * price). For a fixed-price job, the outcome must match too. The device's provider and index are
+   * not in the receipt. They never change, so they are read from the registry.
    */
   private boolean isThisJob(EvidenceLeaf leaf, Found job) {
     DeviceCalls.Device device = contracts.devices().device(leaf.device());

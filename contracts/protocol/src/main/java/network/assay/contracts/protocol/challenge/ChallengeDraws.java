@@ -14,7 +14,10 @@ import network.assay.contracts.protocol.work.MatrixDraw;
 
 /** Derives all random choices of a device challenge; see docs/PROTOCOL.md §17. */
 public final class ChallengeDraws {
-  /** The number of memory labels that the device opens, each with its parents. */
+  /**
+   * The number of memory labels (values that fill the device's memory) that the device must reveal.
+   * Each label is revealed with the parent labels from which it was computed.
+   */
   public static final int LABELS = 64;
 
   private ChallengeDraws() {}
@@ -30,7 +33,10 @@ public final class ChallengeDraws {
     return (Keccak.hash(text).toArray()[0] & 1) == 1;
   }
 
-  /** Derives the seed from the oracles' nonces. It is unpredictable until all are known. */
+  /**
+   * Derives the challenge's seed from the oracles' nonces. The seed is unpredictable until all
+   * nonces are known.
+   */
   public static Bytes32 seed(long slot, Address device, Map<Address, Bytes32> nonces) {
     return joint("assay/challenge/seed/v1", slot, device, nonces);
   }
@@ -63,13 +69,16 @@ public final class ChallengeDraws {
             .toArray());
   }
 
-  /** The rows to open. */
+  /** Returns the sampled matrix rows that the device must reveal. */
   public static MatrixDraw rows(Bytes32 randomness, ChallengeCommit commit, ClassProfile profile) {
     return MatrixDraw.of(
         randomness, commit.slot(), commit.workRoot(), profile.rounds(), profile.n());
   }
 
-  /** Returns the labels to open, in the order drawn. A label may repeat. */
+  /**
+   * Returns the indices of the memory labels that the device must reveal, in sampling order. An
+   * index may repeat.
+   */
   public static long[] labels(Bytes32 randomness, ChallengeCommit commit, ClassProfile profile) {
     long all = profile.memoryWidth() * MemoryFill.LAYERS;
     long[] labels = new long[all == 0 ? 0 : LABELS];
@@ -82,7 +91,7 @@ public final class ChallengeDraws {
               .u32(i)
               .toArray();
       long number = ByteBuffer.wrap(Keccak.hash(text).toArray()).getLong();
-      labels[i] = Long.remainderUnsigned(number, all); // below 2^38: no bias to speak of
+      labels[i] = Long.remainderUnsigned(number, all); // all < 2^38, so the bias is negligible
     }
     return labels;
   }

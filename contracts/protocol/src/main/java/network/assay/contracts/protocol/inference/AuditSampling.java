@@ -9,7 +9,8 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * Decides which responses of a committed window each of its 2f+1 certifying oracles audits.
+ * Decides which responses each of the 2f+1 certifying oracles audits in a window (a batch of
+ * responses that a device has committed on chain).
  *
  * <p>The sample depends on the oracle's seed, which the device cannot know before it commits, and
  * on the other oracles' seed hashes. The last oracle to sign can learn those hashes and try seeds
@@ -17,20 +18,29 @@ import network.assay.contracts.protocol.Keccak;
  * block hash is mixed in.
  *
  * @param seedHashes the certificate's seed hashes, in their on-chain order
- * @param reserve the window's cover, which caps a forfeit
+ * @param reserve the part of the provider's bond that covers the window; it caps a forfeit
  * @param attested whether an enclave countersigned the window's responses
  * @param blockHash the commit's block hash if {@link InferenceWindow#isSampledByBlock}, otherwise
  *     zero
  */
 public record AuditSampling(
     List<Bytes32> seedHashes, BigInteger reserve, boolean attested, Bytes32 blockHash) {
-  /** A sampled failure forfeits this multiple of its price, capped by the cover. */
+  /**
+   * A provider forfeits this multiple of the price of a response that fails a random audit. The
+   * forfeit is capped by {@code reserve}.
+   */
   public static final int FORFEIT_FACTOR = 100;
 
-  /** The share of responses that the committee re-runs if the cover allows a full forfeit: 3%. */
+  /**
+   * The share of responses that the committee re-runs (3%) if {@code reserve} is large enough to
+   * pay a full forfeit.
+   */
   public static final long BASE_RATE_PPM = 30_000;
 
-  /** Attestation replaces nine in ten re-runs, so a failure forfeits ten times as much. */
+  /**
+   * Responses that an enclave attested are re-run ten times less often, so a failed audit forfeits
+   * ten times as much.
+   */
   public static final int ATTESTED_FACTOR = 10;
 
   private static final long ALWAYS_PPM = 1_000_000;
@@ -76,7 +86,7 @@ public record AuditSampling(
 
   /**
    * Whether the oracle with this seed audits a response, at random or at the consumer's request. A
-   * requested audit falls to f+1 oracles, so that at least one of them is honest.
+   * requested audit is assigned to f+1 oracles, so that at least one of them is honest.
    */
   public boolean audits(Bytes32 seed, InferenceRequest request, InferenceResponse response) {
     int position = seedHashes.indexOf(seedHash(seed));
@@ -93,7 +103,7 @@ public record AuditSampling(
    * Returns the probability, in parts per million, that one oracle samples a response of this
    * price.
    *
-   * <p>Cheating must lose 1.5 times the price on average. If the cover cannot pay a full forfeit,
+   * <p>Cheating must lose 1.5 times the price on average. If the reserve cannot pay a full forfeit,
    * the honest oracles together must sample a share a = 1.5 price / reserve. They reach at least
    * that share if each of f+1 oracles samples with probability a / ((f+1)(1 − a)).
    */
@@ -116,7 +126,10 @@ public record AuditSampling(
     return Math.max(base, raised.min(BigInteger.valueOf(ALWAYS_PPM)).longValueExact());
   }
 
-  /** What a failure costs beyond its refund, as the market computes it. */
+  /**
+   * Returns the penalty that the provider pays for a failed audit, in addition to the refund. The
+   * market contract uses the same formula.
+   */
   public BigInteger penalty(BigInteger amount, boolean sampled) {
     BigInteger half = amount.add(BigInteger.ONE).shiftRight(1);
     BigInteger forfeit = amount.multiply(BigInteger.valueOf(forfeitFactor())).min(reserve);
@@ -139,12 +152,12 @@ public record AuditSampling(
   }
 
   /**
-   * Returns the id of the group of turns that share one draw, or empty if the response is drawn
-   * alone. Grouping lets an oracle process the turns' common prefix once.
+   * Returns the id of the group of conversation turns that are sampled together, or empty if the
+   * response is sampled alone. Grouping lets an oracle process the turns' common prefix once.
    *
-   * <p>Let P be the price whose forfeit equals the whole cover. The turns of a group start within
+   * <p>Let P be the price whose forfeit equals the whole reserve. The turns of a group start within
    * P/2 of each other in cumulative spending, and none costs more than P/2. Together they cost less
-   * than P, so the cover never caps their penalties.
+   * than P, so the reserve never caps their penalties.
    */
   private Optional<Bytes32> run(InferenceRequest request, InferenceResponse response) {
     BigInteger half = reserve.divide(BigInteger.valueOf(2 * forfeitFactor()));

@@ -6,8 +6,8 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * The content of a device's Opening for workloads that open each oracle's draw separately:
- * {@code drawSeed 32 ‖ opening}.
+ * A device's answer to one oracle's random sample, encoded as {@code drawSeed 32 ‖ opening}. It is
+ * the content of an Opening message for workloads that answer each sample separately.
  *
  * @param opening the values that the seed selected, in the workload's format
  */

@@ -13,7 +13,7 @@ import network.assay.contracts.protocol.work.MatrixDraw;
 
 /**
  * Selects the rows of a matrix job that one oracle samples with its secret seed. Every oracle has
- * its own draw. Larger matrices get fewer rows, so that an opening stays below a megabyte.
+ * its own sample. Larger matrices get fewer rows, so that the revealed data stays below 1 MB.
  *
  * <p>Every m-th of the ascending rows from {@link MatrixDraw} is kept, where m = ⌈n/512⌉. The
  * starting offset is also derived from the seed, so each row of the matrix is equally likely.
@@ -23,7 +23,7 @@ public final class JobDraw {
 
   private JobDraw() {}
 
-  /** The rows to open, by round. */
+  /** Returns the sampled rows that the device must reveal, grouped by round. */
   public static MatrixDraw of(WorkCommit commit, Bytes32 drawSeed) {
     MatrixDraw whole =
         MatrixDraw.of(drawSeed, commit.jobId(), commit.workRoot(), commit.units(), commit.rows());

@@ -12,8 +12,8 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * The rounds and rows of matrix work to open, derived from randomness that was unknown when the
- * work was committed.
+ * The sampled rounds and rows of matrix work that the device must reveal. They are derived from
+ * randomness that was unknown when the work was committed.
  *
  * <p>Each number is the first eight bytes, unsigned, of {@code H("assay/gemm/draw/v1" ‖ randomness
  * ‖ u64 jobId ‖ workRoot ‖ u32 c)} for c = 0, 1, …, modulo the size of the range. Values that would
@@ -23,13 +23,13 @@ import network.assay.contracts.protocol.ProtocolException;
  * @param rows the rows to open by round, both in ascending order
  */
 public record MatrixDraw(SortedMap<Integer, SortedSet<Integer>> rows) {
-  /** The number of rounds to open. If the work has fewer, all are opened. */
+  /** The number of rounds to sample. If the work has fewer rounds, all are sampled. */
   public static final int ROUNDS = 3;
 
-  /** The number of rows to open per round. If a round has fewer, all are opened. */
+  /** The number of rows to sample per round. If a round has fewer rows, all are sampled. */
   public static final int ROWS = 128;
 
-  /** More rounds than any GPU can compute during a challenge. */
+  /** The maximum number of rounds, which is more than any GPU can compute during a challenge. */
   public static final int ROUNDS_MAX = 1 << 20;
 
   private static final byte[] TAG = "assay/gemm/draw/v1".getBytes(StandardCharsets.UTF_8);

@@ -77,7 +77,10 @@ public final class ReceiptCollector {
     this.oracles = oracles;
   }
 
-  /** Tries once to build the missing receipts of up to {@code OPEN_MAX} reported attempts. */
+  /**
+   * Builds the missing receipts of up to {@code OPEN_MAX} job attempts whose verdict is on chain.
+   * Each call tries each receipt once.
+   */
   public void step() {
     for (long jobId : database.transaction(tx -> Results.wanting(tx, OPEN_MAX))) {
       Attempt attempt = database.transaction(tx -> Jobs.attempt(tx, jobId)).orElseThrow();
@@ -191,7 +194,10 @@ public final class ReceiptCollector {
     return new Receipt(Receipt.FORMAT, authenticated, hints);
   }
 
-  /** Includes the validity times only if the signature in the receipt covers them. */
+  /**
+   * Builds the receipt's payment part. The validity times are included only if the signature in the
+   * receipt covers them.
+   */
   private static Receipt.Payment payment(Job job, boolean showsAuthorization) {
     Payment paid = job.payment();
     if (showsAuthorization) {
@@ -205,7 +211,10 @@ public final class ReceiptCollector {
     return new Receipt.Payment("0", "0", shown.hex());
   }
 
-  /** A contract wallet's signature cannot be checked offline, so a receipt leaves it out. */
+  /**
+   * Whether the consumer's own key signed the job's EIP-3009 payment. A contract wallet's signature
+   * cannot be checked offline, so a receipt omits it.
+   */
   private boolean isAuthorizedByKey(Job job) {
     Deployment at = chain.deployment();
     Payment paid = job.payment();

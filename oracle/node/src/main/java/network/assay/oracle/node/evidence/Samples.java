@@ -20,9 +20,16 @@ import network.assay.oracle.node.store.EvidenceStore.StoredStruct;
 import network.assay.oracle.node.store.SampleStore;
 import network.assay.oracle.verify.work.RevealedDraw;
 
-/** Tracks a job's revealed samples, whether each is opened, and how long each has waited. */
+/**
+ * Tracks the random samples that oracles have revealed for a job. For each sample, it records
+ * whether the device has sent the opening (the sampled values with their proofs) and how much of
+ * the time allowed for the opening has elapsed.
+ */
 final class Samples {
-  /** Decides whether a member's sample is overdue after {@code waitedS} of its opening window. */
+  /**
+   * Decides whether the device's answer to a member's sample is overdue after {@code waitedS}
+   * seconds.
+   */
   interface Deadline {
     RevealedDraw.Due of(Address member, long waitedS);
   }
@@ -50,7 +57,7 @@ final class Samples {
     this.facts = facts;
   }
 
-  /** Reads the job's stored reveals and openings. */
+  /** Loads the job's revealed sample seeds and the device's openings from the database. */
   static Samples load(Connection tx, CaseFacts facts, Eip712Domain market) {
     Samples loaded = new Samples(facts);
     for (byte[] stored : EvidenceStore.openings(tx, facts.jobId())) {
@@ -73,7 +80,10 @@ final class Samples {
     }
   }
 
-  /** Adds a member's first reveal, unless it is for a bundle that did not get the certificate. */
+  /**
+   * Adds the sample whose seed a member revealed. Ignores a member's later reveals, and reveals for
+   * any evidence bundle other than the one that the committee certified.
+   */
   void add(Address oracle, StoredStruct reveal, long waitedS) {
     DrawReveal words = DrawReveal.fromWords(reveal.words());
     if (words.bundleHash().equals(facts.bundleHash())) {
@@ -86,9 +96,10 @@ final class Samples {
   }
 
   /**
-   * Stores a checked opening. Returns false if it is a duplicate, or if it covers no unopened
-   * sample and {@code members} openings are already stored. Replayed openings therefore cannot
-   * displace a needed one. At most 2n openings are stored for n members.
+   * Stores a checked opening, and returns whether it was stored. A duplicate is not stored. Once
+   * {@code members} openings are stored, a new opening must answer an unopened sample. Replayed
+   * openings therefore cannot displace a needed opening. At most 2n openings are stored for n
+   * members.
    */
   boolean store(Connection tx, CheckedOpening opening, int members) {
     List<Sample> covered =
@@ -105,7 +116,10 @@ final class Samples {
     return true;
   }
 
-  /** Adds to every sample's elapsed opening time, in memory and in the database. */
+  /**
+   * Adds the seconds to the time that each sample has waited for its opening, in memory and in the
+   * database.
+   */
   void count(Connection tx, long seconds) {
     SampleStore.addWaited(tx, facts.jobId(), seconds);
     samples.values().forEach(sample -> sample.waitedS += seconds);
@@ -144,7 +158,7 @@ final class Samples {
     return new RevealedDraw(sample.oracle, sample.seed, due.of(sample.oracle, sample.waitedS));
   }
 
-  /** The signed reveals that the device still has to open. */
+  /** Returns the oracles' signed seed reveals for the samples that the device has not opened. */
   List<SignedStruct> unopenedReveals() {
     return samples.values().stream()
         .filter(sample -> !sample.opened)

@@ -8,9 +8,12 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Signature;
 import network.assay.oracle.node.store.EvidenceStore.StoredStruct;
 
-/** The revealed samples of a job, each with the part of its opening window that has passed. */
+/**
+ * Stores the sample seeds that oracles have revealed for a job, each with the elapsed part of the
+ * time in which the device must answer.
+ */
 public final class SampleStore {
-  /** One member's reveal. */
+  /** One oracle's signed seed reveal, and the seconds counted against the device's deadline. */
   public record Row(Address oracle, StoredStruct reveal, long waitedS) {}
 
   private SampleStore() {}
@@ -42,7 +45,10 @@ public final class SampleStore {
         .update();
   }
 
-  /** When this node revealed its sample, by its own clock; 0 if that was not stored. */
+  /**
+   * Returns the time at which this node revealed its sample seed, in seconds by its own clock.
+   * Returns 0 if no time was stored.
+   */
   public static long revealedAtS(Connection tx, long jobId, Address self) {
     String query = "SELECT revealed_at_s FROM draw_reveal WHERE job_id=? AND oracle=?";
     return sql(tx, query, jobId, self).query((row, _) -> row.getLong(1)).optional().orElse(0L);

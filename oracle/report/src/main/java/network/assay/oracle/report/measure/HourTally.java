@@ -20,9 +20,9 @@ public record HourTally(
   private static final int HOURS_A_DAY = 24;
 
   /**
-   * The echo tests that one device answered.
+   * One device's results in the echo tests, which measure uptime and latency.
    *
-   * @param files the ids of the files that the device opened after every answered echo
+   * @param files the ids of the files that the device proved it stores after every answered echo
    */
   public record Echoes(Address device, int answered, long subnet, int latencyMs, List<Long> files) {
     private Echoes without(long file) {
@@ -40,7 +40,7 @@ public record HourTally(
     }
   }
 
-  /** What one device received and sent in a transfer round. */
+  /** One device's download and upload rates, measured in a transfer round (a bandwidth test). */
   public record Rates(Address device, long downloadKbit, long uploadKbit) {}
 
   public static HourTally empty(long hour) {
@@ -66,8 +66,9 @@ public record HourTally(
   }
 
   /**
-   * Removes a file from a holder's results because the holder withheld it from its sponsor. The
-   * file fails the hour even if the holder passed its tests.
+   * Removes a file from the results of the device that stores it, because the device withheld the
+   * file from the sponsor that pays for its storage. The file does not count for this hour, even if
+   * the device passed its storage tests.
    */
   public HourTally withFileWithheld(Address holder, long file) {
     List<Echoes> changed =
@@ -77,7 +78,10 @@ public record HourTally(
     return new HourTally(hour, echoRounds, transferRounds, changed, rates);
   }
 
-  /** Counts a round when it starts, so that restarts cannot exceed the daily traffic limit. */
+  /**
+   * Counts a bandwidth test round when it starts, so that an oracle cannot exceed the daily traffic
+   * limit by restarting.
+   */
   public HourTally withTransferStarted() {
     return new HourTally(hour, echoRounds, transferRounds + 1, echoes, rates);
   }

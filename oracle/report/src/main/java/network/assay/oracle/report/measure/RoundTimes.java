@@ -17,7 +17,7 @@ public record RoundTimes(RandomGenerator random) {
   private static final int ECHO_MEAN_MINUTES = 2;
   private static final int TRANSFER_MEAN_MINUTES = 360;
 
-  /** The first rounds of a day come sooner if a device has no rate yet. */
+  /** The mean interval of a day's first bandwidth tests if a device has no measured rate yet. */
   private static final int EARLY_MEAN_MINUTES = 20;
 
   private static final int EARLY_ROUNDS_A_DAY = 3;

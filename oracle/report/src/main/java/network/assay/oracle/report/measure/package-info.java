@@ -1,4 +1,4 @@
-/** When an oracle tests devices, and how it adds up the results. */
+/** Schedules an oracle's device tests and aggregates their results. */
 @NullMarked
 package network.assay.oracle.report.measure;
 

@@ -20,13 +20,16 @@ import network.assay.contracts.protocol.telemetry.Schedule;
  * because the contract accepts only the first report that extends its latest one.
  */
 public final class Agreement {
-  /** Older hours stay unreported. */
+  /** The number of most recent closed hours that can be reported. Older hours stay unreported. */
   public static final int WINDOW_HOURS = 24;
 
   /** The dependencies that all hours share. */
   public record Parts(
       Eip712Domain domain, Schedule schedule, QuorumSigner signer, Peers peers, Reporter reporter) {
-    /** The time after which the next member proposes too: a minute with the default schedule. */
+    /**
+     * Returns the length of one proposer's turn in seconds: 60 with the default schedule. After
+     * each turn, one more member may propose a manifest.
+     */
     long turnS() {
       return Math.max(2, schedule.slotS() / 5);
     }
@@ -49,7 +52,10 @@ public final class Agreement {
     return hours.values().stream().filter(hour -> !hour.isSkipped()).count();
   }
 
-  /** Runs one round at this chain time. It does not read the chain while no oracle has batches. */
+  /**
+   * Runs one consensus round at the given chain time. The round does not read the chain while no
+   * oracle has telemetry to report.
+   */
   public void step(long nowS) {
     long closedHour = parts.schedule().hourAt(nowS - parts.schedule().slotS()) - 1;
     Map<Address, List<HourStatus>> statuses = parts.peers().hours();
@@ -79,8 +85,9 @@ public final class Agreement {
   }
 
   /**
-   * Returns the closed hours in the window that may need a report. It includes hours that peers
-   * announce, so that an oracle that was offline still contributes its list.
+   * Returns the closed hours, among the last {@code WINDOW_HOURS}, that may need a report. Hours
+   * that peers announce are included, so that an oracle that was offline still contributes its
+   * batch list.
    */
   private NavigableSet<Long> candidates(Map<Address, List<HourStatus>> statuses, long closedHour) {
     long first = closedHour - WINDOW_HOURS + 1;
@@ -90,7 +97,10 @@ public final class Agreement {
     return new TreeSet<>(all.subSet(first, true, closedHour, true));
   }
 
-  /** Returns true if the next hour may start. A stalled hour is still retried alongside it. */
+  /**
+   * Advances the consensus on one hour. Returns true if this hour is skipped or stalled, so that
+   * the next hour may start. A stalled hour is still retried in later rounds.
+   */
   private boolean advance(
       long hour, Map<Address, List<HourStatus>> statuses, Reporter.Latest latest, long nowS) {
     HourAgreement agreement = hours.get(hour);
@@ -99,7 +109,7 @@ public final class Agreement {
     }
     Reporter.Anchor anchor = parts.reporter().anchor(hour);
     if (agreement == null || !agreement.anchor().equals(anchor)) {
-      agreement = new HourAgreement(parts, hour, anchor, nowS); // The last block was reorganised.
+      agreement = new HourAgreement(parts, hour, anchor, nowS); // A reorg changed the anchor.
       hours.put(hour, agreement);
     }
     Map<Address, HourStatus> ofHour = new HashMap<>();
@@ -111,7 +121,7 @@ public final class Agreement {
       agreement.step(ofHour, latest, nowS);
     } catch (RuntimeException e) {
       if (!agreement.isStalled(nowS)) {
-        throw e; // The caller logs it until the hour stalls.
+        throw e; // The caller logs the error. Once the hour has stalled, errors are ignored.
       }
     }
     return agreement.isSkipped() || agreement.isStalled(nowS);

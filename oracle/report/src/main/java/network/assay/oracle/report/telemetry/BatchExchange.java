@@ -14,9 +14,9 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.telemetry.agreement.BatchId;
 
 /**
- * Copies the batches that one peer has accepted and this oracle lacks. They pass the same checks
- * and deadline as a device's own request. Without the copies, a faulty proposer could drop a batch
- * by choosing the list of an oracle that missed it.
+ * Copies the telemetry batches that one peer has accepted and this oracle lacks. A copied batch
+ * must meet the same checks and deadline as a batch sent by a device. Without the copies, a faulty
+ * proposer could drop a batch by choosing the batch list of an oracle that missed the batch.
  */
 public final class BatchExchange {
   public static final int PAGE_IDS_MAX = 8_192;
@@ -59,7 +59,7 @@ public final class BatchExchange {
     Map<Bytes32, byte[]> inputs(List<Bytes32> digests);
   }
 
-  /** This oracle's intake. */
+  /** Checks and stores the telemetry batches that this oracle receives. */
   public interface Sink {
     /** Returns the given batches that this oracle does not hold and could still accept. */
     List<BatchId> lacking(List<BatchId> ids);
@@ -102,7 +102,10 @@ public final class BatchExchange {
     }
   }
 
-  /** Returns false if the peer stopped responding. */
+  /**
+   * Copies the listed batches that this oracle lacks. Returns false if the peer sends no batch in
+   * response to a request.
+   */
   private boolean copy(List<BatchId> ids) {
     List<BatchId> lacking = ids.isEmpty() ? ids : sink.lacking(ids);
     boolean complete = true;

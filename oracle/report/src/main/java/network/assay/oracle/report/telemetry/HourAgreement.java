@@ -14,8 +14,9 @@ import network.assay.contracts.protocol.telemetry.agreement.Manifest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one oracle's part of the consensus on one hour. The oracle publishes its list, proposes a
- * manifest in its turn, signs reports, and posts a report in its turn.
+ * Runs one oracle's part of the consensus on one hour of telemetry. The oracle publishes its signed
+ * list of accepted batches. In its turn, it proposes a manifest, which selects the members' lists
+ * to use. It then signs reports, and posts a report in its turn.
  *
  * <p>Member {@code hour mod n} has rank 0 and proposes first. A faulty proposer can choose the
  * lists, stay silent or send its manifest to only a few members. Its choice of lists cannot exclude
@@ -25,13 +26,15 @@ final class HourAgreement {
   private static final long NEVER = -1;
 
   /**
-   * An hour stalls after n plus this many turns. Each faulty member can waste at most 1.5 turns.
+   * An hour counts as stalled after (committee size + {@code SPARE_TURNS}) proposer turns. Each
+   * faulty member can waste at most 1.5 turns.
    */
   private static final int SPARE_TURNS = 15;
 
   /**
-   * After n plus this many turns, the oracle also signs reports that accept no TEE quotes. If there
-   * is no quorum by then, the honest oracles must have computed different reports.
+   * After (committee size + this constant) proposer turns, the oracle also signs reports that
+   * accept no TEE quotes. If no report has a quorum by then, the honest oracles must have computed
+   * different reports.
    */
   private static final int TURNS_BEFORE_UNATTESTED = 5;
 
@@ -91,7 +94,10 @@ final class HourAgreement {
     return Optional.ofNullable(status);
   }
 
-  /** Whether a valid manifest counts nothing, or this oracle is not in the hour's committee. */
+  /**
+   * Whether this oracle skips the hour: a valid manifest is empty, or the oracle is not in the
+   * hour's committee.
+   */
   boolean isSkipped() {
     return skipped;
   }
@@ -168,7 +174,10 @@ final class HourAgreement {
     parts.reporter().keep(proposal.manifest().hash(), proposal.manifest().encode());
   }
 
-  /** Scores one more manifest whose turn has come. Scoring is the expensive step. */
+  /**
+   * Computes the report for at most one unscored manifest whose proposer's turn has started,
+   * because scoring is expensive. Returns true if a report was computed.
+   */
   private boolean signNext(Reporter.Latest latest, long elapsedS) {
     return signNext(latest, elapsedS, false)
         || (workedS >= (committee.n() + TURNS_BEFORE_UNATTESTED) * parts.turnS()
@@ -196,8 +205,8 @@ final class HourAgreement {
   }
 
   /**
-   * Returns true if a report has a quorum. Its proposer posts it at once, and each further member
-   * half a turn later.
+   * Collects signatures, and returns true if a report has a quorum. The proposer of the report's
+   * manifest posts the report at once. Each following member waits half a turn longer to post.
    */
   private boolean post(long nowS) {
     for (Signed report : signed.values()) {

@@ -5,7 +5,7 @@ import network.assay.contracts.protocol.Bytes32;
 /**
  * The status that an oracle announces to its peers for an unreported hour.
  *
- * @param list the hash of its signed list
- * @param manifest the hash of the manifest that it proposes, or zero
+ * @param list the hash of the oracle's signed list of accepted telemetry batches
+ * @param manifest the hash of the manifest (selection of lists) that the oracle proposes, or zero
  */
 public record HourStatus(long hour, Bytes32 list, Bytes32 manifest) {}

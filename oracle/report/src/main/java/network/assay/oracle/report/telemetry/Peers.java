@@ -10,7 +10,7 @@ import network.assay.contracts.protocol.Signature;
 public interface Peers {
   Map<Address, List<HourStatus>> hours();
 
-  /** Asks each peer for the given inputs. */
+  /** Requests report inputs, such as batch lists and manifests, from each peer by hash. */
   Map<Address, Map<Bytes32, byte[]>> inputs(Map<Address, List<Bytes32>> wanted);
 
   /** Asks each of these peers for its own signature of the digest. */

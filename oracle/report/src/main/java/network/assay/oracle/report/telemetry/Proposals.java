@@ -21,7 +21,10 @@ import network.assay.contracts.protocol.telemetry.agreement.Manifest;
  * manifests are kept.
  */
 final class Proposals {
-  /** An honest member proposes once, and may later adopt a manifest under which nothing counts. */
+  /**
+   * The maximum number of manifests kept per member. An honest member proposes one manifest, and
+   * may later adopt an empty manifest to skip the hour.
+   */
   private static final int PER_MEMBER_MAX = 2;
 
   private final Agreement.Parts parts;
@@ -54,8 +57,8 @@ final class Proposals {
   }
 
   /**
-   * Returns a manifest under which nothing counts, if one is known. It proves that every batch is
-   * missing from at least one honest oracle.
+   * Returns an empty manifest (no batch or measurement qualifies), if one is known. Such a manifest
+   * proves that every batch is missing from at least one honest oracle.
    */
   Optional<Proposal> empty() {
     return byHash.values().stream().filter(Proposal::isEmpty).findFirst();

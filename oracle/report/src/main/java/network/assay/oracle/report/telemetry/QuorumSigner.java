@@ -29,7 +29,9 @@ public final class QuorumSigner {
   private final LruCache<Bytes32, Map<Address, Signature>> known = new LruCache<>(DIGESTS_MAX);
 
   /**
-   * @param removed whether governance has removed a key, whose signature the chain would refuse
+   * Creates a signer for this oracle.
+   *
+   * @param removed tests whether governance has removed a key; the chain rejects its signatures
    */
   public QuorumSigner(
       Address self, Function<Bytes32, Signature> key, Peers peers, Predicate<Address> removed) {

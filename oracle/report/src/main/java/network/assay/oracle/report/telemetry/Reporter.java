@@ -13,7 +13,7 @@ import network.assay.contracts.protocol.telemetry.agreement.Manifest;
 
 /** The oracle's own store and its view of the chain, as {@link Agreement} needs them. */
 public interface Reporter {
-  /** The latest report on chain. Before the first one, its hash is zero. */
+  /** The latest telemetry report on chain. The hash is zero if no report has been posted. */
   record Latest(long hour, Bytes32 hash) {}
 
   /** An hour's committee and last block, as determined by the chain. */
@@ -37,10 +37,13 @@ public interface Reporter {
     return List.of();
   }
 
-  /** Stores a list or a manifest durably, and serves it from then on. */
+  /** Stores a batch list or a manifest durably, and serves it to peers from then on. */
   void keep(Bytes32 hash, byte[] input);
 
-  /** Fetches, stores and scores the counted batches. Empty if that is not possible yet. */
+  /**
+   * Fetches, stores and scores the batches that qualify under the manifest. Returns the draft
+   * report, or empty if the report cannot be computed yet.
+   */
   Optional<Draft> score(Manifest manifest, List<BatchId> counted, Latest previous);
 
   /**

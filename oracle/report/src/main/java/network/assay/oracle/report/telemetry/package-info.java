@@ -1,6 +1,6 @@
 /**
- * How oracles agree on an hour of telemetry. Every oracle polls its peers, so a lost message only
- * costs a round. Time, storage, the chain and the network are passed in.
+ * Implements the oracles' consensus on each hour of telemetry. Every oracle polls its peers, so a
+ * lost message only costs a round. The caller supplies time, storage, chain and network access.
  */
 @NullMarked
 package network.assay.oracle.report.telemetry;

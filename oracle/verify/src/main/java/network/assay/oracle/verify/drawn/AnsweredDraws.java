@@ -18,9 +18,10 @@ import network.assay.oracle.verify.work.RevealedDraw;
 import network.assay.oracle.verify.work.SignedOpening;
 
 /**
- * Verifies openings that each answer one oracle's draw, identified by the draw seed at the start of
- * the opening. Only openings that the device signed count. If a device signed two answers to one
- * draw, both must be valid, so that their order of arrival does not affect the result.
+ * Verifies the data (openings) that a device reveals for each oracle's random sample (draw). An
+ * opening starts with the seed of the draw that it answers. Only openings that the device signed
+ * count. If a device signed two answers to one draw, both must be valid, so that their order of
+ * arrival does not affect the result.
  */
 public final class AnsweredDraws {
   private AnsweredDraws() {}
@@ -58,7 +59,9 @@ public final class AnsweredDraws {
     return result(found, draws.stream().filter(draw -> !answers.containsKey(draw.seed())).toList());
   }
 
-  /** Checks answers that contain the whole result. Any one of them opens every draw. */
+  /**
+   * Checks openings that contain the whole result. One such opening answers every oracle's sample.
+   */
   public static Result judgeWhole(
       WorkCommit commit,
       Address device,
@@ -84,7 +87,10 @@ public final class AnsweredDraws {
         worst(found));
   }
 
-  /** A rejection comes first, so that an earlier inconclusive finding cannot hide it. */
+  /**
+   * Returns the most severe finding. A rejection takes priority, so that an earlier inconclusive
+   * finding cannot hide it.
+   */
   private static Optional<Finding> worst(List<Finding> findings) {
     return findings.stream()
         .filter(Finding.Rejected.class::isInstance)

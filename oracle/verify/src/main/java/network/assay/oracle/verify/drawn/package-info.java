@@ -1,4 +1,4 @@
-/** Verifies openings that each answer one oracle's draw. */
+/** Verifies the data that a provider reveals for each oracle's random sample. */
 @NullMarked
 package network.assay.oracle.verify.drawn;
 

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReceiptVerdict(
     List<Check> checks, @Nullable PackedVerdict verdict, @Nullable Bytes32 committeeDigest) {
-  /** One named check. On failure, {@code detail} gives the actual and expected values. */
+  /**
+   * One named check. On failure, {@code detail} gives the reason, usually with the actual and
+   * expected values.
+   */
   public record Check(String name, boolean passed, String detail) {}
 
   public ReceiptVerdict {

@@ -71,7 +71,7 @@ public final class ReceiptVerifier {
     }
   }
 
-  /** One check's body. */
+  /** The code of one check. It throws an exception if the check fails. */
   private interface Body<T> {
     T run();
   }
@@ -133,7 +133,7 @@ public final class ReceiptVerifier {
     return new ReceiptVerdict(checks, verdict, Bytes32.fromHex(receipt.committee().digest()));
   }
 
-  /** The EIP-712 domains that the deployment part stands for. */
+  /** The EIP-712 domains and contract addresses from the receipt's {@code deployment} field. */
   private record Domains(
       long chainId,
       Eip712Domain market,
@@ -304,7 +304,7 @@ public final class ReceiptVerifier {
     same("jobId", JobIds.text(work.jobId()), JobIds.text(leaf.jobId()));
     same("device", work.device(), leaf.device());
     same("specHash", work.specHash(), order.specHash());
-    if (spec.kind() != Workload.MATRIX) { // its operands have a tree of their own
+    if (spec.kind() != Workload.MATRIX) { // Matrix operands have a separate Merkle root.
       same("operandRoot", work.operandRoot(), spec.inputRoot());
     }
     return work;

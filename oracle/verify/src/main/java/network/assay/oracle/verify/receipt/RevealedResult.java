@@ -34,13 +34,15 @@ public record RevealedResult(Says says, String why) {
   public enum Says {
     /** The result matches the device's commitment, so the complaint is unfounded. */
     RESULT_IS_FINE,
-    /** The device committed to a ciphertext that is not sealed to the Order's key for this job. */
+    /**
+     * The ciphertext that the device committed to is not encrypted to the Order's key for this job.
+     */
     DOES_NOT_OPEN,
     /** The decrypted result is malformed or differs from the device's commitment. */
     WRONG_PLAINTEXT,
     /** The secret does not belong to the Order's key and proves nothing against the device. */
     KEY_IS_NOT_THE_ORDERS,
-    /** The ciphertext is not the committed one, which is required for a decision. */
+    /** The supplied ciphertext differs from the device's commitment, so no decision is possible. */
     OTHER_CIPHERTEXT;
 
     /** Whether the outcome proves that the device signed a commitment to an invalid result. */

@@ -1,6 +1,7 @@
 /**
- * Verifies receipts offline without trusting their source. A named check binds every byte of the
- * authenticated part. Also checks a sealed result after its key is revealed.
+ * Verifies receipts offline without trusting their source. Every byte of a receipt's authenticated
+ * part is covered by a check. This package also checks an encrypted result after the consumer has
+ * revealed its key.
  */
 @NullMarked
 package network.assay.oracle.verify.receipt;

@@ -9,15 +9,15 @@ import network.assay.contracts.protocol.DrawReveal;
 import network.assay.contracts.protocol.WorkCommit;
 
 /**
- * One oracle's draw, after the oracle has revealed its seed.
+ * One oracle's random sample (draw), after the oracle has revealed its seed.
  *
- * @param oracle the oracle that made the draw
- * @param seed the revealed draw seed
- * @param due how a missing opening is treated
+ * @param oracle the oracle that chose the sample
+ * @param seed the revealed seed from which the sample is derived
+ * @param due how to judge a device that has not sent the sampled values (the opening)
  */
 public record RevealedDraw(Address oracle, Bytes32 seed, Due due) {
 
-  /** What a missing opening means. */
+  /** Whether the device's deadline for sending the sampled values (the opening) has passed. */
   public enum Due {
     /** The opening window has not ended, so the finding is inconclusive. */
     PENDING,
@@ -28,9 +28,9 @@ public record RevealedDraw(Address oracle, Bytes32 seed, Due due) {
   }
 
   /**
-   * Whether a reveal matches the commitment in its Ack. The caller must verify both signatures. A
-   * mismatched reveal must not be used, because its oracle could have chosen the rows after seeing
-   * the work.
+   * Whether the revealed seed matches the commitment in the oracle's earlier Ack. The caller must
+   * verify the signatures of both messages. A mismatched seed must not be used, because the oracle
+   * could have chosen the rows after seeing the work.
    */
   public static boolean matches(Ack ack, DrawReveal reveal, Address oracle) {
     return ack.epoch() == reveal.epoch()
@@ -41,7 +41,7 @@ public record RevealedDraw(Address oracle, Bytes32 seed, Due due) {
                 Draw.commitment(reveal.jobId(), reveal.bundleHash(), oracle, reveal.drawSeed()));
   }
 
-  /** The rows drawn, ascending. */
+  /** Returns the sampled row numbers in ascending order. */
   public SortedSet<Integer> rows(WorkCommit commit) {
     return Draw.rows(seed, commit.jobId(), commit.workRoot(), Math.toIntExact(commit.rows()));
   }
