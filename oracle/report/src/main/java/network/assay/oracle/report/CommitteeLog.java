@@ -189,7 +189,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
         .ifPresent(decision -> receive(view.self(), decision));
   }
 
-  /** Responds to a restarted member with its last known vote and the latest decision. */
+  /** Sends a restarted member the latest vote received from it, and the latest decision. */
   List<Effect> onRecall(int from, PeerMessage.Recall question) {
     if (answersLeft[from] > 0) {
       answersLeft[from]--;

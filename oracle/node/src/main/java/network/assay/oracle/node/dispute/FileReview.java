@@ -24,7 +24,7 @@ public record FileReview(
   public enum Kind {
     /** Data signed by the provider's device proves fraud. */
     FRAUD,
-    /** The file has the provider's data for enough samples, and the work is correct. */
+    /** The file has the provider's responses to enough samples, and they show correct work. */
     CORRECT,
     /**
      * The file has the provider's data for enough samples, but proves neither correct work nor

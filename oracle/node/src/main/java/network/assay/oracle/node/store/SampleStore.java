@@ -9,8 +9,8 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.oracle.node.store.EvidenceStore.StoredStruct;
 
 /**
- * Stores the sample seeds that oracles have revealed for a job, each with the elapsed part of the
- * time in which the device must answer.
+ * Stores the sample seeds that oracles have revealed for a job, each with the seconds already
+ * counted against the device's response deadline.
  */
 public final class SampleStore {
   /** One oracle's signed seed reveal, and the seconds counted against the device's deadline. */
