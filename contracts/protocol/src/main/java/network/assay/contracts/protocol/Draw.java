@@ -12,8 +12,8 @@ public final class Draw {
   private Draw() {}
 
   /**
-   * Returns an oracle's commitment to its sampling seed:
-   * {@code H(u64 jobId ‖ bundleHash ‖ oracle ‖ drawSeed)}.
+   * Returns an oracle's commitment to its sampling seed: {@code H(u64 jobId ‖ bundleHash ‖ oracle ‖
+   * drawSeed)}.
    */
   public static Bytes32 commitment(long jobId, Bytes32 bundleHash, Address oracle, Bytes32 seed) {
     return Keccak.hash(Bytes.start().u64(jobId).raw(bundleHash).raw(oracle).raw(seed).toArray());

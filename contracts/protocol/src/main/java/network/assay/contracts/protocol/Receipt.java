@@ -31,8 +31,8 @@ import tools.jackson.databind.module.SimpleModule;
 
 /**
  * A job's receipt, format {@code assay-receipt/1}; see docs/reference/receipt-format.md. Everything
- * in {@link Authenticated} is bound by a hash or a signature. The entries of
- * {@code unauthenticated}, called hints, are not covered by the committee's signatures.
+ * in {@link Authenticated} is bound by a hash or a signature. The entries of {@code
+ * unauthenticated}, called hints, are not covered by the committee's signatures.
  */
 public record Receipt(
     String format, Authenticated authenticated, Map<String, String> unauthenticated) {

@@ -52,8 +52,8 @@ public record Replicas(
    * The structural similarity (SSIM) that images must reach, in thousandths.
    *
    * @param mean the mean over all windows, which noise and blur lower
-   * @param worst the mean over the worst 1% of windows, which detects local defects that
-   *     {@code mean} misses
+   * @param worst the mean over the worst 1% of windows, which detects local defects that {@code
+   *     mean} misses
    */
   public record Likeness(int mean, int worst) {
     public Likeness {

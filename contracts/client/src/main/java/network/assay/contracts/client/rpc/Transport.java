@@ -36,8 +36,7 @@ interface Transport extends AutoCloseable {
     }
 
     private static String advice(int status) {
-      return status == 405 ? ". Check that this URL is the chain's JSON-RPC endpoint"
-          : "";
+      return status == 405 ? ". Check that this URL is the chain's JSON-RPC endpoint" : "";
     }
 
     Duration retryAfter() {

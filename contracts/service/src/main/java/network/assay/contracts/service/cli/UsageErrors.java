@@ -44,7 +44,11 @@ final class UsageErrors {
     String word = mistake.getUnmatched().getFirst();
     String name = command.qualifiedName();
     if (mistake.isUnknownOption()) {
-      List<String> similar = mistake.getSuggestions().stream().filter(option -> option.regionMatches(0, word, 0, SHARED_CHARS_MIN)).limit(SUGGESTIONS_MAX).toList();
+      List<String> similar =
+          mistake.getSuggestions().stream()
+              .filter(option -> option.regionMatches(0, word, 0, SHARED_CHARS_MIN))
+              .limit(SUGGESTIONS_MAX)
+              .toList();
       // The value after = may be a password.
       return "%s has no option %s.".formatted(name, word.replaceFirst("(?s)=.*", ""))
           + (similar.isEmpty() ? "" : " Did you mean " + String.join(" or ", similar) + "?");

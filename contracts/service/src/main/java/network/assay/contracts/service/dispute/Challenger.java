@@ -165,7 +165,8 @@ public final class Challenger {
       return bond.state();
     }
     boolean isPending =
-        sender.isPending(purpose(bond)); // Read before the case: the challenge may be mined meanwhile.
+        sender.isPending(
+            purpose(bond)); // Read before the case: the challenge may be mined meanwhile.
     Case last = contracts.panel().caseOf(shown.jobId());
     State next;
     if (last.number() < bond.number()) {

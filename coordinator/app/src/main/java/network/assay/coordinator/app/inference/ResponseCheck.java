@@ -113,9 +113,7 @@ final class ResponseCheck {
       return Optional.of("It is larger than " + Answer.BYTES_MAX + " bytes.");
     }
     return payload.commit(output).equals(response.outputHash())
-            && payload
-                .commit(transcript)
-                .equals(response.transcriptHash())
+            && payload.commit(transcript).equals(response.transcriptHash())
         ? Optional.empty()
         : Optional.of("Its output or transcript is not the one that the device signed.");
   }
@@ -123,13 +121,7 @@ final class ResponseCheck {
   /** The workload's checks. The oracles can repeat them, so a failure is worth a complaint. */
   Optional<String> content(Payload payload, PromptSample sample) {
     var answer =
-        new SignedAnswer(
-            receipt.session(),
-            request,
-            response,
-            payload,
-            output,
-            transcript);
+        new SignedAnswer(receipt.session(), request, response, payload, output, transcript);
     var size =
         new PromptSample.Size(payload.body().length, response.inputTokens(), answer.cachedTokens());
     boolean renders = sample.includes(request, size);

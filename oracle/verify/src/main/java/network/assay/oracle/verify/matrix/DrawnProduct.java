@@ -11,9 +11,9 @@ import network.assay.oracle.verify.work.gemm.GemmCheck;
 
 /**
  * Verifies the rows of a matrix job that one oracle sampled. If the operands are generated from a
- * seed, the check uses secret vectors derived from the oracle's sampling seed (see
- * {@link SecretNumbers}). Only that oracle knew its seed when the work was committed. The same
- * evidence gives the same findings on every machine.
+ * seed, the check uses secret vectors derived from the oracle's sampling seed (see {@link
+ * SecretNumbers}). Only that oracle knew its seed when the work was committed. The same evidence
+ * gives the same findings on every machine.
  */
 public final class DrawnProduct {
   private DrawnProduct() {}

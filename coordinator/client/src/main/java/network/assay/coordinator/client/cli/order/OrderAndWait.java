@@ -168,7 +168,9 @@ public final class OrderAndWait {
     while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
       existing = Objects.requireNonNull(existing.getParent());
     }
-    if (!Files.isDirectory(existing) || !Files.isWritable(existing) || !Files.isExecutable(existing)) {
+    if (!Files.isDirectory(existing)
+        || !Files.isWritable(existing)
+        || !Files.isExecutable(existing)) {
       throw new ConsumerException(
           "CANNOT_STORE",
           "%s is not a folder that you can write to. Name one with --out. Nothing was paid."
