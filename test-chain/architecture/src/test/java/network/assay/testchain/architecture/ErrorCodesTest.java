@@ -51,6 +51,8 @@ class ErrorCodesTest {
               // Names that other specifications define, and placeholders in help texts.
               "(EV|NV|TPM[ST]|TDX(?=_\\d)|Q\\d)_.*|.*_ROLE(?<!WRONG_ROLE)|TD_QE|DOMAIN_SEPARATOR",
               "DELEGATION_MULTIPLE|PG_VERSION|UNIX_SECONDS|F8_E4M3|PROVIDER_KEY_FILE|PRETTY_NAME",
+              // Conditions that an offer can fail, inside a NO_OFFER error.
+              "COMPUTE_CAPABILITY|DEVICE_CLASS|GPU_COUNT|GPU_MODEL",
               // Outcomes, timeline entries and a claim's name.
               "PASSED_ON|IN_FLIGHT|STOP_ON_CHAIN|NOT_TAKEN|PROVED_WRONG|WRONG_OR_SILENT",
               "QE_IDENTITY_MATCH"));

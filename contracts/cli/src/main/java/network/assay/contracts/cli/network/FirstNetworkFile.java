@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +20,7 @@ import network.assay.contracts.client.send.GasLimits;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.network.HostPort;
+import network.assay.contracts.support.AtomicWriter;
 
 /**
  * The network file of a new team: the chain's preset or the testnet template, filled in.
@@ -115,10 +115,7 @@ record FirstNetworkFile(
           "%s was set up with another %s. Repeat the first command, or choose a new --folder. To change only --rpc, edit \"rpc\" in that file too."
               .formatted(file, option.get()));
     }
-    Files.move(
-        file,
-        file.resolveSibling(file.getFileName() + ".old"),
-        StandardCopyOption.REPLACE_EXISTING);
+    AtomicWriter.STATE.publish(file, file.resolveSibling(file.getFileName() + ".old"));
   }
 
   private Optional<String> differingOption(NetworkFile earlier) {

@@ -48,7 +48,7 @@ final class TraceLimit {
   Optional<TraceWatch> watch() {
     return budget
         .filter(_ -> !isCheckpoint)
-        .map(limit -> new TraceWatch(limit.tokens(), countTokens::applyAsLong));
+        .map(limit -> new TraceWatch(limit.tokens(), countTokens));
   }
 
   void notePassed() {
