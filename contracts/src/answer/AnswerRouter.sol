@@ -28,16 +28,17 @@ contract AnswerRouter is IAnswerDelivery {
         int64 min;
         int64 max;
         int64 number;
-        /// @dev Only AnswerRouterV2 sets it. It shares a slot that is in use, so setting it needs little gas.
+        /// @dev True while a failed callback can be repeated. Only AnswerRouterV2 sets it. The field shares a storage
+        /// slot that is already in use, so setting it needs little gas.
         bool isCallbackDue;
     }
 
     bytes32 private constant ANSWER_TYPE =
         keccak256("ModelAnswer(bytes32 id,uint8 status,int256 number,bytes32 textHash,address provider)");
-    /// @dev What `deliver` takes without a callback, and what each byte of a text adds.
+    /// @dev The gas that `deliver` uses without a callback, and the extra gas for each byte of a text answer.
     uint256 private constant DELIVERY_GAS = 150_000;
     uint256 private constant TEXT_BYTE_GAS = 800;
-    /// @dev For the call itself, the event of a failed callback, and returning.
+    /// @dev Gas reserved for making the callback, emitting `CallbackFailed` and returning.
     uint256 private constant RESERVE_GAS = 10_000;
 
     address public immutable token;
@@ -94,7 +95,7 @@ contract AnswerRouter is IAnswerDelivery {
         stored.number = int64(outcome.number);
         if (outcome.text.length > 0) _texts[outcome.id] = outcome.text;
         oracleFeesOf[epoch] += stored.committeeFee;
-        // A provider that the token refuses must not block the answer.
+        // A failed transfer to the provider must not block the answer.
         bool paid =
             outcome.provider != address(0) && IERC20(token).trySafeTransfer(outcome.provider, stored.providerFee);
         if (!paid) oracleFeesOf[epoch] += stored.providerFee;
@@ -156,7 +157,8 @@ contract AnswerRouter is IAnswerDelivery {
         );
     }
 
-    /// @dev A call gets at most 63/64 of the gas that is left (EIP-150), so a sender could starve it silently.
+    /// @dev A call gets at most 63/64 of the remaining gas (EIP-150). Without the gas check, a sender could make the
+    /// callback run out of gas while the transaction succeeds.
     function _callBack(Stored storage stored, Answer memory answer) internal virtual returns (bool accepted) {
         bytes memory message = Questions.report(answer);
         (address receiver, uint256 limit) = (stored.receiver, stored.callbackGas);
@@ -170,19 +172,20 @@ contract AnswerRouter is IAnswerDelivery {
         if (gasleft() < want) revert NotEnoughGas(gasleft(), want);
     }
 
-    /// @dev The id covers the question, so signatures cannot answer another one after a reorganisation.
+    /// @dev The id commits to the question, so signatures cannot be replayed for another question after a chain
+    /// reorganisation.
     function _idOf(uint256 number) internal view virtual returns (bytes32) {
         return keccak256(abi.encode(number, msg.sender, keccak256(msg.data)));
     }
 
     /// @dev Reverts for a question that this router refuses.
     /// @return size the bytes that the model reads
-    /// @return passes how often each oracle reads them
+    /// @return passes the number of times that each oracle runs the model on the question
     function _check(Question calldata question) internal view virtual returns (uint256 size, uint256 passes) {
         return (Questions.check(question), 1);
     }
 
-    /// @dev The status whose rules an outcome must follow.
+    /// @dev Maps an outcome's status to the status used for the bounds check. AnswerRouterV2 maps CUT to STEERABLE.
     function _checkedAs(AnswerStatus status) internal pure virtual returns (AnswerStatus) {
         return status;
     }
@@ -200,7 +203,7 @@ contract AnswerRouter is IAnswerDelivery {
         else oracleFeesOf[epoch] += share;
     }
 
-    /// @dev With 32-bit terms and the limits of a question, the committee's fee stays below 2^47.
+    /// @dev The fee rates have 32 bits and a question's size is limited, so the committee's fee stays below 2^47.
     function _fees(Question calldata question) private view returns (uint56 committeeFee, uint32 providerFee) {
         (uint256 size, uint256 passes) = _check(question);
         uint256 gas = DELIVERY_GAS + question.callbackGas;

@@ -12,10 +12,11 @@ import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 import {MessageHashUtils} from "@openzeppelin/contracts/utils/cryptography/MessageHashUtils.sol";
 
 /// @title AnswerRouterV2: documented on its interfaces, IAnswerRouterV2, IAnswerDelivery and IModelDeclines
-/// @dev A receiver cannot change its router, so this one is deployed beside the first, and nodes serve both.
+/// @dev A receiver cannot change its router, so this contract is deployed beside AnswerRouter, and oracles serve both.
 contract AnswerRouterV2 is AnswerRouter, IAnswerRouterV2, IModelDeclines {
     struct Declines {
-        /// @dev As of the last statement, so that a question need not read the committee's keys.
+        /// @dev True if too few oracles remain for a quorum on this model. `decline` caches the value, so that `ask`
+        /// need not read the committee's keys.
         bool leavesNoQuorum;
         mapping(address key => uint32) lastNumber;
     }
@@ -37,7 +38,7 @@ contract AnswerRouterV2 is AnswerRouter, IAnswerRouterV2, IModelDeclines {
     function repeatCallback(bytes32 id) external {
         Stored storage stored = _questions[id];
         if (!stored.isCallbackDue) revert NoCallbackDue(id);
-        // Cleared first, so that the receiver cannot be called again from inside its callback.
+        // The flag is cleared first, so that the receiver cannot be called again from inside its callback.
         stored.isCallbackDue = false;
         address receiver = stored.receiver;
         emit CallbackRepeated(id, receiver);
@@ -86,7 +87,7 @@ contract AnswerRouterV2 is AnswerRouter, IAnswerRouterV2, IModelDeclines {
         if (!accepted) stored.isCallbackDue = true;
     }
 
-    /// @dev Nodes and indexers know a question by its id alone, so it must differ from every id of the first router.
+    /// @dev Nodes and indexers identify a question by its id alone, so ids must differ from those of AnswerRouter.
     function _idOf(uint256 number) internal view override returns (bytes32) {
         return keccak256(abi.encode(address(this), super._idOf(number)));
     }

@@ -9,8 +9,8 @@ import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/Reentrancy
 contract CallbackRouter is ICallbackRouter, ReentrancyGuardTransient {
     uint32 private constant CALLBACK_GAS_MAX = 5_000_000;
     uint256 private constant REASON_BYTES_MAX = 256;
-    /// @dev For the call, the event of a failed delivery with its reason, and returning. The record of a successful one
-    /// can cost more; without gas for it the whole transaction reverts, and nothing is lost.
+    /// @dev Gas reserved for the call overhead, the DeliveryFailed event with its reason, and returning. Recording a
+    /// successful delivery can cost more. If gas runs out there, the whole transaction reverts and can be retried.
     uint256 private constant RESERVE_GAS = 40_000;
 
     address public immutable market;
@@ -33,8 +33,8 @@ contract CallbackRouter is ICallbackRouter, ReentrancyGuardTransient {
         );
         bytes memory reason;
         (delivered, reason) = _callExactly(order.callback, order.callbackGas, message);
-        // Nothing can have come back here meanwhile (nonReentrant): so the record may follow the call, and a failed one
-        // need not be taken back.
+        // nonReentrant prevents a second delivery during the call. The delivery can therefore be recorded after the
+        // call, and a failed delivery needs no rollback.
         if (delivered) {
             isDelivered[jobId] = true;
             emit ResultDelivered(jobId, orderHash, order.callback);
@@ -57,7 +57,8 @@ contract CallbackRouter is ICallbackRouter, ReentrancyGuardTransient {
         if (roots != shown.outcome.resultHash) revert WrongRoots(roots, shown.outcome.resultHash);
     }
 
-    /// @dev EIP-150: a call gets at most 63/64 of what is left, silently. So that much is asked for before.
+    /// @dev EIP-150 silently caps a call at 63/64 of the remaining gas. This function therefore reverts before the call
+    /// unless the callee can receive all of `gasGiven`.
     function _callExactly(address callee, uint256 gasGiven, bytes memory message)
         private
         returns (bool done, bytes memory reason)

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-/// @title All that a report reads and changes of an epoch, in one storage slot
-/// @notice From the top: epoch 24 | answersUntil 40 | n 5 | removed keys 31 | highest seq 32 | the 16 seqs before it 16 |
-/// points 108: n lanes of ⌊108/n⌋ bits. A lane that is full empties all of them into the *far* words, four lanes of 64
-/// bits each: every 255 reports with n = 13, every 7 with n = 31.
+/// @title The epoch state that a report reads and writes, packed into one storage slot
+/// @notice Fields and their widths in bits, most significant first: epoch 24, answersUntil 40, n (the number of keys)
+/// 5, bitmap of removed keys 31, highest seq (report sequence number) 32, bitmap of the 16 seqs before it 16, points
+/// 108. The points field holds one counter of signed reports per key, called a lane, of ⌊108/n⌋ bits. When a lane is
+/// full, OracleCommittee moves all lanes to its `_farPoints` words, which hold four 64-bit lanes each. That happens at
+/// most once per 255 reports with n = 13, and once per 7 with n = 31.
 library EpochSlots {
-    /// @dev The current epoch answers until then.
+    /// @dev The `answersUntil` of the current epoch, which has no end yet.
     uint40 internal constant OPEN = type(uint40).max;
     uint256 internal constant SEQ_WINDOW = 16;
     uint256 private constant POINT_BITS = 108;
@@ -19,7 +21,7 @@ library EpochSlots {
     uint256 private constant EPOCH_SHIFT = 232;
     uint256 private constant SEQ_MAX = type(uint32).max;
 
-    /// @dev A slot that was never used: not zero, so that the first epoch in it changes a used slot.
+    /// @dev Marks an unused slot. It is non-zero, so that the first epoch in it does not pay for a new storage slot.
     uint256 internal constant UNUSED = 1 << REMOVED_SHIFT;
 
     function begin(uint64 epoch, uint256 n) internal pure returns (uint256) {
@@ -50,7 +52,8 @@ library EpochSlots {
         return word | 1 << (REMOVED_SHIFT + index);
     }
 
-    /// @notice Notes a seq; `fresh` where it was not noted before and is not too far behind.
+    /// @notice Records the report sequence number `seq` and returns the updated word. `fresh` is false if `seq` is
+    /// already recorded, is 0, exceeds 32 bits, or is more than SEQ_WINDOW behind the highest recorded one.
     function noteSeq(uint256 word, uint64 seq) internal pure returns (bool fresh, uint256 noted) {
         unchecked {
             uint256 highest = (word >> SEQ_SHIFT) & SEQ_MAX;
@@ -73,24 +76,25 @@ library EpochSlots {
         }
     }
 
-    /// @notice Bits of a lane. Lane i begins at bit i·width.
-    /// @param n keys of an epoch that was begun: never 0
+    /// @notice The width in bits of one key's point counter (lane). The counter of key i begins at bit i·width.
+    /// @param n the epoch's number of keys; never 0
     function widthOf(uint256 n) internal pure returns (uint256 width) {
         assembly ("memory-safe") {
             width := div(POINT_BITS, n)
         }
     }
 
-    /// @notice Whether one of the lanes that have a one in `points` can count no further.
-    /// @dev A full lane is a zero one of the complement; x − 1 borrows from its top bit only there, or above such a
-    /// lane. Source: Warren, Hacker's Delight, 6-1.
+    /// @notice Whether any signer's point counter (lane) in `word` is at its maximum. `points` holds 1 in the lane of
+    /// each signer.
+    /// @dev A full lane is zero in the complement. Subtracting 1 turns a lane's top bit from 0 to 1 only in a zero lane
+    /// or above one. Source: Warren, Hacker's Delight, 6-1.
     function isAnyFull(uint256 word, uint256 points) internal pure returns (bool) {
         unchecked {
             return (~word - points) & word & (points << (widthOf(sizeOf(word)) - 1)) != 0;
         }
     }
 
-    /// @notice Points of key `index` in the near word.
+    /// @notice The points of key `index` in `word`, excluding those moved to `_farPoints`.
     function pointsAt(uint256 word, uint256 index) internal pure returns (uint64) {
         uint256 width = POINT_BITS / sizeOf(word);
         return uint64(((word & POINT_MASK) >> (index * width)) & ((1 << width) - 1));

@@ -8,17 +8,17 @@ import {AssayHash} from "../libraries/AssayHash.sol";
 import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
 
-/// @title Stake behind oracles' keys: in, out, and enough of it
+/// @title Oracle stake: registration, unbonding and the minimum stake
 abstract contract OracleBonds is IOracleStake, EIP712 {
     struct Bond {
         address operator;
         uint96 staked;
         uint96 unbonding; // part of staked
         uint40 availableAt;
-        uint16 place; // in _keys, from 1; 0: not registered
-        bool punished; // for ever, even when forgotten otherwise
-        // When the key last began, ended and began again to have bondMin that was not asked back; 0: never. In 32 bits:
-        // until the year 2106.
+        uint16 place; // index in _keys plus 1; 0 if not registered
+        bool punished; // permanent; survives deregistration
+        // The periods in which the key is eligible for appeal panels: the start and end of the previous period, and the
+        // start of the current period. 0 means none. 32-bit timestamps last until the year 2106.
         uint32 stoodFrom;
         uint32 stoodUntil;
         uint32 standsFrom;
@@ -39,13 +39,14 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
     uint32 internal immutable BOND_GRACE_S;
     uint32 internal immutable PAY_PERIOD_S;
     uint40 private immutable BONDED_FROM;
-    /// @dev Penalties end a key's candidacy only below this stake. Otherwise one silent panel could empty the pool.
+    /// @dev A penalised key stays eligible for appeal panels until its active stake falls below this amount. Otherwise
+    /// one panel whose members all fail to vote could leave no eligible keys.
     uint96 private immutable CANDIDATE_MIN;
 
     mapping(address key => Bond) internal _bonds;
     mapping(address key => uint40) private _penalisedAt;
-    /// @dev By place. A key stays at its place as long as it is registered: the order that a seed draws (PanelDraw) must
-    /// not change by who leaves.
+    /// @dev The registered keys. A key keeps its index (its place) while it is registered, so that deregistering one
+    /// key cannot change which other keys PanelDraw selects with a given random seed.
     address[] private _keys;
     uint16[] private _freePlaces;
 
@@ -117,7 +118,8 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
         return _keys[place];
     }
 
-    /// @dev What a key did after the opening does not count, or whoever knows the seed could step in or out.
+    /// @dev Ignores stake changes after `openedAt`. Otherwise an operator that knows the random seed could change its
+    /// stake to join or avoid an appeal panel.
     function jurorAt(uint256 place, uint40 openedAt, uint32 ageS)
         external
         view
@@ -163,7 +165,8 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
         if (amount > bond.staked) revert StakeTooSmall(bond.staked, amount);
         uint96 left = bond.staked - amount;
         if (left < BOND_MIN && _isSeatedNow(key)) revert StillSeated(key, left, BOND_MIN);
-        // Whoever came back a moment ago stays until no draw remembers the time before: two changes are all it knows.
+        // A key that became eligible for appeal panels again must keep bondMin for answersAfterS. Only one previous
+        // period of eligibility is stored, and a panel selection in progress may still need that period.
         uint256 staysUntil = uint256(bond.standsFrom) + ANSWERS_AFTER_S;
         if (left < BOND_MIN && bond.stoodFrom != 0 && block.timestamp <= staysUntil) {
             revert TooEarly(block.timestamp, staysUntil + 1);
@@ -183,8 +186,8 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
         _noteStanding(bond, CANDIDATE_MIN);
     }
 
-    /// @dev A key that was rotated in meanwhile keeps bondMin, too: else stake asked back before would leave while the
-    /// key signs.
+    /// @dev A key that joined the committee after its unbonding request must also keep bondMin. Otherwise the stake
+    /// could be withdrawn while the key signs reports.
     function withdraw(address key) external onlyOperator(key) {
         Bond storage bond = _bonds[key];
         if (bond.availableAt == 0) revert NothingUnbonding(key);
@@ -231,7 +234,7 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
         ITokenVault(vault).burn(taken);
     }
 
-    /// @dev Takes everything that answers, unbonding included.
+    /// @dev Confiscates the key's whole stake, including the unbonding part, deregisters it and marks it punished.
     function _takeAll(address key) internal returns (uint96 taken) {
         Bond storage bond = _bonds[key];
         taken = bond.staked;
@@ -275,8 +278,8 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
         bond.place = 0;
     }
 
-    /// @dev Called after every change of a key's active stake.
-    /// @param keepMin the active stake with which a key that is already a candidate for panels remains one
+    /// @dev Records the start or end of the key's eligibility for appeal panels after its active stake changes.
+    /// @param keepMin the minimum active stake that an already eligible key needs to stay eligible
     function _noteStanding(Bond storage bond, uint96 keepMin) private {
         bool stands = bond.staked - bond.unbonding >= (bond.standsFrom == 0 ? BOND_MIN : keepMin);
         if (stands == (bond.standsFrom != 0)) return;

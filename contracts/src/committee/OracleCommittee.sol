@@ -7,8 +7,8 @@ import {CodeBlob} from "../libraries/CodeBlob.sol";
 import {EpochSlots} from "./EpochSlots.sol";
 
 /// @title OracleCommittee: documented on its interface, IOracleCommittee
-/// @dev Epoch e's keys, pins and scheme are the code of the e-th contract that this one creates, so its address follows
-/// from e and takes no storage.
+/// @dev The keys, TLS pins and signature scheme of epoch e are stored as the code of the e-th contract that
+/// OracleCommittee creates. That contract's address is computed from e, so it needs no storage.
 contract OracleCommittee is IOracleCommittee {
     using EpochSlots for uint256;
 
@@ -17,17 +17,17 @@ contract OracleCommittee is IOracleCommittee {
     uint256 private constant KEY_BYTES = 20;
     uint256 private constant PIN_BYTES = 32;
     uint256 private constant SIGNATURE_BYTES = 64;
-    /// @dev What the digest of an epoch has before its keys: tag 18, chain id 32, address 20, epoch 8, n 1, q 1.
+    /// @dev Bytes before the keys in an epoch digest's input: tag 18, chain id 32, address 20, epoch 8, n 1, q 1.
     uint256 private constant HEAD_BYTES = 80;
-    /// @dev Answerable epochs at once; bounds what a removal has to visit.
+    /// @dev The maximum number of epochs that can sign at the same time. Bounds the loop in `removeKey`.
     uint256 private constant EPOCHS_MAX = 8;
-    /// @dev Bounds `removedKeys`, which an eth_call returns whole. Only seated keys can be removed by others than the
-    /// governor.
+    /// @dev Bounds `removedKeys`, which one eth_call returns in full. Only the governor can remove a key that is in no
+    /// committee.
     uint256 private constant REMOVALS_MAX = 4_096;
     uint256 private constant LISTENERS_MAX = 6;
     uint8 private constant SCHEME_ECDSA = 1;
-    /// @dev Signers choose the s for which recovery needs this v; then a key has one signature per r, and no second
-    /// form.
+    /// @dev The fixed ECDSA recovery id. A signer submits whichever of s and −s recovers its key with this v. Fixing v
+    /// prevents signature malleability.
     uint8 private constant V = 27;
 
     address public immutable governor;
@@ -38,10 +38,10 @@ contract OracleCommittee is IOracleCommittee {
     uint32 public immutable overlapS;
 
     uint64 public currentEpoch;
-    /// @dev Both beside currentEpoch, so that a rotation looks no further where there are none.
+    /// @dev Both counters share currentEpoch's slot, so that a rotation reads no further storage if they are 0.
     uint16 private _removals;
     uint8 private _laterListeners;
-    /// @dev Epoch e lies in slot e mod 8 (EpochSlots).
+    /// @dev Epoch e is stored in slot e mod 8 (EpochSlots).
     uint256[EPOCHS_MAX] private _slots;
     mapping(uint64 epoch => mapping(uint256 quarter => uint256)) private _farPoints;
     mapping(address key => bool) public isRemoved;
@@ -85,7 +85,7 @@ contract OracleCommittee is IOracleCommittee {
         assembly ("memory-safe") {
             let to := add(frame, add(32, HEAD_BYTES))
             for { let i := 0 } lt(i, n) { i := add(i, 1) } {
-                // Each key's word runs 12 bytes over its end; what comes next, and the pins last, overwrites them.
+                // Each write overruns its key by 12 bytes. The next key, or finally the pins, overwrites them.
                 mstore(to, shl(96, calldataload(add(keys.offset, mul(i, 32)))))
                 to := add(to, KEY_BYTES)
             }
@@ -134,7 +134,7 @@ contract OracleCommittee is IOracleCommittee {
     function setReporter(address reporter, bool may) external onlyGovernor {
         if (reporter == address(0)) revert ZeroAddress();
         if (isReporter(reporter) == may) revert NothingToChange(reporter);
-        if (reporter == settlement) revert NothingToChange(reporter); // for ever
+        if (reporter == settlement) revert NothingToChange(reporter); // its permission is permanent
         _laterReporters[reporter] = may;
         emit ReporterChanged(reporter, may);
     }
@@ -151,7 +151,7 @@ contract OracleCommittee is IOracleCommittee {
             if (count == LISTENERS_MAX) revert TooManyListeners(count + 1, LISTENERS_MAX);
             _listeners.push(listener);
             _laterListeners = uint8(count + 1);
-            if (currentEpoch != 1) IEpochListener(listener).onEpoch(currentEpoch); // all begin with 1
+            if (currentEpoch != 1) IEpochListener(listener).onEpoch(currentEpoch); // listeners start at epoch 1
         } else {
             _listeners[place] = _listeners[count - 1];
             _listeners.pop();
@@ -251,7 +251,8 @@ contract OracleCommittee is IOracleCommittee {
         }
     }
 
-    /// @dev Room for what the digest is over, the keys and pins at their places after the head, and the scheme's byte.
+    /// @dev Validates the numbers of keys and pins, and allocates the frame: a buffer for the epoch digest's header,
+    /// the keys, the pins and the scheme byte.
     function _frame(uint256 n, uint256 pins) private pure returns (bytes memory) {
         if (n < SIZE_MIN || n > SIZE_MAX || n % 3 != 1) revert WrongCommitteeSize(n);
         if (pins != n) revert WrongPinCount(pins, n);
@@ -274,7 +275,7 @@ contract OracleCommittee is IOracleCommittee {
         emit CommitteeRotated(epoch, _digest(epoch, n, frame), blob);
     }
 
-    /// @dev Last in every caller.
+    /// @dev Notifies the listeners. It makes external calls, so every caller invokes it last.
     function _announce(uint64 epoch) private {
         if (LISTENER != address(0)) IEpochListener(LISTENER).onEpoch(epoch);
         if (SECOND_LISTENER != address(0)) IEpochListener(SECOND_LISTENER).onEpoch(epoch);
@@ -284,7 +285,7 @@ contract OracleCommittee is IOracleCommittee {
         }
     }
 
-    /// @dev Adds the near word's points to the far words.
+    /// @dev Adds the small point counters in the epoch's packed slot to the 64-bit counters in `_farPoints`.
     function _carryPoints(uint64 epoch, uint256 word) private {
         uint256 n = word.sizeOf();
         for (uint256 quarter = 0; quarter * 4 < n; ++quarter) {
@@ -292,12 +293,12 @@ contract OracleCommittee is IOracleCommittee {
             for (uint256 i = quarter * 4; i < n && i < quarter * 4 + 4; ++i) {
                 sum |= uint256(word.pointsAt(i)) << (64 * (i % 4));
             }
-            // 2^64 reports never come: no lane runs over into the next.
+            // A lane cannot overflow into the next: that would take 2^64 reports.
             if (sum != 0) _farPoints[epoch][quarter] += sum;
         }
     }
 
-    /// @dev `_slots[epoch % EPOCHS_MAX]`, without the compiler's look at the bounds.
+    /// @dev Reads `_slots[epoch % EPOCHS_MAX]` without the compiler's bounds check.
     function _slotOf(uint64 epoch) private view returns (uint256 word) {
         uint256 last = EPOCHS_MAX - 1; // EPOCHS_MAX is a power of two
         assembly ("memory-safe") {
@@ -324,7 +325,7 @@ contract OracleCommittee is IOracleCommittee {
         if (epoch == 0 || epoch > currentEpoch) revert UnknownEpoch(epoch, currentEpoch);
     }
 
-    /// @return points one in each signer's lane
+    /// @return points a word with 1 in each signer's point counter (see EpochSlots)
     function _requireQuorum(uint256 word, uint64 epoch, bytes32 digest, uint256 bitmask, bytes calldata signatures)
         private
         view
@@ -347,15 +348,15 @@ contract OracleCommittee is IOracleCommittee {
         if (!right) _revertWithWhatIsWrong(keys, digest, bitmask, signatures);
     }
 
-    /// @dev ecrecover gives no bytes for an invalid (r, s): then the word at 0 is the signer's before, or 0 at first. As
-    /// keys are distinct and none is 0, that is not the key looked for either.
-    /// @return right whether there are as many signers as signatures, and each signature is its signer's
+    /// @dev ecrecover returns no data for an invalid (r, s). Memory word 0 then still holds the previous signer, or 0
+    /// for the first signature. Keys are distinct and non-zero, so neither value matches the expected key.
+    /// @return right whether the numbers of signers and signatures are equal and each signature matches its key
     function _recover(bytes memory keys, bytes32 digest, uint256 bitmask, bytes calldata signatures, uint256 laneBits)
         private
         view
         returns (bool right, uint256 points)
     {
-        uint256 wrong = 0; // in its lower 160 bits, if any
+        uint256 wrong = 0; // a mismatch sets some of its lower 160 bits
         assembly ("memory-safe") {
             let input := mload(0x40)
             mstore(input, digest)
@@ -380,7 +381,7 @@ contract OracleCommittee is IOracleCommittee {
         }
     }
 
-    /// @dev As `_recover`, slowly.
+    /// @dev Repeats the checks of `_recover` one by one, to revert with the specific error.
     function _revertWithWhatIsWrong(bytes memory keys, bytes32 digest, uint256 bitmask, bytes calldata signatures)
         private
         pure
@@ -400,7 +401,7 @@ contract OracleCommittee is IOracleCommittee {
     }
 
     function _requireUsable(bytes memory frame, uint256 n) private view {
-        uint256 bad = 0; // index + 1 of the first key that is zero or stands there twice
+        uint256 bad = 0; // index + 1 of the first key that is zero or a duplicate
         address key;
         assembly ("memory-safe") {
             let first := add(frame, add(32, HEAD_BYTES))
@@ -445,8 +446,9 @@ contract OracleCommittee is IOracleCommittee {
         return (blob.code.length - 2) / (KEY_BYTES + PIN_BYTES);
     }
 
-    /// @dev CREATE: the last 20 bytes of H(rlp([this, nonce])), and a contract's first nonce is 1, like the first
-    /// epoch. Source: Yellow Paper, (92); EIP-161.
+    /// @dev Computes the address of the contract that stores the epoch's keys. A CREATE address is the last 20 bytes of
+    /// keccak256(rlp([this, nonce])). The nonce equals the epoch, because both start at 1. Source: Yellow Paper, (92);
+    /// EIP-161.
     function _blobAt(uint64 epoch) private view returns (address) {
         bytes32 hash;
         if (epoch < 0x80) {
@@ -464,12 +466,13 @@ contract OracleCommittee is IOracleCommittee {
         return address(uint160(uint256(hash)));
     }
 
-    /// @dev Writes the head before the keys and pins that are in the frame, and hashes all but the scheme's byte.
+    /// @dev Computes the epoch digest. Writes the header into `frame`, before the keys and pins, and hashes `frame`
+    /// without its final scheme byte.
     function _digest(uint64 epoch, uint256 n, bytes memory frame) private view returns (bytes32 digest) {
         uint256 tail = uint256(epoch) << 16 | n << 8 | _quorumOf(n); // 10 bytes
         assembly ("memory-safe") {
             let head := add(frame, 32)
-            // In an order in which each word's unused bytes are overwritten by the next.
+            // The order matters: later writes overwrite the unused bytes of earlier ones.
             mstore(head, "assay/committee/v1")
             mstore(add(head, 48), or(shl(80, address()), tail))
             mstore(add(head, 18), chainid())
@@ -493,7 +496,7 @@ contract OracleCommittee is IOracleCommittee {
         while ((bits >> index) & 1 == 0) ++index;
     }
 
-    /// @dev Of 31 bits at most, in pairs, fours and bytes. Source: Warren, Hacker's Delight, 5-1.
+    /// @dev Counts the set bits of a value of at most 31 bits. Source: Warren, Hacker's Delight, 5-1.
     function _countBits(uint256 bits) private pure returns (uint256) {
         unchecked {
             bits -= (bits >> 1) & 0x55555555;

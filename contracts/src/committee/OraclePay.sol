@@ -5,9 +5,9 @@ import {IOracleCommittee} from "../interfaces/IOracleCommittee.sol";
 import {ITokenVault} from "../interfaces/ITokenVault.sol";
 import {OracleBonds} from "./OracleBonds.sol";
 
-/// @title Fees shared among oracles by the reports that they signed
+/// @title Shares fees among oracles in proportion to the reports that each signed
 abstract contract OraclePay is OracleBonds {
-    /// @dev One epoch's keys, and the points that each is to be paid for.
+    /// @dev One epoch's oracle keys and each key's payable points. A point is one accepted report that the key signed.
     struct Share {
         uint64 epoch;
         address[] keys;
@@ -25,14 +25,14 @@ abstract contract OraclePay is OracleBonds {
         return uint64(_paidPoints[epoch][index / 4] >> (64 * (index % 4)));
     }
 
-    /// @dev At most eight epochs of at most 31 keys. Points of removed keys are marked as paid, and not paid.
+    /// @dev Loops over at most eight epochs of at most 31 keys. Removed and punished keys forfeit their unpaid points.
     function pay() external {
         if (block.timestamp < payableFrom()) revert TooEarly(block.timestamp, payableFrom());
         _paidAt = uint40(block.timestamp);
         uint256 funds = ITokenVault(vault).creditOf(address(this));
         (Share[] memory shares, uint256 total) = _takeShares();
         if (total == 0 || funds < total) revert NothingToPay(funds, total);
-        // Never more than the funds: every part is rounded down.
+        // The sum cannot exceed the funds, because every share is rounded down.
         ITokenVault(vault).takeCredit(address(this), _sum(shares, funds, total));
         for (uint256 i = 0; i < shares.length; ++i) {
             _payOut(shares[i], funds, total);
@@ -45,7 +45,7 @@ abstract contract OraclePay is OracleBonds {
             if (amount == 0) continue;
             address key = share.keys[i];
             address operator = _bonds[key].operator;
-            if (operator == address(0)) operator = key; // an oracle without stake, where none is needed
+            if (operator == address(0)) operator = key; // an unregistered key is paid directly
             emit OraclePaid(share.epoch, key, operator, share.points[i], amount);
             ITokenVault(vault).giveCredit(operator, amount);
         }
@@ -63,7 +63,7 @@ abstract contract OraclePay is OracleBonds {
         }
     }
 
-    /// @dev Notes all points as paid and leaves in the share those that are.
+    /// @dev Marks all of the epoch's points as paid, and reduces `share.points` to those payable in this call.
     function _takeEpoch(Share memory share) private returns (uint256 total) {
         uint256 word = 0;
         for (uint256 i = 0; i < share.keys.length; ++i) {

@@ -10,10 +10,10 @@ import {OracleBonds} from "./OracleBonds.sol";
 import {OraclePay} from "./OraclePay.sol";
 import {MessageHashUtils} from "@openzeppelin/contracts/utils/cryptography/MessageHashUtils.sol";
 
-/// @title OracleStake: documented on its interface, IOracleStake. Here: what an oracle must never sign
+/// @title OracleStake: documented on its interface, IOracleStake. This file holds the equivocation proofs.
 contract OracleStake is OraclePay {
     uint256 private constant SIGNATURE_BYTES = 65;
-    /// @dev A reward is at most a tenth: whoever punishes himself loses nine tenths.
+    /// @dev The reward is at most a tenth of the stake, so an operator that reports its own key loses nine tenths.
     uint256 private constant REWARD_SHARE = 10;
 
     constructor(address vault_, address committee_, address insurance_, address panelDraw_, Params memory p)
@@ -68,15 +68,15 @@ contract OracleStake is OraclePay {
         if (key != other) revert SignersDiffer(key, other);
     }
 
-    /// @dev Both forms of a signature count: only the key can make either.
+    /// @dev Accepts both high-s and low-s signatures: either form proves that the key signed the report.
     function _recover(bytes32 domain, Report calldata report, bytes calldata signature) private pure returns (address) {
         if (signature.length != SIGNATURE_BYTES) revert WrongSignatureLength(signature.length, SIGNATURE_BYTES);
         bytes32 digest = MessageHashUtils.toTypedDataHash(domain, AssayHash.hash(report));
         return ecrecover(digest, uint8(signature[64]), bytes32(signature[0:32]), bytes32(signature[32:64]));
     }
 
-    /// @dev Only who has stake here, or sits in a committee that he signed for, is an oracle: a stranger's signatures
-    /// contradict nothing.
+    /// @dev Punishes a key only if it is registered or was in the committee of either report's epoch. Conflicting
+    /// signatures of any other key are not an offence.
     function _punish(address key, uint64 firstEpoch, uint64 secondEpoch) private {
         if (_bonds[key].punished) revert Punished(key);
         bool isOracle = _bonds[key].place != 0 || _wasSeated(firstEpoch, key) || _wasSeated(secondEpoch, key);
@@ -92,7 +92,8 @@ contract OracleStake is OraclePay {
         if (reward > 0) ITokenVault(vault).giveCredit(msg.sender, reward);
     }
 
-    /// @dev Keys that no committee knows are not removed: a list that strangers could fill would fill.
+    /// @dev Whether the key is in one of the last eight committees and not yet removed. `_punish` removes only such
+    /// keys, because third parties could otherwise fill the committee's bounded list of removed keys.
     function _isAnswerable(address key) private view returns (bool) {
         IOracleCommittee asked = IOracleCommittee(committee);
         if (asked.isRemoved(key)) return false;

@@ -5,9 +5,10 @@ import {IContractFactory} from "../interfaces/IContractFactory.sol";
 
 /// @title ContractFactory: documented on its interface, IContractFactory
 contract ContractFactory is IContractFactory {
-    /// @dev Init code of the proxy. It returns 8 bytes of code, which create a contract of all their calldata:
-    /// 67 36..f0 (push them)  3d 52 (at 0)  60 08 60 18 f3 (return bytes 24 to 32); and the 8 bytes are
-    /// 36 3d 3d 37 (copy the calldata to 0)  36 3d 34 f0 (create with the value from 0, as long as the calldata).
+    /// @dev Init code of the proxy. The proxy's 8-byte runtime code deploys its calldata as a new contract.
+    /// Init code: 67 36..f0 (push the runtime code), 3d 52 (store it at 0), 60 08 60 18 f3 (return bytes 24 to 31).
+    /// Runtime code: 36 3d 3d 37 (copy the calldata to memory), 36 3d 34 f0 (CREATE from that copy, with the call
+    /// value).
     bytes private constant PROXY = hex"67363d3d37363d34f03d5260086018f3";
     bytes32 private constant PROXY_HASH = keccak256(PROXY);
 
@@ -34,8 +35,8 @@ contract ContractFactory is IContractFactory {
         }
     }
 
-    /// @dev A proxy hides why its CREATE failed, and a second try from it would have another address. So creation is
-    /// repeated here, where the reason can be seen, and everything is undone.
+    /// @dev The proxy discards the revert reason of its CREATE, and a second CREATE from it would use another address.
+    /// This function repeats the creation directly to obtain the reason, and always reverts.
     function _fail(bytes32 salt, bytes calldata initCode) private {
         bytes memory code = initCode;
         assembly ("memory-safe") {

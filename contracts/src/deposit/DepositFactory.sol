@@ -47,7 +47,8 @@ contract DepositFactory is IDepositFactory {
         DepositAddress(deposit).send(token, payer, amount);
     }
 
-    /// @dev A payer whom the token refuses stops no Order: his change stays, for `refund`.
+    /// @dev Returns the excess to the payer. If the token rejects the transfer, the Order is still funded and the
+    /// excess stays available to `refund`.
     function _sendHome(bytes32 orderHash, address payer, address deposit, address token, uint256 change) private {
         try DepositAddress(deposit).send(token, payer, change) {
             emit DepositRefunded(orderHash, payer, deposit, token, change);

@@ -10,7 +10,7 @@ import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
 
 /// @title DeviceRegistry: documented on its interface, IDeviceRegistry
 contract DeviceRegistry is IDeviceRegistry, EIP712 {
-    /// @dev All that a market reads is in the first slot.
+    /// @dev Every field that a market reads is in the first storage slot.
     struct Device {
         address provider;
         uint40 index;

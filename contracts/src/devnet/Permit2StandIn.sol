@@ -6,10 +6,11 @@ import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol";
 import {SignatureChecker} from "@openzeppelin/contracts/utils/cryptography/SignatureChecker.sol";
 
-/// @title Stands in for Permit2 at its address on development chains; elsewhere the canonical one does it
-/// @notice As far as a payment with witness goes, written from Permit2's published interface and EIP-712 types. Domain:
-/// name "Permit2", chain id and address, no version. Nonces are a bit map per owner: word nonce >> 8, bit nonce & 0xff.
-/// The spender that is signed for is the caller. Order of checks: deadline, amount, nonce, signature.
+/// @title A substitute for Permit2 at its address on development chains; other chains use the canonical contract
+/// @notice Implements only transfers with a witness, based on Permit2's published interface and EIP-712 types. The
+/// domain has the name "Permit2", the chain id and the address, but no version. Nonces are a bitmap per owner: word
+/// nonce >> 8, bit nonce & 0xff. The caller must be the signed spender. Order of checks: deadline, amount, nonce,
+/// signature.
 contract Permit2StandIn is IPermit2 {
     using SafeERC20 for IERC20;
 
@@ -28,6 +29,7 @@ contract Permit2StandIn is IPermit2 {
     string private constant WITNESS_STUB =
         "PermitWitnessTransferFrom(TokenPermissions permitted,address spender,uint256 nonce,uint256 deadline,";
 
+    /// @notice An owner's used nonces, as a bitmap with 256 nonces in each word.
     mapping(address owner => mapping(uint256 word => uint256)) public nonceBitmap;
 
     function permitWitnessTransferFrom(

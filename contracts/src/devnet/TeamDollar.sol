@@ -6,9 +6,9 @@ import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 
 /// @title A test dollar that only a network's team mints, directly or through single-use invitations
 /// @notice An invitation is a private key. The contract stores its address, and its holder signs the recipient, so
-/// that whoever sends the transaction cannot redirect the dollars.
+/// that the transaction's sender cannot redirect the dollars.
 contract TeamDollar is TestDollar {
-    /// @param expiresAt The last second of chain time at which it can be redeemed.
+    /// @param expiresAt The last second of chain time at which the invitation can be redeemed.
     struct Invitation {
         uint96 amount;
         uint40 expiresAt;
@@ -16,14 +16,15 @@ contract TeamDollar is TestDollar {
 
     bytes32 private constant REDEMPTION_TYPEHASH = keccak256("Redemption(address recipient)");
 
+    /// @notice The account that may mint and create invitations.
     address public immutable minter;
-    /// @notice Empty for an invitation that is unknown or used.
+    /// @notice An invitation's amount and expiry. Both are zero if the invitation is unknown or used.
     mapping(address invitation => Invitation) public invitationOf;
 
     event Invited(address indexed invitation, uint96 amount, uint40 expiresAt);
     event InvitationRedeemed(address indexed invitation, address indexed recipient, uint96 amount);
 
-    /// @notice Only the network's team mints this token. Ask it for an invitation.
+    /// @notice The caller is not the minter. Ask the network's team for an invitation.
     error NotMinter(address got, address want);
     /// @notice The invitation is unknown, used or expired, or it was signed for another recipient.
     error InvitationNotValid(address invitation);
@@ -44,7 +45,8 @@ contract TeamDollar is TestDollar {
         _mint(to, amount);
     }
 
-    /// @notice Makes each invitation worth `amount`, which cancels it if that is 0. Only the minter may call it.
+    /// @notice Sets each invitation's amount and expiry. An amount of 0 cancels the invitation. Only the minter may
+    /// call it.
     function invite(address[] calldata invitations, uint96 amount, uint40 expiresAt) external onlyMinter {
         for (uint256 i = 0; i < invitations.length; ++i) {
             invitationOf[invitations[i]] = Invitation(amount, expiresAt);
@@ -54,7 +56,8 @@ contract TeamDollar is TestDollar {
 
     /// @notice Mints an invitation's amount for `recipient`, once. Anyone may call it. Reverts unless the signer is a
     /// valid invitation.
-    /// @param signature Of the EIP-712 struct `Redemption(address recipient)`, in the token's domain.
+    /// @param signature The invitation key's signature over the EIP-712 struct `Redemption(address recipient)`, in the
+    /// token's domain.
     function redeem(address recipient, bytes calldata signature) external {
         bytes32 digest = _hashTypedDataV4(keccak256(abi.encode(REDEMPTION_TYPEHASH, recipient)));
         address invitation = ECDSA.recoverCalldata(digest, signature);

@@ -6,9 +6,9 @@ import {ERC20Permit} from "@openzeppelin/contracts/token/ERC20/extensions/ERC20P
 import {SignatureChecker} from "@openzeppelin/contracts/utils/cryptography/SignatureChecker.sol";
 
 /// @title A worthless dollar for test networks: 6 decimals, EIP-2612, EIP-3009, and a faucet open to all
-/// @notice Behaves as widely used stablecoins do towards wallets and contracts. EIP-712 domain: this name, version "1".
+/// @notice Behaves like widely used stablecoins. The EIP-712 domain has the token's name and version "1".
 contract TestDollar is ERC20Permit {
-    /// @notice One call of the faucet gives at most `want`: ask for less, or call again.
+    /// @notice The amount exceeds the faucet's limit of `want` per call. Request less, in several calls if needed.
     error FaucetCapExceeded(uint256 got, uint256 want);
     /// @notice This nonce was used or cancelled: sign with another one.
     error AuthorizationAlreadyUsed(address authorizer, bytes32 nonce);
@@ -18,46 +18,52 @@ contract TestDollar is ERC20Permit {
     error AuthorizationExpired(uint256 got, uint256 want);
     /// @notice `authorizer` did not sign these values for this token and chain.
     error InvalidAuthorization(address authorizer);
-    /// @notice Only the payee may call `receiveWithAuthorization`, which prevents front-running.
+    /// @notice The caller of `receiveWithAuthorization` is not the payee. This check prevents front-running.
     error CallerMustBePayee(address got, address want);
 
     event AuthorizationUsed(address indexed authorizer, bytes32 indexed nonce);
     event AuthorizationCanceled(address indexed authorizer, bytes32 indexed nonce);
 
+    /// @notice The EIP-712 type hash for `transferWithAuthorization`.
     bytes32 public constant TRANSFER_WITH_AUTHORIZATION_TYPEHASH = keccak256(
         "TransferWithAuthorization(address from,address to,uint256 value,uint256 validAfter,uint256 validBefore,"
         "bytes32 nonce)"
     );
+    /// @notice The EIP-712 type hash for `receiveWithAuthorization`.
     bytes32 public constant RECEIVE_WITH_AUTHORIZATION_TYPEHASH = keccak256(
         "ReceiveWithAuthorization(address from,address to,uint256 value,uint256 validAfter,uint256 validBefore,"
         "bytes32 nonce)"
     );
+    /// @notice The EIP-712 type hash for `cancelAuthorization`.
     bytes32 public constant CANCEL_AUTHORIZATION_TYPEHASH =
         keccak256("CancelAuthorization(address authorizer,bytes32 nonce)");
 
-    /// @notice Greatest amount of one `faucet` call: 10,000 test dollars.
+    /// @notice The maximum amount of one `faucet` call: 10,000 test dollars.
     uint256 public constant FAUCET_MAX = 10_000e6;
 
-    /// @notice True once used or cancelled: so it never shows that a payment happened.
+    /// @notice True once a nonce is used or cancelled. It therefore does not prove that a payment happened.
     mapping(address authorizer => mapping(bytes32 nonce => bool)) public authorizationState;
 
     constructor() ERC20("Assay Test Dollar (worthless)", "TESTUSD") ERC20Permit("Assay Test Dollar (worthless)") {}
 
+    /// @notice Returns the token's number of decimals.
     function decimals() public pure override returns (uint8) {
         return 6;
     }
 
-    /// @notice EIP-712 version of the domain.
+    /// @notice Returns the version of the EIP-712 domain.
     function version() external pure returns (string memory) {
         return "1";
     }
 
-    /// @notice Makes `amount` for `to` out of nothing. Anyone, as often as he likes. Requirements: amount ≤ FAUCET_MAX.
+    /// @notice Mints `amount` for `to`. Anyone may call it, any number of times. Reverts above FAUCET_MAX.
     function faucet(address to, uint256 amount) external virtual {
         if (amount > FAUCET_MAX) revert FaucetCapExceeded(amount, FAUCET_MAX);
         _mint(to, amount);
     }
 
+    /// @notice Makes a transfer that `from` signed (EIP-3009). Anyone may call it. Reverts if the signature is invalid,
+    /// the time is outside the validity period, the nonce is used, or the balance is too small.
     function transferWithAuthorization(
         address from,
         address to,
@@ -75,7 +81,7 @@ contract TestDollar is ERC20Permit {
         _move(from, to, value, validAfter, validBefore, nonce);
     }
 
-    /// @dev With bytes, `from` may be an ERC-1271 wallet.
+    /// @notice Like the overload above, with the signature as bytes. `from` may be an ERC-1271 wallet.
     function transferWithAuthorization(
         address from,
         address to,
@@ -91,6 +97,7 @@ contract TestDollar is ERC20Permit {
         _move(from, to, value, validAfter, validBefore, nonce);
     }
 
+    /// @notice Like `transferWithAuthorization`, but with its own EIP-712 type, and only `to` may call it.
     function receiveWithAuthorization(
         address from,
         address to,
@@ -109,7 +116,7 @@ contract TestDollar is ERC20Permit {
         _move(from, to, value, validAfter, validBefore, nonce);
     }
 
-    /// @dev With bytes, `from` may be an ERC-1271 wallet.
+    /// @notice Like the overload above, with the signature as bytes. `from` may be an ERC-1271 wallet.
     function receiveWithAuthorization(
         address from,
         address to,
@@ -126,11 +133,14 @@ contract TestDollar is ERC20Permit {
         _move(from, to, value, validAfter, validBefore, nonce);
     }
 
+    /// @notice Cancels a nonce with the authorizer's signature. Anyone may call it. Reverts if the signature is invalid
+    /// or the nonce is already used or cancelled.
     function cancelAuthorization(address authorizer, bytes32 nonce, uint8 v, bytes32 r, bytes32 s) external {
         _requireSigner(authorizer, _cancelDigest(authorizer, nonce), v, r, s);
         _cancel(authorizer, nonce);
     }
 
+    /// @notice Like the overload above, with the signature as bytes.
     function cancelAuthorization(address authorizer, bytes32 nonce, bytes calldata signature) external {
         _requireSigner(authorizer, _cancelDigest(authorizer, nonce), signature);
         _cancel(authorizer, nonce);
@@ -172,7 +182,7 @@ contract TestDollar is ERC20Permit {
         return _hashTypedDataV4(keccak256(abi.encode(CANCEL_AUTHORIZATION_TYPEHASH, authorizer, nonce)));
     }
 
-    /// @dev Like USDC 2.2, it asks an account with code by ERC-1271, whatever form the signature has.
+    /// @dev Like USDC 2.2, it uses ERC-1271 for an account with code, regardless of the signature's form.
     function _requireSigner(address from, bytes32 digest, uint8 v, bytes32 r, bytes32 s) private view {
         bool valid = SignatureChecker.isValidSignatureNow(from, digest, abi.encodePacked(r, s, v));
         if (!valid) revert InvalidAuthorization(from);

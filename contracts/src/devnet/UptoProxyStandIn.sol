@@ -4,11 +4,12 @@ pragma solidity 0.8.39;
 import {IPermit2} from "../interfaces/IPermit2.sol";
 import {IERC20Permit} from "@openzeppelin/contracts/token/ERC20/extensions/IERC20Permit.sol";
 
-/// @title Stands in for x402's UptoPermit2Proxy at its address on development chains; elsewhere the canonical one does it
-/// @notice Written from its published interface and the specification of x402's scheme `upto` on EVM. A payer signs a
-/// maximum, to whom it goes and who may move it; that one then moves as much of it as he says, once.
+/// @title A substitute for x402's UptoPermit2Proxy at its address on development chains
+/// @notice Other chains use the canonical contract. This one is based on its published interface and on the
+/// specification of x402's `upto` scheme for EVM. A payer signs a maximum amount, a recipient and a facilitator. The
+/// facilitator can then make one transfer of any amount up to the maximum.
 contract UptoProxyStandIn {
-    /// @dev What the payer signs besides Permit2's own members.
+    /// @dev The fields that the payer signs in addition to Permit2's own.
     struct Witness {
         address to;
         address facilitator;
@@ -23,22 +24,27 @@ contract UptoProxyStandIn {
         uint8 v;
     }
 
-    /// @notice Only the facilitator named in the payer's signature may transfer the funds.
+    /// @notice The caller is not the facilitator named in the payer's signature.
     error UnauthorizedFacilitator();
-    /// @notice The payment is valid only after its validAfter (chain time, seconds).
+    /// @notice The payment is not valid yet: the time is before its `validAfter` (chain time, seconds).
     error PaymentTooEarly();
-    /// @notice The token permit's amount must equal the payment's maximum.
+    /// @notice The token permit's amount differs from the payment's maximum.
     error Permit2612AmountMismatch();
 
     event Settled();
     event SettledWithPermit();
 
+    /// @notice The canonical address of Permit2.
     IPermit2 public constant PERMIT2 = IPermit2(0x000000000022D473030F116dDEE9F6B43aC78BA3);
+    /// @notice The EIP-712 type hash of `Witness`.
     bytes32 public constant WITNESS_TYPEHASH = keccak256("Witness(address to,address facilitator,uint256 validAfter)");
+    /// @notice The witness part of the EIP-712 type string that is passed to Permit2.
     string public constant WITNESS_TYPE_STRING = "Witness witness)TokenPermissions(address token,uint256 amount)"
         "Witness(address to,address facilitator,uint256 validAfter)";
 
-    /// @notice Moves `amount`, at most what is permitted, from `owner` to the witness's `to`. Only its facilitator.
+    /// @notice Transfers `amount` from `owner` to `witness.to`. Only the witness's facilitator may call it. Reverts
+    /// before `witness.validAfter`, or if Permit2 rejects the transfer, for example because `amount` exceeds the
+    /// permit.
     function settle(
         IPermit2.PermitTransferFrom calldata permit,
         uint256 amount,
@@ -50,8 +56,8 @@ contract UptoProxyStandIn {
         emit Settled();
     }
 
-    /// @notice As `settle`, after the token was told by `permit2612` that Permit2 may move the owner's money. Where that
-    /// fails an allowance may be there all the same.
+    /// @notice Like `settle`, but first submits `permit2612` to approve Permit2 for the owner's tokens. A failed
+    /// approval is ignored, because the allowance may already exist. Also reverts if the two permits' amounts differ.
     function settleWithPermit(
         EIP2612Permit calldata permit2612,
         IPermit2.PermitTransferFrom calldata permit,

@@ -19,7 +19,7 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
     bytes32 private constant VOTE_TYPEHASH =
         keccak256("PanelVote(uint64 jobId,uint32 number,uint8 code,uint96 paid,bytes32 reasonHash)");
 
-    /// @dev Members, as bits, who voted for one particular new verdict in a case.
+    /// @dev For each case and proposed new verdict, the bitmask of the panel members that voted for it.
     mapping(bytes32 caseAndRuling => uint32) private _votesFor;
 
     constructor(Wiring memory wiring) PanelSeats(wiring) EIP712(AssayHash.NAME, AssayHash.VERSION) {}
@@ -69,7 +69,8 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
         open.panel = IPanelDraw(panelDraw).draw(shown, header);
         if (open.panel != Panel.NAMED) return;
         (uint256 eligible, uint256 quorum) = _sitNamed(open, found.epoch);
-        // Nobody can decide, so the case can be closed at once. Generation 0 has no members to penalise.
+        // No quorum is possible, so the case can be closed at once. Panel generation 0 is empty, so no member is
+        // penalised.
         if (eligible < quorum) (open.generation, open.voteUntil) = (0, uint40(block.timestamp) - 1);
     }
 
@@ -101,7 +102,7 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
         address[] memory members = awaited ? new address[](0) : _membersOf(found.jobId, open);
         _endCase(found.jobId, _outcomeWithoutRuling(_disputes[found.jobId], members.length));
         _penaliseSilent(found.jobId, open, members);
-        // After `expireDispute`, only the bonds and the penalties were left to settle.
+        // If `expireDispute` has already ended the dispute, there is nothing to resolve at the settlement.
         if (found.state == JobState.DISPUTED) _leaveIfUndoubted(shown, found);
     }
 
@@ -147,8 +148,9 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
         return open.number + 1;
     }
 
-    /// @dev Confirmations were cast without the new note, so they are discarded. Votes against the verdict stay, or the
-    /// party that it favours could erase them with a challenge of its own.
+    /// @dev Adds a challenge to the open case. Votes for the verdict are discarded, because they were cast without the
+    /// new challenger's note. Votes against the verdict are kept. Otherwise the party that the verdict favours could
+    /// erase them by challenging.
     /// @return first the number of the challenge that opened the case
     function _join(DisputedJob memory found, Case storage open) private returns (uint32 first) {
         Dispute storage dispute = _disputes[found.jobId];
@@ -184,7 +186,7 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
             _requireSeated(member, open.panel);
             uint256 from = used;
             unchecked {
-                used += SIGNATURE_BYTES; // of 31 members at most
+                used += SIGNATURE_BYTES; // cannot overflow: a panel has at most 31 members
             }
             if (used > signatures.length) revert WrongSignatureLength(signatures.length, used);
             address signer = ECDSA.recoverCalldata(digest, signatures[from:used]);
@@ -195,7 +197,7 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
         open.voted |= uint32(bitmask);
     }
 
-    /// @dev Adds the votes, and gives the ruling if they complete a quorum.
+    /// @dev Counts the votes, and upholds or overturns the verdict if they complete a quorum.
     function _tally(
         bytes calldata shown,
         DisputedJob memory found,
@@ -224,7 +226,8 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
         _overturn(shown, found, code, paid, _challenges[jobId][first].challenger);
     }
 
-    /// @dev A majority decides about the bonds, so that a minority can neither take one nor make a challenge free.
+    /// @dev Returns the outcome for the bonds of a case that reached no quorum. If the case has a panel, a full refund
+    /// or a forfeit needs a majority of its members, so a minority can force neither.
     function _outcomeWithoutRuling(Dispute storage dispute, uint256 members) private view returns (BondOutcome) {
         if (members == 0 || _countBits(dispute.opposing) > members / 2) return BondOutcome.RETURNED;
         return _countBits(dispute.confirming) > members / 2 ? BondOutcome.FORFEITED : BondOutcome.CHARGED;
@@ -236,13 +239,14 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
         if (found.state != JobState.DISPUTED) revert NotDisputable(found.jobId);
     }
 
-    /// @dev A drawn panel has at least half of the voting window.
+    /// @dev Returns the deadline for selecting the random panel, which leaves that panel at least half of the voting
+    /// window.
     function _drawUntil(Case storage open) private view returns (uint40) {
         return open.voteUntil - _params.voteWindowS / 2;
     }
 
-    /// @dev The party that holds the evidence must not gain by withholding it. A paying verdict therefore cannot become
-    /// one without fault, and FRAUD cannot become INCONCLUSIVE.
+    /// @dev A party must not gain by withholding evidence. So a verdict that pays the provider cannot be changed to an
+    /// unpaid, no-fault verdict (NO_EVIDENCE or INCONCLUSIVE), and FRAUD cannot be changed to INCONCLUSIVE.
     function _requireAllowed(DisputedJob memory found, uint8 code, uint96 paid) private pure {
         if (code == ABSTAIN && paid == 0) return;
         bool allowed = PackedVerdicts.isKnownCode(code) && PackedVerdicts.isRightAmount(code, paid, found.price);

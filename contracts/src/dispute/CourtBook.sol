@@ -10,23 +10,25 @@ import {PackedVerdicts} from "../libraries/PackedVerdicts.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 
-/// @title What opening demands and appeals share: parameters, bonds, and the start and end of a dispute
+/// @title Shared base of opening demands and appeals: parameters, bonds, and the start and end of a dispute
 /// @dev OpeningDemands runs in the DisputeCourt's storage, so both must have this contract as their first base.
 abstract contract CourtBook {
-    /// @dev A dispute is open at the settlement exactly while openDemands > 0 or the case is open.
+    /// @dev A job's dispute state. The court keeps the job DISPUTED while a demand or an appeal case is open, unless a
+    /// new verdict ends the dispute or the dispute expires.
     struct Dispute {
-        uint8 demands; // made so far
+        uint8 demands; // number of demands made so far
         uint8 openDemands;
-        bool ended; // with a new verdict
+        bool ended; // true if a new verdict ended the dispute
         bool consumerDemanded;
-        uint40 challengeUntil; // identifies the verdict that the last case is about
-        uint32 confirming; // members, as bits, who voted for that verdict
-        uint32 opposing; // members, as bits, who voted for another
+        uint40 challengeUntil; // challenge deadline of the last appealed verdict; identifies that verdict
+        uint32 confirming; // bitmask of the panel members that voted for the appealed verdict
+        uint32 opposing; // bitmask of the panel members that voted for another verdict
     }
 
-    /// @dev Any number of challenges can join a case, so its end settles only this many bonds.
+    /// @dev Maximum number of bonds settled when a case ends, because any number of challenges can join a case. The
+    /// remaining bonds are settled through `settleBond`.
     uint256 private constant BONDS_SETTLED_AT_ONCE = 8;
-    /// @dev The share of a bond that is burned when a panel gives no ruling.
+    /// @dev The share of a bond that is burned if the panel has no majority for or against the verdict.
     uint32 private constant FEE_BPS = 1_000;
 
     address internal immutable VAULT;
@@ -43,7 +45,7 @@ abstract contract CourtBook {
         SETTLEMENT = wiring.settlement;
     }
 
-    /// @dev Each demand costs twice as much as the one before.
+    /// @dev Returns the bond for a job's next opening demand. The bond doubles with each demand.
     function _demandBond(uint8 demands, uint96 price) internal view returns (uint96) {
         uint256 first = Math.max(_params.demandBondMin, _shareOf(price, _params.demandBondBps));
         return SafeCast.toUint96(first << demands);
@@ -53,7 +55,7 @@ abstract contract CourtBook {
         return SafeCast.toUint96(Math.max(_params.challengeBondMin, _shareOf(price, _params.challengeBondBps)));
     }
 
-    /// @dev Marks the job as disputed. Its facts come from the settlement alone.
+    /// @dev Reads the job from the settlement, checks that it can be challenged, and marks it DISPUTED if necessary.
     function _enter(bytes calldata shown) internal returns (DisputedJob memory found) {
         found = IDisputable(SETTLEMENT).disputedJob(shown);
         if (_disputes[found.jobId].ended) revert IDisputeCourt.DisputeEnded(found.jobId);
@@ -69,13 +71,13 @@ abstract contract CourtBook {
         }
     }
 
-    /// @dev Upholds the verdict once no demand and no case is open.
+    /// @dev Ends the dispute and upholds the verdict, unless an opening demand or an appeal case is still open.
     function _leaveIfUndoubted(bytes calldata shown, DisputedJob memory found) internal {
         if (_disputes[found.jobId].openDemands > 0 || _cases[found.jobId].open) return;
         IDisputable(SETTLEMENT).resolveDispute(shown, Ruling(found.code, found.paid, address(0), 0));
     }
 
-    /// @dev A new verdict ends the whole dispute. The bonds of open demands wait for `returnBond`.
+    /// @dev A new verdict ends the whole dispute. The bonds of open demands are refunded through `returnBond`.
     function _overturn(bytes calldata shown, DisputedJob memory found, uint8 code, uint96 paid, address challenger)
         internal
     {
@@ -98,7 +100,7 @@ abstract contract CourtBook {
         internal
     {
         uint96 bond = made.bond;
-        if (bond == 0) return; // a committee member's dissent
+        if (bond == 0) return; // already settled, or a committee member's challenge, which needs no bond
         made.bond = 0;
         if (outcome == IDisputeCourt.BondOutcome.FORFEITED) {
             _forfeit(jobId, made.challenger, bond, made.counterparty);
@@ -122,7 +124,8 @@ abstract contract CourtBook {
         ITokenVault(VAULT).giveCredit(challenger, amount);
     }
 
-    /// @dev A counterparty that is also the challenger gets nothing, or losing would be cheaper for it.
+    /// @dev Pays part of a lost bond to the counterparty and burns the rest. If the counterparty is the challenger
+    /// itself, the whole bond is burned, so that it cannot recover part of its loss.
     function _forfeit(uint64 jobId, address challenger, uint96 amount, address counterparty) internal {
         uint96 given = 0;
         if (counterparty != challenger) {

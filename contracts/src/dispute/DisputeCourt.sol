@@ -9,7 +9,8 @@ import {OpeningDemands} from "./OpeningDemands.sol";
 import {Address} from "@openzeppelin/contracts/utils/Address.sol";
 
 /// @title DisputeCourt: documented on its interface, IDisputeCourt
-/// @dev To stay below the size limit, it creates OpeningDemands and forwards that contract's functions by delegatecall.
+/// @dev To stay below the contract size limit, the court deploys OpeningDemands and forwards the opening-demand
+/// functions to it by delegatecall.
 contract DisputeCourt is AppealPanel {
     uint256 private constant DEMANDS_MAX_MAX = 16;
 
@@ -29,7 +30,7 @@ contract DisputeCourt is AppealPanel {
         _requireInRange("demandBondMin", p.demandBondMin, 1, type(uint96).max);
         _requireInRange("challengeBondMin", p.challengeBondMin, 1, type(uint96).max);
         _requireInRange("forfeitBps", p.forfeitBps, 0, Bps.ONE / 2);
-        // Without deposits, the penalty still applies to the stake of drawn members.
+        // If panelDeposit is 0, a penalty is still allowed: randomly drawn members pay it from their oracle stake.
         if (p.panelDeposit > 0) _requireInRange("panelPenalty", p.panelPenalty, 0, p.panelDeposit);
         market = w.market;
         devices = w.devices;

@@ -12,7 +12,7 @@ import {CourtBook} from "./CourtBook.sol";
 import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 import {MessageHashUtils} from "@openzeppelin/contracts/utils/cryptography/MessageHashUtils.sol";
 
-/// @title Opening demands: one entry of matrix work is demanded and computed again. Documented on IDisputeCourt
+/// @title Opening demands: the court recomputes one entry of matrix work. Documented on IDisputeCourt
 /// @dev The DisputeCourt creates this contract and runs it by delegatecall, so it must declare no storage of its own.
 /// A direct call cannot change anything, because the settlement and the vault accept only the court.
 contract OpeningDemands is CourtBook {
@@ -104,15 +104,15 @@ contract OpeningDemands is CourtBook {
         if (demand.status != IDisputeCourt.DemandStatus.OPEN) {
             revert IDisputeCourt.WrongDemandStatus(found.jobId, number, demand.status);
         }
-        // Not ended here, yet not disputed there: the settlement's own default happened.
+        // The bond is refundable if a new verdict ended the dispute, or if the dispute expired at the settlement.
         if (!dispute.ended && found.state == JobState.DISPUTED) revert IDisputeCourt.StillDisputed(found.jobId);
         demand.status = IDisputeCourt.DemandStatus.RETURNED;
         dispute.openDemands -= 1;
         _giveBack(found.jobId, demand.challenger, demand.bond);
     }
 
-    /// @dev The consumer's first demand is reserved, so that an accomplice of the provider cannot use it up or raise its
-    /// bond.
+    /// @dev Returns the bond for the caller's demand. The consumer's first demand is exempt from the demand limit and
+    /// costs the initial bond, so an accomplice of the provider cannot block it or make it more expensive.
     function _nextBond(DisputedJob memory found) private returns (uint96) {
         Dispute storage dispute = _disputes[found.jobId];
         if (msg.sender == found.consumer && !dispute.consumerDemanded) {
@@ -145,7 +145,8 @@ contract OpeningDemands is CourtBook {
         if (found.state != JobState.DISPUTED) revert IDisputeCourt.NotDisputable(found.jobId);
     }
 
-    /// @dev A device is liable for every commitment that it signed for the job.
+    /// @dev Checks that the verdict pays the provider, that the entry exists, and that the job's device signed
+    /// `commit`. Any commitment that the device signed for this job can be disputed.
     function _requireWork(
         DisputedJob memory found,
         WorkCommit calldata commit,

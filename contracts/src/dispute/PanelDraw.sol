@@ -65,7 +65,7 @@ contract PanelDraw is IPanelDraw {
         bool again = last.challengeUntil == job.challengeUntil;
         if (again && (last.panel != Panel.AWAITED || isReachable(last.anchor))) return last.panel;
         if (IOracleStake(oracleStake).oracleCount() < SIZE) {
-            if (last.panel == Panel.AWAITED) last.panel = Panel.NAMED; // of an earlier verdict, maybe
+            if (last.panel == Panel.AWAITED) last.panel = Panel.NAMED; // may cancel an earlier verdict's draw
             return Panel.NAMED;
         }
         uint16 places = IOracleStake(oracleStake).places();
@@ -92,7 +92,7 @@ contract PanelDraw is IPanelDraw {
     }
 
     function penalise(uint64 jobId, uint256 spared, uint96 penalty) external onlyCourt {
-        // An OracleStake that an upgrade has kept obeys only its first PanelDraw. The case must still close.
+        // After an upgrade, the OracleStake may accept only the old PanelDraw. Skip the penalty so the case can close.
         if (IOracleStake(oracleStake).panelDraw() != address(this)) return;
         address[] storage members = _members[jobId];
         for (uint256 k = 0; k < members.length; ++k) {
@@ -128,15 +128,16 @@ contract PanelDraw is IPanelDraw {
         address[PARTIES] memory parties = [job.consumer, job.provider, made.challenger];
         (address[] memory members, uint256 count) = _first(SIZE, seed, job.epoch, made.openedAt, made.places, parties);
         if (count == SIZE - 1) {
-            // Otherwise a candidate could prevent the draw by challenging first.
+            // The panel is one member short, so retry with the challenger eligible. Otherwise a candidate could prevent
+            // a random panel by being the first challenger.
             parties[PARTIES - 1] = address(0);
             (members, count) = _first(SIZE, seed, job.epoch, made.openedAt, made.places, parties);
         }
         return count == SIZE ? members : new address[](0);
     }
 
-    /// @dev Walks the places in the seed's order: a shuffle from the front that stops where enough are found. One who
-    /// drops out makes room for the next of that order, and changes nothing else.
+    /// @dev Selects up to `wanted` candidates with a Fisher-Yates shuffle of the registry slots (`places`) that stops
+    /// early. An ineligible key is skipped, which does not change the order of the others.
     function _first(
         uint256 wanted,
         bytes32 seed,
@@ -147,7 +148,7 @@ contract PanelDraw is IPanelDraw {
     ) private view returns (address[] memory members, uint256 count) {
         (address[] memory keys, address[] memory barred, uint256 bars) = _barred(epoch, wanted, parties);
         members = new address[](wanted);
-        uint256[] memory order = new uint256[](places); // place + 1; 0: not moved yet
+        uint256[] memory order = new uint256[](places); // shuffled slot index + 1; 0 if the slot has not moved
         for (uint256 k = 0; k < places && count < wanted; ++k) {
             uint256 other = k + uint256(keccak256(abi.encode(seed, k))) % (places - k);
             uint256 place = order[other] == 0 ? other : order[other] - 1;
@@ -160,8 +161,9 @@ contract PanelDraw is IPanelDraw {
         }
     }
 
-    /// @return keys of the committee
-    /// @return barred operators: the committee's, and the parties; room for the members'
+    /// @return keys the committee's keys
+    /// @return barred the accounts whose keys cannot be drawn: `parties` and the committee's operators, with spare
+    /// capacity for the drawn members' operators
     function _barred(uint64 epoch, uint256 wanted, address[PARTIES] memory parties)
         private
         view

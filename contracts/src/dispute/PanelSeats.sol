@@ -8,16 +8,16 @@ import {ITokenVault} from "../interfaces/ITokenVault.sol";
 import {CourtBook} from "./CourtBook.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 
-/// @title The members of a panel: who may vote, their deposits, and the penalty for silence
+/// @title The members of a panel: voting eligibility, deposits, and the penalty for not voting
 abstract contract PanelSeats is CourtBook, IDisputeCourt {
     uint256 private constant MEMBERS_MAX = 31;
 
     struct Seat {
         uint96 deposit;
-        uint40 answersUntil; // a former member's cases end by this time
-        uint32 generation; // the last one in which the member was named
-        bool taken; // the full deposit was paid once; a penalty does not undo that
-        uint40 penalisedAt; // also kept for drawn members
+        uint40 answersUntil; // a former member's deposit stays locked until this time
+        uint32 generation; // the latest generation of the appointed panel that included the member
+        bool taken; // true once the deposit has reached panelDeposit, even if a penalty later reduces it
+        uint40 penalisedAt; // time of the member's last penalty; also recorded for randomly drawn members
     }
 
     address public immutable committee;
@@ -83,8 +83,9 @@ abstract contract PanelSeats is CourtBook, IDisputeCourt {
         emit PanelNamed(next, members);
     }
 
-    /// @dev A penalty covers all cases that were open at its time. Otherwise a challenger could multiply the cost of one
-    /// outage by challenging many jobs.
+    /// @dev Penalises the panel members that did not vote. A member that was already penalised since the case's voting
+    /// window started is skipped. Otherwise a challenger could multiply the cost of one outage by challenging many
+    /// jobs.
     function _penaliseSilent(uint64 jobId, Case storage open, address[] memory members) internal {
         if (members.length == 0) return;
         uint40 openedAt = open.voteUntil - _params.voteWindowS;
@@ -99,7 +100,8 @@ abstract contract PanelSeats is CourtBook, IDisputeCourt {
         if (open.panel == Panel.DRAWN) IPanelDraw(panelDraw).penalise(jobId, spared, _params.panelPenalty);
     }
 
-    /// @dev Members of the job's own committee do not judge it again.
+    /// @dev Counts the appointed panel's eligible voters. Members of the job's committee are excluded, because they
+    /// must not review their own verdict.
     function _panelFor(uint32 generation_, uint64 epoch)
         internal
         view
@@ -119,18 +121,20 @@ abstract contract PanelSeats is CourtBook, IDisputeCourt {
         return open.panel == Panel.DRAWN ? IPanelDraw(panelDraw).membersOf(jobId) : _panels[open.generation];
     }
 
-    /// @dev A named member's stake is its deposit here. A drawn member's stake is in the OracleStake.
+    /// @dev Reverts if the member may not vote. An appointed member must have paid its deposit to the court. A randomly
+    /// drawn member is backed by its oracle stake instead, and must not have been removed or punished.
     function _requireSeated(address member, Panel panel) internal view {
         if (panel == Panel.DRAWN) IPanelDraw(panelDraw).requireAble(member);
         else if (!_isSeated(member)) revert NotSeated(member, _seats[member].deposit, _params.panelDeposit);
     }
 
-    /// @dev More than two thirds of all members, present or not. It is 1 for an empty panel.
+    /// @dev Returns the votes needed for a ruling: more than two thirds of all members, including those that may not
+    /// vote. Returns 1 for an empty panel.
     function _quorumOf(uint256 members) internal pure returns (uint256) {
         return 2 * members / 3 + 1;
     }
 
-    /// @dev The members stay liable for one voting window and the grace period.
+    /// @dev Keeps the deposits of the outgoing panel's members locked for one voting window plus the grace period.
     function _dismiss() private {
         address[] storage members = _panels[generation];
         uint40 until = uint40(block.timestamp) + _params.voteWindowS + _params.graceS;

@@ -9,9 +9,9 @@ import {PackedVerdicts} from "../libraries/PackedVerdicts.sol";
 import {AggregatorFeed} from "../report/AggregatorFeed.sol";
 
 /// @title An example: a feed of a verified model's output, such as the sentiment of a day's headline
-/// @notice The steward opens a round for an embedding order whose callback is this feed. When the job is final, the
-/// CallbackRouter delivers the result's root. Anyone then proves the embedding under that root, and its dot product
-/// with fixed weights becomes the round's answer.
+/// @notice The steward (the deployer) opens a round for an embedding order whose callback is this feed. When the job is
+/// final, the CallbackRouter delivers the result's root. Anyone then proves the embedding under that root, and its dot
+/// product with fixed weights becomes the round's answer.
 ///
 /// Readers trust the steward to choose the model and the input, and the oracles for the output. A round's time is the
 /// time at which it was opened, so a result that is held back does not look fresh.
@@ -23,27 +23,32 @@ contract InferenceFeed is AggregatorFeed, IAssayCallback {
         bool answered;
     }
 
-    /// @notice Only the steward opens rounds.
+    /// @notice The caller is not the steward.
     error NotSteward(address got, address want);
-    /// @notice Only the router delivers results.
+    /// @notice The caller is not the CallbackRouter.
     error NotRouter(address got, address want);
     /// @notice This order was already used for a round.
     error OrderAlreadyUsed(bytes32 orderHash);
     /// @notice No round was opened for this order.
     error NoRoundForOrder(bytes32 orderHash);
-    /// @notice The leaf's length does not match the weights, in bytes.
+    /// @notice The leaf's length in bytes does not match the number of weights.
     error WrongLeaf(uint256 got, uint256 want);
-    /// @notice The leaf is not unit 0 of the result.
+    /// @notice The Merkle proof does not show that the leaf is the result's first leaf.
     error NotUnderRoot(bytes32 root);
 
     event RoundOpened(uint80 indexed round, bytes32 indexed orderHash);
     event AnswerUpdated(int256 indexed current, uint256 indexed roundId, uint256 updatedAt);
 
+    /// @notice The CallbackRouter that delivers results.
     address public immutable router;
+    /// @notice The deployer, which alone may open rounds.
     address public immutable steward = msg.sender;
 
+    /// @notice A description of what the feed measures.
     string public description;
+    /// @notice The number of rounds opened so far.
     uint80 public roundCount;
+    /// @notice An order's round, or 0 if it has none.
     mapping(bytes32 orderHash => uint80) public roundOf;
     uint80 private _latest;
     bytes private _weights; // one int8 for each dimension: the weight times 127
@@ -55,7 +60,8 @@ contract InferenceFeed is AggregatorFeed, IAssayCallback {
         _weights = weights;
     }
 
-    /// @notice Opens a round for an order. Only the steward, before it pays for the order.
+    /// @notice Opens a round for an order. Only the steward may call it, and should do so before paying for the order.
+    /// Reverts if the order already has a round.
     function open(bytes32 orderHash) external returns (uint80 round) {
         if (msg.sender != steward) revert NotSteward(msg.sender, steward);
         if (roundOf[orderHash] != 0) revert OrderAlreadyUsed(orderHash);
@@ -74,10 +80,12 @@ contract InferenceFeed is AggregatorFeed, IAssayCallback {
         if (outcome.code == PackedVerdicts.OK) _rounds[round].plaintextRoot = plaintextRoot;
     }
 
-    /// @notice Proves a round's embedding and stores its answer. Anyone. An earlier round never replaces a later one.
-    /// @param leaf the result leaf of unit 0: u32 unit ‖ dim × float32
+    /// @notice Verifies a round's embedding and stores its answer. An earlier round never replaces a later one as the
+    /// latest. Anyone may call it. Reverts if the Merkle proof is invalid or the leaf's length does not match the
+    /// weights.
+    /// @param leaf the result's first leaf, encoded as u32 unit ‖ dim × float32
     /// @param size the number of leaves of the result
-    /// @param path the leaf's siblings, upwards
+    /// @param path the Merkle proof, from the leaf to the root
     function prove(uint80 round, bytes calldata leaf, uint256 size, bytes32[] calldata path) external {
         Round storage stored = _rounds[round];
         bytes32 root = stored.plaintextRoot;
@@ -88,6 +96,7 @@ contract InferenceFeed is AggregatorFeed, IAssayCallback {
         emit AnswerUpdated(stored.answer, round, stored.openedAt);
     }
 
+    /// @notice Returns the number of decimals of an answer.
     function decimals() external pure returns (uint8) {
         return 8;
     }

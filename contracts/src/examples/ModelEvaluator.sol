@@ -20,28 +20,33 @@ interface IJobEscrow {
 ///
 /// The provider writes part of the prompt, and can try to mislead the model. Use this for small amounts only.
 ///
-/// Deploy it with AnswerRouterV2. With the first router, a client can make the callback fail for good, by delivering the
+/// Deploy it with AnswerRouterV2. With AnswerRouter, a client can make the callback fail permanently, by delivering the
 /// answer while the escrow's reentrancy lock is held.
 contract ModelEvaluator is AnswerReceiver {
-    /// @notice Only the evaluator's client may call this function.
+    /// @notice The caller is not the evaluator's client.
     error NotClient(address got, address want);
     /// @notice The job already has a criterion.
     error CriterionAlreadySet(uint256 jobId);
-    /// @notice Only the escrow calls its hook.
+    /// @notice The caller is not the escrow.
     error NotEscrow(address got, address want);
     /// @notice The job has no criterion, or the submitted text does not hash to the deliverable.
     error NothingToEvaluate(uint256 jobId);
-    /// @notice Only a refunded question can be asked again, once, and with the same text.
+    /// @notice The question was not refunded or was already asked again, or the text differs from the original.
     error CannotAskAgain(bytes32 question);
 
     uint32 private constant CALLBACK_GAS = 300_000;
     bytes4 private constant HOOK_ID = this.beforeAction.selector ^ this.afterAction.selector;
 
+    /// @notice The deployer, whose jobs this contract evaluates.
     address public immutable client = msg.sender;
+    /// @notice The ERC-8183 escrow that holds the jobs.
     IJobEscrow public immutable escrow;
+    /// @notice The id of the model that evaluates the work.
     bytes32 public immutable model;
 
+    /// @notice The yes-or-no question about a job's work, or empty if none is set.
     mapping(uint256 jobId => string) public criterionOf;
+    /// @notice The job that a question evaluates.
     mapping(bytes32 question => uint256) public jobOf;
     mapping(bytes32 question => bytes32) private _deliverableOf;
 
@@ -55,6 +60,8 @@ contract ModelEvaluator is AnswerReceiver {
         escrow = escrow_;
     }
 
+    /// @notice Sets a job's criterion. Only the client may call it. Reverts if the job already has one or the router
+    /// refuses the model.
     /// @param criterion a question with the answer yes or no, such as "Is this text in French?"
     function setCriterion(uint256 jobId, string calldata criterion) external onlyClient {
         if (bytes(criterionOf[jobId]).length > 0) revert CriterionAlreadySet(jobId);
@@ -62,8 +69,11 @@ contract ModelEvaluator is AnswerReceiver {
         criterionOf[jobId] = criterion;
     }
 
+    /// @notice An ERC-8183 hook that does nothing. Anyone may call it.
     function beforeAction(uint256, bytes4, bytes calldata) external {}
 
+    /// @notice An ERC-8183 hook that asks the model about the work after `submit`. Only the escrow may call it. Reverts
+    /// if the job has no criterion, the work does not hash to the deliverable, or asking fails.
     function afterAction(uint256 jobId, bytes4 selector, bytes calldata data) external {
         if (msg.sender != address(escrow)) revert NotEscrow(msg.sender, address(escrow));
         if (selector != IJobEscrow.submit.selector) return;
@@ -72,7 +82,8 @@ contract ModelEvaluator is AnswerReceiver {
         _evaluate(jobId, work);
     }
 
-    /// @notice Anyone may call this after a refund. A client could otherwise keep the work by causing one timeout.
+    /// @notice Asks a refunded question again, so that a client cannot keep the work by causing one timeout. Anyone may
+    /// call it. Reverts if the question was not refunded or was already asked again, `work` differs, or asking fails.
     function askAgain(bytes32 question, bytes calldata work) external {
         bool isRefunded = router.answerOf(question).status == AnswerStatus.REFUNDED;
         if (!isRefunded || _deliverableOf[question] != keccak256(work)) revert CannotAskAgain(question);
@@ -80,16 +91,17 @@ contract ModelEvaluator is AnswerReceiver {
         _evaluate(jobOf[question], work);
     }
 
-    /// @notice Returns unspent tokens to the client.
+    /// @notice Sends unspent tokens to the client. Only the client may call it. Reverts if the transfer fails.
     function withdraw(uint256 amount) external onlyClient {
         if (!IFeeToken(router.token()).transfer(client, amount)) revert FeeRefused();
     }
 
+    /// @notice Returns true for the ERC-165 ids of the ERC-8183 hook, IReceiver and ERC-165 itself.
     function supportsInterface(bytes4 id) public view override returns (bool) {
         return id == HOOK_ID || super.supportsInterface(id);
     }
 
-    /// @dev The question's id is the reason, so anyone can look up what the model was asked.
+    /// @dev The question's id is passed as `reason`, so anyone can look up what the model was asked.
     function _onAnswer(Answer memory answer) internal override {
         if (answer.status != AnswerStatus.DECIDED) return;
         if (answer.number == 1) escrow.complete(jobOf[answer.id], answer.id, "");
@@ -102,7 +114,8 @@ contract ModelEvaluator is AnswerReceiver {
         (jobOf[question], _deliverableOf[question]) = (jobId, keccak256(work));
     }
 
-    /// @dev The ERC's text passes (deliverable, optParams), and its reference contract puts the caller before them.
+    /// @dev Decodes both layouts of the hook data. ERC-8183 specifies (deliverable, optParams), but its reference
+    /// contract passes (caller, deliverable, optParams).
     function _submission(bytes calldata data) private pure returns (bytes32 deliverable, bytes memory work) {
         bool secondWordIsOffset = uint256(bytes32(data[32:64])) == 64;
         if (secondWordIsOffset) return abi.decode(data, (bytes32, bytes));

@@ -7,8 +7,8 @@ import {Questions} from "../answer/kit/Questions.sol";
 import {AggregatorFeed} from "../report/AggregatorFeed.sol";
 
 /// @title An example: a Chainlink feed of a model's score from 0 to 9, such as the sentiment of a headline
-/// @notice Readers trust the steward to choose the texts. The feed pays for each question from its own balance. A
-/// round's time is when it was asked, and an undecided round has no value.
+/// @notice Readers trust the steward (the deployer) to choose the texts. The feed pays for each question from its own
+/// balance. A round's time is when its question was asked, and an undecided round has no value.
 contract ScoreFeed is AggregatorFeed, AnswerReceiver {
     struct Round {
         int8 score;
@@ -16,14 +16,16 @@ contract ScoreFeed is AggregatorFeed, AnswerReceiver {
         bool decided;
     }
 
-    /// @notice Only the steward opens rounds.
+    /// @notice The caller is not the steward.
     error NotSteward(address got, address want);
 
     event AnswerUpdated(int256 indexed current, uint256 indexed roundId, uint256 updatedAt);
 
     uint32 private constant CALLBACK_GAS = 80_000;
 
+    /// @notice The deployer, which alone may open rounds and withdraw tokens.
     address public immutable steward = msg.sender;
+    /// @notice The id of the model that scores the texts.
     bytes32 public immutable model;
 
     /// @notice What the model is asked about each text.
@@ -38,7 +40,8 @@ contract ScoreFeed is AggregatorFeed, AnswerReceiver {
         description = description_;
     }
 
-    /// @notice Opens a round. Only the steward.
+    /// @notice Opens a round and asks the model to score `text`. Only the steward may call it. Reverts if the router
+    /// rejects the question or the feed cannot pay the fee.
     function score(string calldata text) external returns (bytes32 question) {
         if (msg.sender != steward) revert NotSteward(msg.sender, steward);
         uint80 round = ++_count;
@@ -47,12 +50,13 @@ contract ScoreFeed is AggregatorFeed, AnswerReceiver {
         _roundOf[question] = round;
     }
 
-    /// @notice Returns unspent tokens to the steward.
+    /// @notice Sends unspent tokens to the steward. Only the steward may call it. Reverts if the transfer fails.
     function withdraw(uint256 amount) external {
         if (msg.sender != steward) revert NotSteward(msg.sender, steward);
         if (!IFeeToken(router.token()).transfer(steward, amount)) revert FeeRefused();
     }
 
+    /// @notice Returns 0, because scores are integers.
     function decimals() external pure returns (uint8) {
         return 0;
     }

@@ -11,14 +11,15 @@ import {PackedVerdicts} from "../libraries/PackedVerdicts.sol";
 import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol";
 
-/// @title An example: a fund that pays authors whose text is on its topic, as a verified model sees it
-/// @notice The steward orders the embedding of an author's text with the fund's own credit. When the job is FINAL the
-/// CallbackRouter hands in the result's root. Then anyone shows the embedding under that root; the fund takes its dot
-/// product with the topic's and, where that reaches the threshold, pays the author. Nobody is asked to be believed: a
-/// quorum verified that this model gives this vector for this text, and the rest is arithmetic.
+/// @title An example: a fund that pays authors whose text a verified model finds to be on its topic
+/// @notice The steward (the deployer) orders the embedding of an author's text with the fund's own credit. When the job
+/// is FINAL, the CallbackRouter delivers the result's root. Anyone can then prove the embedding under that root. The
+/// fund pays the author if the embedding's dot product with the topic vector reaches the threshold. The prover is not
+/// trusted: a quorum verified that the model returns this vector for this text, and the fund computes the rest.
 ///
-/// What it shows: ordering without a key (lane PRIOR_BALANCE, the consumer calls), a callback that costs little and does
-/// little, and acting on a part of the result. Not for more than it says: a text may be on topic and worthless.
+/// The example shows how a contract orders without a signing key (it calls the market as the consumer and pays from its
+/// vault credit), keeps its callback cheap, and acts on part of a result. It checks only the topic: a text may be on
+/// topic and worthless.
 contract TopicGrant is IAssayCallback {
     using SafeERC20 for IERC20;
 
@@ -28,13 +29,13 @@ contract TopicGrant is IAssayCallback {
         bool decided;
     }
 
-    /// @notice Only the steward may place orders.
+    /// @notice The caller is not the steward.
     error NotSteward(address got, address want);
-    /// @notice Only the router delivers results.
+    /// @notice The caller is not the CallbackRouter.
     error NotRouter(address got, address want);
-    /// @notice The Order's consumer and callback must be this fund.
+    /// @notice The Order's consumer or callback is not this fund.
     error WrongConsumer(address got, address want);
-    /// @notice No application has this job.
+    /// @notice No application exists for this job.
     error UnknownApplication(uint64 jobId);
     /// @notice The result is not FINAL, or not delivered yet.
     error NoResultYet(uint64 jobId);
@@ -42,9 +43,9 @@ contract TopicGrant is IAssayCallback {
     error AlreadyDecided(uint64 jobId);
     /// @notice The leaf's dimensions do not match the topic's.
     error WrongLeaf(uint256 got, uint256 want);
-    /// @notice The leaf is not unit 0 of the result.
+    /// @notice The Merkle proof does not show that the leaf is the result's first leaf.
     error NotUnderRoot(bytes32 root);
-    /// @notice A topic has 1 to 1,024 dimensions.
+    /// @notice The topic vector is empty or has more than 1,024 dimensions.
     error WrongTopicLength(uint256 got);
 
     event Applied(uint64 indexed jobId, address indexed author);
@@ -53,14 +54,21 @@ contract TopicGrant is IAssayCallback {
 
     uint256 private constant DIMENSIONS_MAX = 1_024;
 
+    /// @notice The vault that holds the fund's credit.
     ITokenVault public immutable vault;
+    /// @notice The market on which the fund orders embeddings.
     IJobMarket public immutable market;
+    /// @notice The CallbackRouter that delivers results.
     address public immutable router;
+    /// @notice The deployer, which alone may place orders.
     address public immutable steward;
-    uint256 public immutable grant; // token base units
-    int256 public immutable threshold; // of the dot product with the topic, times 2^40 · 127
+    /// @notice The amount paid for an accepted text, in token base units.
+    uint256 public immutable grant;
+    /// @notice The minimum dot product with the topic that earns a grant, times 2^40 · 127.
+    int256 public immutable threshold;
 
-    bytes private _topic; // one int8 a dimension: the topic's unit vector times 127
+    bytes private _topic; // one int8 per dimension: the topic's unit vector times 127
+    /// @notice The applications, by the job id of their order's first attempt.
     mapping(uint64 jobId => Application) public applications;
 
     constructor(
@@ -83,7 +91,8 @@ contract TopicGrant is IAssayCallback {
         _topic = topic;
     }
 
-    /// @notice Puts tokens that the caller approved into the fund's credit.
+    /// @notice Deposits the caller's tokens into the fund's vault credit. Anyone may call it. Reverts if the transfer
+    /// fails, for example without an approval.
     function endow(uint256 amount) external {
         IERC20 token = IERC20(vault.token());
         token.safeTransferFrom(msg.sender, address(this), amount);
@@ -91,14 +100,15 @@ contract TopicGrant is IAssayCallback {
         vault.deposit(amount);
     }
 
-    /// @notice Orders the embedding of a text whose author is to be paid. Only the steward.
-    /// @param order whose consumer and callback are this fund, in lane PRIOR_BALANCE; its spec names text and model
-    /// @return jobId of the order's first attempt: the application's name here, whichever attempt gives the result
+    /// @notice Orders the embedding of an author's text. Only the steward may call it. Reverts unless the order's
+    /// consumer and callback are this fund, or if the market cannot fund the order.
+    /// @param order an order paid from vault credit (PRIOR_BALANCE), whose specification names the text and the model
+    /// @return jobId the id of the order's first attempt, which identifies the application for all attempts
     function apply_(Order calldata order, address author) external returns (uint64 jobId) {
         if (msg.sender != steward) revert NotSteward(msg.sender, steward);
         if (order.consumer != address(this)) revert WrongConsumer(order.consumer, address(this));
         if (order.callback != address(this)) revert WrongConsumer(order.callback, address(this));
-        // Recorded before the call: the id is known before the job is.
+        // The id can be computed before the job exists, so the application is recorded before `fund`.
         jobId = market.jobIdOf(market.hashOrder(order), 1);
         applications[jobId].author = author;
         emit Applied(jobId, author);
@@ -109,18 +119,20 @@ contract TopicGrant is IAssayCallback {
         external
     {
         if (msg.sender != router) revert NotRouter(msg.sender, router);
-        // A device that was silent leaves the order to a later attempt, which has another id.
+        // If a device does not respond, the result comes from a later attempt, which has a different id.
         uint64 first = market.jobIdOf(orderHash, 1);
         if (applications[first].author == address(0)) revert UnknownApplication(jobId);
         emit ResultArrived(first, outcome.code);
         if (outcome.code == PackedVerdicts.OK) applications[first].plaintextRoot = plaintextRoot;
-        else applications[first].decided = true; // refunded: the fund's credit is whole again
+        else applications[first].decided = true; // the job was refunded to the fund's credit
     }
 
-    /// @notice Shows the text's embedding and decides. Anyone.
-    /// @param leaf the result leaf of unit 0: u32 unit ‖ dim × float32
+    /// @notice Verifies the text's embedding and pays the author if its score reaches the threshold. Anyone may call
+    /// it. Reverts if the application is unknown, is decided or has no result yet, if the leaf or its proof is invalid,
+    /// or if the grant cannot be paid.
+    /// @param leaf the result's first leaf, encoded as u32 unit ‖ dim × float32
     /// @param size how many leaves the result has
-    /// @param path siblings of the leaf, upwards
+    /// @param path the Merkle proof, from the leaf to the root
     function decide(uint64 jobId, bytes calldata leaf, uint256 size, bytes32[] calldata path) external {
         Application storage application = applications[jobId];
         if (application.author == address(0)) revert UnknownApplication(jobId);
@@ -135,7 +147,8 @@ contract TopicGrant is IAssayCallback {
         if (paid) vault.withdraw(application.author, grant);
     }
 
-    /// @notice The dot product of an embedding with the topic, times 2^40 · 127.
+    /// @notice Returns the dot product of an embedding with the topic, times 2^40 · 127. Reverts if the leaf's length
+    /// does not match the topic.
     function scoreOf(bytes calldata leaf) public view returns (int256 score) {
         bytes memory topic = _topic;
         if (leaf.length != 4 + 4 * topic.length) revert WrongLeaf(leaf.length, 4 + 4 * topic.length);

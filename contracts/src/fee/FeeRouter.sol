@@ -7,7 +7,9 @@ import {Bps} from "../libraries/Bps.sol";
 
 /// @title FeeRouter: documented on its interface, IFeeRouter
 contract FeeRouter is IFeeRouter {
+    /// @notice The minimum share of fees that goes to the oracles, in basis points.
     uint16 public constant ORACLE_BPS_MIN = 2_000;
+    /// @notice The maximum share of fees that goes to the treasury, in basis points.
     uint16 public constant TREASURY_BPS_MAX = 5_000;
 
     address public immutable vault;

@@ -20,7 +20,7 @@ contract Governance is IGovernance {
         if (p.proposers.length == 0) revert NoProposer();
         if (p.committee == address(0) || p.rewards == address(0)) revert ZeroAddress();
         AccessManager made = new AccessManager(address(this));
-        address[] memory anyone = new address[](1); // the zero address: whoever likes may execute what has waited
+        address[] memory anyone = new address[](1); // executor address(0): anyone may execute a ready proposal
         manager = address(made);
         timelock = address(new TimelockController(p.timelockDelayS, p.proposers, anyone, address(0)));
         uint64 admin = made.ADMIN_ROLE();
@@ -43,10 +43,10 @@ contract Governance is IGovernance {
         made.labelRole(EMERGENCY_ROLE, "emergency");
         made.setTargetFunctionRole(p.committee, rotations, ROTATOR_ROLE);
         made.setTargetFunctionRole(p.committee, removals, EMERGENCY_ROLE);
-        // A root becomes claimable sooner than a proposal passes the timelock.
+        // A veto cannot wait for the timelock, because a reward root becomes claimable before that delay ends.
         made.setTargetFunctionRole(p.rewards, vetoes, EMERGENCY_ROLE);
         made.setRoleGuardian(ROTATOR_ROLE, EMERGENCY_ROLE);
-        // The timelock has waited already.
+        // The timelock enforces its own delay, so its roles have no execution delay.
         made.grantRole(ROTATOR_ROLE, timelock, 0);
         made.grantRole(EMERGENCY_ROLE, timelock, 0);
         if (p.rotator != address(0)) made.grantRole(ROTATOR_ROLE, p.rotator, p.rotationDelayS);

@@ -48,7 +48,7 @@ contract Guardian is IGuardian {
 
     function stopAll() external onlyKeeper returns (uint256 stopped) {
         for (uint256 i = 0; i < _markets.length; ++i) {
-            // A market that refuses, because it was paused too recently, keeps none of the others open.
+            // A market reverts if it was paused too recently. That must not prevent pausing the others.
             try IJobMarket(_markets[i]).pauseNewJobs() {
                 emit NewJobsStopped(_markets[i]);
                 ++stopped;

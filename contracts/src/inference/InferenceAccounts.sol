@@ -73,7 +73,7 @@ abstract contract InferenceAccounts is InferenceBook, IInferenceMarket {
 
     function fundReserve(uint96 amount) external {
         Account storage account = _accounts[msg.sender];
-        // Debt comes first, so a provider never has both debt and a reserve.
+        // Debt is repaid first, so a provider never has both debt and a reserve.
         uint96 burned = _min(amount, account.debt);
         account.debt -= burned;
         account.reserve += amount - burned;

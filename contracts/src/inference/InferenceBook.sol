@@ -13,8 +13,8 @@ import {SignatureChecker} from "@openzeppelin/contracts/utils/cryptography/Signa
 
 /// @title The storage and helpers that InferenceMarket and InferenceClearing share
 abstract contract InferenceBook {
-    /// @dev A provider's windows are numbered from 0. Those below `cleared` are cleared. `collected` is the part of the
-    /// bond that has paid debt.
+    /// @dev A provider's windows are numbered from 0. Windows with a number below `cleared` have finished their audits.
+    /// `collected` is the part of the bond that has paid debt.
     struct Account {
         uint96 reserve;
         uint40 committed;
@@ -26,7 +26,8 @@ abstract contract InferenceBook {
         uint96 collected;
     }
 
-    /// @dev Three storage slots. `coordinator` is the device's payee at the opening.
+    /// @dev A session fits in three storage slots. `coordinator` is the coordinator fee's payee when the session was
+    /// opened.
     struct Session {
         address consumer;
         uint96 balance;
@@ -39,8 +40,9 @@ abstract contract InferenceBook {
         address coordinator;
     }
 
-    /// @dev `held` includes the audit fees, so that they cannot displace a refund. `auditFees` also counts those of
-    /// skipped sessions, and may exceed `held`.
+    /// @dev `held` is the total charged to sessions. It includes the audit fees, so that these fees never reduce the
+    /// funds available for a refund. `auditFees` also counts the audit fees of skipped sessions, so `auditFees` may
+    /// exceed `held`.
     struct Window {
         address device;
         uint40 committedAt;
@@ -60,17 +62,25 @@ abstract contract InferenceBook {
         uint40 namedAt;
     }
 
-    /// @dev In `_failedTotals`: the window charged this session nothing.
+    /// @dev The value in `_failedTotals` for a session that the window skipped and did not charge.
     uint256 internal constant SKIPPED = type(uint256).max;
     uint256 internal constant CHARGE_BYTES = 44;
 
+    /// @notice The TokenVault that holds this market's funds.
     address public immutable vault;
+    /// @notice The StakeManager that locks and slashes providers' bonds.
     address public immutable stake;
+    /// @notice The DeviceRegistry that maps devices to their providers.
     address public immutable devices;
+    /// @notice The OracleCommittee that verifies oracle signatures.
     address public immutable committee;
+    /// @notice The account that receives the network's fee.
     address public immutable feeReceiver;
+    /// @notice The contract that maps oracle keys to the operators that receive their fees.
     address public immutable oraclePay;
+    /// @notice The account through which governance calls this market.
     address public immutable governor;
+    /// @notice The account that may pause new sessions besides the governor, or 0 if there is none.
     address public immutable guardian;
 
     IInferenceMarket.Params internal _params;
@@ -94,8 +104,8 @@ abstract contract InferenceBook {
         guardian = w.guardian;
     }
 
-    /// @dev Consumers have no gas to withdraw credit, so refunds go to the wallet. A token that refuses the consumer
-    /// blocks nothing: the refund becomes credit.
+    /// @dev Consumers have no gas to withdraw credit, so refunds go to their wallets. If the transfer fails, the refund
+    /// becomes vault credit, so that a failed transfer cannot revert the calling function.
     function _refund(address consumer, uint96 amount) internal {
         if (amount == 0) return;
         _credit(address(this), amount);
@@ -110,14 +120,14 @@ abstract contract InferenceBook {
         if (amount != 0) ITokenVault(vault).giveCredit(account, amount);
     }
 
-    /// @dev Saves a settled session its `close` transaction.
+    /// @dev Closes a settled session whose balance is zero, so that it needs no `close` transaction.
     function _closeIfSpent(bytes32 id, Session storage session) internal {
         if (!session.settled || session.balance != 0) return;
         session.phase = IInferenceMarket.Phase.CLOSED;
         emit IInferenceMarket.SessionClosed(id, session.consumer, 0);
     }
 
-    /// @dev The id of an open session whose signer or consumer asks to end it.
+    /// @dev Returns the session's id. Reverts unless it is open and its signer or consumer authorized ending it.
     function _requireCloseRequest(InferenceSession calldata terms, bytes calldata signature)
         internal
         view
@@ -164,19 +174,21 @@ abstract contract InferenceBook {
         (provider,) = _recordOf(device);
     }
 
-    /// @dev Without a coordinator the fee goes to the network, so a provider gains nothing by naming none.
+    /// @dev Falls back to the default coordinator and then to the network's fee receiver, so a provider gains nothing
+    /// by naming no coordinator.
     function _coordinatorOf(address device) internal view returns (address payee) {
         payee = _coordinators[device].payee;
         if (payee == address(0)) payee = _coordinators[address(0)].payee;
         if (payee == address(0)) payee = feeReceiver;
     }
 
-    /// @dev What a bonded provider has locked.
+    /// @dev Returns the stake that a bonded provider has locked as its bond.
     function _bondOf(Account storage account) internal view returns (uint96) {
         return _params.bond - account.collected;
     }
 
-    /// @dev Without what is unbonding, and without delegators' stake, whose loss deters nobody.
+    /// @dev Returns the provider's own stake, excluding unbonding stake. Delegated stake does not count, because losing
+    /// it does not deter the provider.
     function _ownStakeOf(address provider) internal view returns (uint96) {
         (uint96 staked,, uint96 unbonding,) = IStakeManager(stake).stakeOf(provider);
         return staked - unbonding;
@@ -186,7 +198,7 @@ abstract contract InferenceBook {
         return uint256(session.endsAt) + _params.noticeS;
     }
 
-    /// @dev What a window holds beyond its audit fees.
+    /// @dev Returns the amount that a window holds, excluding its audit fees.
     function _payOf(Window storage window) internal view returns (uint96) {
         return window.held - _min(window.held, window.auditFees);
     }

@@ -10,10 +10,10 @@ import {InferenceBook} from "./InferenceBook.sol";
 import {InferenceHash} from "./InferenceHash.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 
-/// @title The part of the InferenceMarket's code that has no room in its 24,576 bytes
+/// @title The part of the InferenceMarket's code that does not fit into the size limit of 24,576 bytes
 /// @notice See IInferenceClearing.
-/// @dev The market creates it and runs it by delegatecall, so it must add no storage to InferenceBook's. Called
-/// directly, it works on its own empty storage and is no module of the vault.
+/// @dev The market deploys this contract and runs it by delegatecall, so this contract must add no storage to
+/// InferenceBook's. Called directly, it works on its own empty storage and is not a module of the vault.
 contract InferenceClearing is InferenceBook, IInferenceClearing {
     uint256 private constant LISTED_MAX = 32;
 
@@ -56,7 +56,7 @@ contract InferenceClearing is InferenceBook, IInferenceClearing {
         Account storage account = _accounts[provider];
         uint96 owed = _min(account.debt, bondOf(provider));
         bool fromFreeStake = IStakeManager(stake).freeStakeOf(provider) >= owed;
-        // A debt that the provider's own locked stake secures can wait for its next pay.
+        // If the provider's own locked stake secures the debt, collection can wait for the provider's next pay.
         if (owed == 0 || (!fromFreeStake && _ownStakeOf(provider) >= owed)) revert NoDebtToCollect(provider);
         account.debt -= owed;
         if (fromFreeStake) IStakeManager(stake).lock(provider, owed);
@@ -119,7 +119,7 @@ contract InferenceClearing is InferenceBook, IInferenceClearing {
         uint96 refund = session.balance - _min(session.balance, total - _min(total, session.charged));
         session.balance -= refund;
         session.settled = true;
-        // The device's current window need not be committed early.
+        // The session stays chargeable, so that the device need not commit its current window early.
         session.endsAt = uint40(Math.min(terms.expiry, block.timestamp + _params.holdS));
         emit SessionSettled(id, terms.consumer, total, refund, session.endsAt);
         _closeIfSpent(id, session);
@@ -131,7 +131,8 @@ contract InferenceClearing is InferenceBook, IInferenceClearing {
             _requireGovernor();
         } else {
             _requireProviderOrDevice(device);
-            // Otherwise a provider could name itself for one `open`, and its coordinator would never notice.
+            // Without this delay, a provider could make itself the fee's payee for one `open` without its coordinator
+            // noticing.
             _requireAfter(uint256(_coordinators[device].namedAt) + _params.holdS);
         }
         _coordinators[device] = Coordinator(coordinator, uint40(block.timestamp));

@@ -5,7 +5,7 @@ import {WindowUsage} from "../interfaces/IInferenceClearing.sol";
 import {AuditFailure, InferenceResponse, InferenceSession, InferenceWindow} from "../interfaces/IInferenceMarket.sol";
 
 /// @title EIP-712 struct hashes of the inference market's messages
-/// @dev Every message is flat and static, so its ABI encoding is its encodeData.
+/// @dev No message has nested or dynamic fields, so its ABI encoding equals its EIP-712 `encodeData`.
 library InferenceHash {
     bytes32 private constant SESSION = keccak256(
         "InferenceSession(address consumer,address signer,address device,bytes32 model,uint64 inputPrice,"

@@ -11,7 +11,7 @@ import {InferenceHash} from "./InferenceHash.sol";
 import {InferenceWindows} from "./InferenceWindows.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 
-/// @title The inference market, with the consequences of failed audits
+/// @title The inference market, including refunds and penalties for failed audits
 /// @notice See IInferenceMarket.
 contract InferenceMarket is InferenceWindows {
     uint8 private constant SAMPLED = 1;
@@ -20,13 +20,17 @@ contract InferenceMarket is InferenceWindows {
     uint8 private constant UNJUDGED = 4;
     uint8 private constant INVALID = 5;
     uint8 private constant ROUNDED_UP = 6;
-    /// @dev Honest oracles audit at least 1.5 % of the responses, and cheating must lose 1.5 times the price.
+    /// @dev A failed random audit costs the provider this multiple of the response's price, up to the window's `cover`.
+    /// Honest oracles audit at least 1.5 % of responses, so cheating is expected to cost 1.5 times the price.
     uint256 private constant FORFEIT_FACTOR = 100;
-    /// @dev Attested windows are audited a tenth as often, and cheating with an extracted key must lose as much.
+    /// @dev Replaces FORFEIT_FACTOR for windows with a TEE attestation, which are audited a tenth as often. Cheating
+    /// with a key extracted from the TEE must have the same expected cost.
     uint256 private constant ATTESTED_FORFEIT_FACTOR = 1_000;
-    /// @dev After a session's notice. The key of a retired device cannot take later bonds.
+    /// @dev How long `contradict` stays possible after a session's notice period. The limit prevents a retired device's
+    /// key from getting later bonds slashed.
     uint256 private constant CONTRADICT_S = 1 days;
-    /// @dev ln 100 and ln 10^12 in millionths, both rounded down so that six failures in a row suspend.
+    /// @dev A failure adds ln 100 to the score, and the limit is ln 10^12. Both are in millionths and rounded down, so
+    /// that six consecutive failures suspend the provider.
     uint256 private constant SCORE_PER_FAILURE = 4_605_170;
     uint256 private constant SCORE_MAX = 6 * SCORE_PER_FAILURE;
 
@@ -41,7 +45,7 @@ contract InferenceMarket is InferenceWindows {
         CLEARING = address(new InferenceClearing(wiring));
     }
 
-    /// @dev The functions of IInferenceClearing.
+    /// @dev Runs the functions of IInferenceClearing by delegatecall.
     fallback() external {
         Delegate.run(CLEARING);
     }
@@ -56,7 +60,8 @@ contract InferenceMarket is InferenceWindows {
         bytes calldata signatures
     ) external {
         Window storage window = _heldWindow(failure.window);
-        // The kind depends on the accuser's seed, so a cheat's own oracle could send the cheaper one first.
+        // The failure kind depends on the accusing oracle's seed, so an oracle that colludes with the provider could
+        // submit the cheaper kind first. ROUNDED_UP may therefore follow REQUESTED.
         uint8 earlier = failureOf[response.request];
         if (earlier != 0 && (earlier != REQUESTED || failure.kind != ROUNDED_UP)) {
             revert AlreadyFailed(response.request);
@@ -69,7 +74,8 @@ contract InferenceMarket is InferenceWindows {
         ) revert WrongFailure();
         IOracleCommittee(committee).verify(terms.epoch, _digest(InferenceHash.ofFailure(failure)), bitmask, signatures);
         address provider = _providerOf(terms.device);
-        // A consumer's prompt can make an honest re-run fail. Only the device decides what is withheld or invalid.
+        // A consumer's prompt can make the re-run of an honest response fail. Only withheld and invalid responses count
+        // towards suspension, because the device alone controls those.
         bool withheld = (failure.kind == SAMPLED || failure.kind == ROUNDED_UP) && failure.promptTag == 0;
         if (withheld || failure.kind == INVALID) _count(provider, terms.model);
         _forfeit(provider, response, failure, _penalty(failure.kind, response.amount, window, terms.attestation != 0));
@@ -89,7 +95,8 @@ contract InferenceMarket is InferenceWindows {
             first.request != second.request || firstHash == secondHash || _signer(firstHash, firstSignature) != device
                 || _signer(secondHash, secondSignature) != device
         ) revert NoContradiction();
-        // Keyed by device too: otherwise a cheat could use up the request with a throwaway device of its own.
+        // The mapping key includes the device. Otherwise a cheating provider could mark the request as contradicted by
+        // using a throwaway device of its own.
         bytes32 key = keccak256(abi.encode(device, first.request));
         if (_contradicted[key]) revert AlreadyFailed(first.request);
         _contradicted[key] = true;
@@ -119,20 +126,22 @@ contract InferenceMarket is InferenceWindows {
         account.reserve -= burned;
         account.debt += penalty - burned;
         emit ResponseFailed(failure.window, failure.request, provider, failure.kind, refund + penalty, refund, burned);
-        // Paid out, the fee would reward a cheat's oracles. Refunded, it would make provoking failures free.
+        // The audit fee is burned. Paying it out would reward oracles that collude with the provider, and refunding it
+        // would let a consumer provoke failures for free.
         _burnAuditFees(failure.window, auditFee);
         _burn(burned);
         _refund(_sessions[response.session].consumer, refund);
     }
 
-    /// @dev The sequential test.
+    /// @dev Adds a failure to the provider's score for the model. At SCORE_MAX it suspends the provider and resets the
+    /// score.
     function _count(address provider, bytes32 model) private {
         uint256 score = scoreOf[provider][model] + SCORE_PER_FAILURE;
         scoreOf[provider][model] = score < SCORE_MAX ? score : 0;
         if (score >= SCORE_MAX) _suspend(provider);
     }
 
-    /// @dev What a failure costs the provider beyond the refund.
+    /// @dev Returns what a failure costs the provider beyond the refund.
     function _penalty(uint8 kind, uint256 amount, Window storage window, bool attested) private view returns (uint96) {
         if (kind == UNJUDGED) return 0;
         if (kind == ROUNDED_UP) return _fees.penaltyMin;
@@ -140,7 +149,7 @@ contract InferenceMarket is InferenceWindows {
         if (kind == REQUESTED) return uint96(penalty);
         uint256 forfeit = Math.min((attested ? ATTESTED_FORFEIT_FACTOR : FORFEIT_FACTOR) * amount, window.cover);
         penalty = Math.max(penalty, Math.saturatingSub(forfeit, amount));
-        // A device can report its own invalid response, so that must never be cheaper than ROUNDED_UP.
+        // A device can report its own response as invalid, so INVALID must never cost less than ROUNDED_UP.
         return uint96(kind == SAMPLED ? penalty : Math.max(penalty, _fees.penaltyMin));
     }
 }

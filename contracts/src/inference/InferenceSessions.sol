@@ -9,7 +9,7 @@ import {Lanes} from "../libraries/Lanes.sol";
 import {InferenceAccounts} from "./InferenceAccounts.sol";
 import {InferenceHash} from "./InferenceHash.sol";
 
-/// @title Consumers' budgets in escrow
+/// @title Sessions, which hold consumers' budgets in escrow
 abstract contract InferenceSessions is InferenceAccounts {
     uint40 private constant PAUSE_S = 7 days;
 
@@ -52,7 +52,7 @@ abstract contract InferenceSessions is InferenceAccounts {
         bytes32 from = _digest(InferenceHash.ofSession(terms));
         Session storage session = _sessions[from];
         id = _begin(next, InferenceHash.ofSession(next));
-        // The first device may have served requests, so the rest of its budget stays.
+        // The replaced device may have served uncharged requests, so its remaining budget stays reserved.
         uint256 promised = terms.budget - _min(terms.budget, session.charged);
         if (
             session.settled || promised + next.budget > session.balance || next.consumer != terms.consumer

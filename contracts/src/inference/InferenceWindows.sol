@@ -8,9 +8,10 @@ import {InferenceHash} from "./InferenceHash.sol";
 import {InferenceSessions} from "./InferenceSessions.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 
-/// @title Windows of responses: committed, held for audits, released
+/// @title Commits windows (batches of responses), holds their pay during audits, and releases the pay
 abstract contract InferenceWindows is InferenceSessions {
-    /// @dev What one response takes off the score: 3 % are audited, and each expected audit counts 0.099.
+    /// @dev The decrease of the provider's failure score per committed response, in millionths. 3 % of responses are
+    /// audited, and each expected audit subtracts 0.099.
     uint256 private constant SCORE_PER_RESPONSE = 2_970;
     uint256 private constant SIGNATURE_BYTES = 65;
 
@@ -52,7 +53,7 @@ abstract contract InferenceWindows is InferenceSessions {
         _enqueue(id, terms, provider);
 
         mapping(bytes32 => uint256) storage scores = scoreOf[provider];
-        // A window that charged nothing is not audited, so it proves no honesty.
+        // A window that charged nothing is not audited, so it must not lower the score.
         if (window.held != 0) {
             scores[terms.model] = Math.saturatingSub(scores[terms.model], SCORE_PER_RESPONSE * terms.count);
         }
@@ -87,7 +88,8 @@ abstract contract InferenceWindows is InferenceSessions {
         account.windowsHeld -= 1;
         account.debt -= burned;
         pay -= burned;
-        // Audit fees are not the provider's, so they pay no debt. But its own oracles must not collect them either.
+        // Audit fees do not belong to the provider, so they do not repay its debt. They are burned if debt remains, so
+        // that oracles that collude with the provider cannot collect them.
         uint96 feesBurned = account.debt == 0 ? 0 : auditFees;
         uint96 fee = Bps.down(pay, _params.feeBps);
         uint96 oracleFee = Bps.down(pay, _fees.oracleBps);
@@ -138,7 +140,7 @@ abstract contract InferenceWindows is InferenceSessions {
         for (uint256 offset = 0; offset < charges.length; offset += CHARGE_BYTES) {
             (bytes32 sessionId, uint96 amount) = _chargeAt(charges, offset);
             Session storage session = _sessions[sessionId];
-            // A reorganisation can also remove a session after oracles have seen it.
+            // The session may also be unknown, if a chain reorganisation removed it after the oracles saw it.
             if (session.phase != Phase.OPEN || block.timestamp > _chargeableUntil(session) || amount > session.balance)
             {
                 _failedTotals[id][sessionId] = SKIPPED;
@@ -154,8 +156,8 @@ abstract contract InferenceWindows is InferenceSessions {
         }
     }
 
-    /// @dev The fee of a window with different payees goes to the default one. Otherwise a provider could take it with
-    /// one session of its own.
+    /// @dev If a window's sessions have different coordinators, the fee goes to the default coordinator. Otherwise a
+    /// provider could take the fee by adding one session of its own.
     function _addPayee(Window storage window, address payee) private {
         if (window.coordinator == address(0)) window.coordinator = payee;
         else if (window.coordinator != payee) window.coordinator = _coordinatorOf(address(0));
@@ -165,7 +167,7 @@ abstract contract InferenceWindows is InferenceSessions {
         return window.number < _accounts[_providerOf(window.device)].cleared;
     }
 
-    /// @dev Checks a certificate, and returns its signers as a bitmask of the committee.
+    /// @dev Checks the oracles' signatures over a window, and returns its signers as a bitmask of the committee.
     function _certifiers(bytes32 id, uint64 epoch, bytes32[] calldata seedHashes, bytes calldata signatures)
         private
         view

@@ -92,7 +92,7 @@ contract InsurancePool is IInsurancePool {
             revert NotReporter(msg.sender);
         }
         Cover storage cover = _covers[jobId][consumer];
-        // One fault may take twice: the rest of a metered job's lock, and the slash for its verdict.
+        // One fault may contribute twice: from the rest of a metered job's lock, and from its verdict's slash.
         if (cover.state != CoverState.ACTIVE && cover.state != CoverState.FAULTED) return;
         cover.state = CoverState.FAULTED;
         cover.contributed += contributed;
@@ -129,7 +129,8 @@ contract InsurancePool is IInsurancePool {
         ITokenVault(vault).burn(amount);
     }
 
-    /// @dev What slashes and fees credited becomes this module's ledger; what slashes still hold is fetched if needed.
+    /// @dev If the ledger holds less than `want`, flushes the StakeManager's pending slashed funds and moves this
+    /// pool's credit (from slashes and fees) into its ledger.
     function _gather(uint256 want) private {
         uint256 held = ITokenVault(vault).ledgerOf(address(this));
         if (held >= want) return;

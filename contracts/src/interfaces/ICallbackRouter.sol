@@ -3,15 +3,17 @@ pragma solidity 0.8.39;
 
 import {JobCard, JobOutcome, JobState, Order} from "./AssayTypes.sol";
 
-/// @title What a contract that orders compute implements: Order.callback
+/// @title The interface that the contract at Order.callback implements
 interface IAssayCallback {
-    /// @notice The job's outcome, after FINAL, exactly once. Called with exactly Order.callbackGas.
-    /// @dev Accept it from the router that you trust only. If it reverts, anyone may deliver it again later; nobody's
-    /// money waits for it. What is returned is not looked at.
-    /// @param orderHash digest of your Order
-    /// @param outcome of the attempt that was reported; paid is gross
-    /// @param ciphertextRoot and plaintextRoot: resultHash = H(ciphertextRoot ‖ plaintextRoot); both 0 where there is no
-    /// result. Parts of the result can be shown under plaintextRoot afterwards.
+    /// @notice Receives the outcome of a FINAL job. The router calls it with exactly Order.callbackGas, and never again
+    /// after a successful call.
+    /// @dev Accept calls only from a trusted router. If the call reverts, anyone may retry the delivery; no payment
+    /// depends on it. Return data is ignored.
+    /// @param orderHash the Order's digest
+    /// @param outcome the outcome of the reported attempt; `paid` is before the fee
+    /// @param ciphertextRoot the root of the encrypted result. outcome.resultHash is keccak256(ciphertextRoot ‖
+    /// plaintextRoot). Both roots are 0 if there is no result.
+    /// @param plaintextRoot the root against which parts of the result can be proved later
     function onAssayResult(
         uint64 jobId,
         bytes32 orderHash,
@@ -21,25 +23,28 @@ interface IAssayCallback {
     ) external;
 }
 
-/// @title What the router asks a market
+/// @title The market views that the router uses
 interface IReportedJobs {
+    /// @notice Returns the Order's EIP-712 digest in the market's domain.
     function hashOrder(Order calldata order) external view returns (bytes32);
+    /// @notice Returns the job id of an attempt at an Order.
     function jobIdOf(bytes32 orderHash, uint8 attempt) external pure returns (uint64);
-    /// @dev The first word of the market's JobView.
+    /// @notice Returns the job's state, which is the first word of the market's JobView.
     function job(uint64 jobId) external view returns (JobState state);
+    /// @notice Returns whether the card and outcome match the reported job.
     function isReportedAs(uint64 jobId, JobCard calldata card, JobOutcome calldata outcome) external view returns (bool);
 }
 
-/// @title Tells a contract what became of the compute that it ordered
-/// @notice Anyone delivers, at his own gas, once the job is FINAL: neither a settlement nor anybody's money waits for a
-/// delivery. The callee gets exactly the gas that the Order names: where that much cannot be given (EIP-150 keeps a
-/// 64th), the delivery is refused before the call, so that no stranger can make it fail. Of what the callee returns at
-/// most 256 bytes are copied. A delivery that fails changes nothing and can be repeated; one that succeeded never can.
-/// The router holds no money and has no rights anywhere.
+/// @title Delivers a job's outcome to the Order's callback contract
+/// @notice Once a job is FINAL, anyone may deliver its outcome and pays the gas. No settlement or payment depends on a
+/// delivery. The callback receives exactly the Order's callbackGas. If too little gas remains (EIP-150 withholds 1/64),
+/// `deliver` reverts before the call, so a third party cannot make the callback run out of gas. At most 256 bytes of
+/// revert data are copied. A failed delivery changes no state and can be retried; a successful one cannot be repeated.
+/// The router holds no funds and has no privileges.
 ///
-/// Constructor: `CallbackRouter(address market)`. Another market has a router of its own.
+/// Constructor: `CallbackRouter(address market)`. Each market has its own router.
 interface ICallbackRouter {
-    /// @notice Which job is meant, and everything about it that its market keeps a hash of.
+    /// @notice Identifies a job and supplies the data of which the market stores only a hash.
     struct Shown {
         Order order;
         uint8 attempt;
@@ -50,7 +55,7 @@ interface ICallbackRouter {
         bytes32 plaintextRoot;
     }
 
-    /// @notice A contract or account is the zero address.
+    /// @notice The market address is zero.
     error ZeroAddress();
     /// @notice The Order has no callback.
     error NoCallback();
@@ -60,23 +65,27 @@ interface ICallbackRouter {
     error CallbackIsNoContract(address callback);
     /// @notice The result was already delivered.
     error AlreadyDelivered(uint64 jobId);
-    /// @notice A result can be delivered only once its job is final.
+    /// @notice The job is not FINAL, so its result cannot be delivered.
     error NotFinal(uint64 jobId, JobState got);
-    /// @notice The card or outcome does not match the job, its Order or its Offer.
+    /// @notice The supplied JobCard or JobOutcome does not match the stored job, its Order or its Offer.
     error WrongJob(uint64 jobId);
-    /// @notice The roots are not those of the result that was reported.
+    /// @notice The hash of the supplied ciphertext and plaintext roots differs from the reported resultHash.
     error WrongRoots(bytes32 got, bytes32 want);
-    /// @notice At least `want` gas must remain at this point. Raise the gas limit.
+    /// @notice Too little gas remains to give the callback its full callbackGas. Raise the transaction's gas limit.
     error NotEnoughGas(uint256 got, uint256 want);
 
     event ResultDelivered(uint64 indexed jobId, bytes32 indexed orderHash, address indexed callback);
-    /// @notice The callee reverted; `reason` is the beginning of what it said.
+    /// @notice The callback reverted. `reason` holds up to the first 256 bytes of its revert data.
     event DeliveryFailed(uint64 indexed jobId, bytes32 indexed orderHash, address indexed callback, bytes reason);
 
+    /// @notice Returns the market whose jobs this router delivers.
     function market() external view returns (address);
+    /// @notice Returns whether the job's outcome was delivered successfully.
     function isDelivered(uint64 jobId) external view returns (bool);
 
-    /// @notice Delivers a final outcome to Order.callback. Anyone.
-    /// @return delivered whether the callee took it; false leaves everything as it was
+    /// @notice Delivers a final outcome to Order.callback. Anyone may call.
+    /// @dev Reverts if the callback is not a contract, callbackGas exceeds 5,000,000, the job is not FINAL or was
+    /// already delivered, `shown` does not match the job, too little gas remains, or the call is reentrant.
+    /// @return delivered whether the callback succeeded; if false, no state changed
     function deliver(Shown calldata shown) external returns (bool delivered);
 }

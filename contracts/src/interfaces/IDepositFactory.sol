@@ -1,47 +1,51 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-/// @title Addresses at which the money for one Order waits
+/// @title Deposit addresses that each hold the payment for one Order
 /// @notice For payers whose wallets can only send a plain transfer, or sign a TransferWithAuthorization with a nonce of
-/// their own (public x402 clients). Such an address follows from the Order's EIP-712 digest, the payer (the Order's
-/// consumer) and `refundableAt`. What arrives there can go two ways only: `amount` of the vault's token into that
-/// Order's escrow, or everything back to the payer's own account. Nobody holds a key to it.
+/// their own (public x402 clients). The address is derived from the Order's EIP-712 digest, the payer (the Order's
+/// consumer) and `refundableAt`, and has no private key. Funds can leave it in only two ways: `amount` of the vault's
+/// token goes into that Order's escrow, or funds are refunded to the payer's address.
 ///
-/// A payer who is told such an address derives it himself (`addressOf`) from the Order that he was shown.
+/// A payer should verify a deposit address by deriving it from the Order with `addressOf`.
 ///
 /// Constructor: `DepositFactory(address vault)`.
 interface IDepositFactory {
-    /// @notice Only the vault may collect a deposit.
+    /// @notice The caller is not the vault.
     error NotVault(address got, address want);
-    /// @notice A contract or account is the zero address.
+    /// @notice The vault address is zero.
     error ZeroAddress();
-    /// @notice Before `want`, only the payer may request a refund of the vault's token.
+    /// @notice An account other than the payer requested a refund of the vault's token before time `want`.
     error RefundTooEarly(uint256 got, uint256 want);
     /// @notice The deposit address holds less than the required amount.
     error DepositTooSmall(address deposit, uint256 got, uint256 want);
     /// @notice The deposit address holds none of this token.
     error NothingToRefund(address deposit, address token);
 
-    /// @notice An Order's money went from its deposit address to the vault.
+    /// @notice An Order's payment was transferred from its deposit address to the vault.
     event DepositTaken(bytes32 indexed orderHash, address indexed payer, address deposit, uint256 amount);
-    /// @notice All of a token at a deposit address went back to the payer; token 0 is the chain's own coin.
+    /// @notice A deposit address's remaining balance of `token` (0: the native currency) was refunded to the payer.
     event DepositRefunded(
         bytes32 indexed orderHash, address indexed payer, address deposit, address token, uint256 amount
     );
 
+    /// @notice Returns the TokenVault, the only caller of `take`.
     function vault() external view returns (address);
 
-    /// @notice Where the money for this Order waits.
+    /// @notice Returns the deposit address for this Order.
     /// @param orderHash the Order's EIP-712 digest
-    /// @param refundableAt from when on anybody may send it back (chain time); the Order's deadline is a good choice
+    /// @param refundableAt chain time from which anyone may trigger a refund; the Order's deadline is a good choice
     function addressOf(bytes32 orderHash, address payer, uint40 refundableAt) external view returns (address);
 
-    /// @notice Brings `amount` of the vault's token to the vault. Only the vault, which puts it into the Order's
-    /// escrow. What is over goes back to the payer; where the token refuses him, it stays for `refund`.
+    /// @notice Transfers `amount` of the vault's token to the vault, for the Order's escrow. Only the vault may call.
+    /// Any excess is refunded to the payer. If the token rejects that refund, the excess stays available to `refund`.
+    /// @dev Reverts if the deposit is less than `amount` or the transfer to the vault fails.
     function take(bytes32 orderHash, address payer, uint40 refundableAt, uint256 amount) external;
 
-    /// @notice Sends all of a token (0: the chain's coin) back to the payer: his by the payer at any time; by anybody
-    /// from refundableAt on, and at any time where it is not the vault's token, which no Order can use.
+    /// @notice Refunds the deposit address's whole balance of `token` (0: the native currency) to the payer. The payer
+    /// may call at any time. Anyone may call from `refundableAt` on, or at any time for a token other than the vault's,
+    /// which no Order can use.
+    /// @dev Reverts if called too early, the balance is zero, or the transfer fails.
     function refund(bytes32 orderHash, address payer, uint40 refundableAt, address token)
         external
         returns (uint256 amount);

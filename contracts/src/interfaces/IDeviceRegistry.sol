@@ -3,17 +3,18 @@ pragma solidity 0.8.39;
 
 import {DeviceRegistration, Payment} from "./AssayTypes.sol";
 
-/// @title Which device key belongs to which provider
-/// @notice A device key signs offers and work; the provider who registered it holds the stake and is paid. A key
-/// belongs to one provider for ever and, once deactivated, takes no new job.
+/// @title Maps device keys to their providers
+/// @notice A device key signs offers and work. The provider that registered it holds the stake and is paid. A key
+/// belongs to one provider permanently and, once deactivated, takes no new jobs.
 ///
-/// A platform (a CPU's PPID, a chip id, a GPU's certificate; by its hash) has one active key at a time. A claim by a
-/// provider is first come, first served, and yields to what the attester saw proved; so squatting on another's platform
-/// ends with one transaction of his, and does not come back.
+/// A platform is a piece of hardware, identified by the hash of a CPU's PPID, a chip id or a GPU's certificate. It has
+/// one active key at a time. Providers' claims are first come, first served, but the attester's confirmation overrides
+/// a claim. The attester can therefore remove a false claim in one transaction. No provider can claim the platform
+/// again while the confirmed key is active and bound to it.
 ///
 /// Constructor: `DeviceRegistry(address stake, address attester)`.
 interface IDeviceRegistry {
-    /// @notice The caller is not the provider named.
+    /// @notice The caller is not the device's provider.
     error NotProvider(address got, address want);
     /// @notice The device key is already registered, and cannot move to another provider.
     error DeviceTaken(address device, address provider);
@@ -25,18 +26,19 @@ interface IDeviceRegistry {
     error WrongDeviceSignature(address got, address want);
     /// @notice The registration's signature expired at `want`.
     error RegistrationExpired(uint256 got, uint40 want);
-    /// @notice The device class must not be zero.
+    /// @notice The device class is zero.
     error ZeroClass();
     /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice The platform id must not be zero.
+    /// @notice The platform id is zero.
     error ZeroPlatform();
-    /// @notice Only the attester may confirm a device.
+    /// @notice The caller is not the attester, the account that confirms a platform's device key.
     error NotAttester(address got, address want);
-    /// @notice Another active key is bound to the platform, or this key to a confirmed one.
+    /// @notice Another active key is bound to the platform, or this key is already bound to a confirmed platform.
     error PlatformTaken(bytes32 platformId, address device);
 
-    /// @notice `index` counts from 1. The descriptor (hardware, region, endpoint) is found by its hash.
+    /// @notice A device was registered. `index` counts from 1. `descriptorHash` identifies the device's off-chain
+    /// description (hardware, region, endpoint).
     event DeviceRegistered(
         address indexed device,
         address indexed provider,
@@ -44,48 +46,52 @@ interface IDeviceRegistry {
         bytes32 deviceClass,
         bytes32 descriptorHash
     );
-    /// @notice `device` is the platform's one active key; confirmed by the attester or only claimed.
+    /// @notice `device` became the platform's only active key. `confirmed` is false for a provider's unconfirmed claim.
     event PlatformBound(bytes32 indexed platformId, address indexed device, bool confirmed);
     event DeviceDeactivated(address indexed device, address indexed provider, uint40 indexed index);
 
-    /// @notice Number of devices ever registered; the last one's index.
+    /// @notice Returns the number of devices ever registered, which is also the latest device's index.
     function deviceCount() external view returns (uint40);
 
-    /// @notice What is known of a device. All zero for an unknown one.
+    /// @notice Returns a device's record, or all zeros for an unknown device.
     function deviceOf(address device)
         external
         view
         returns (address provider, uint40 index, bool active, bytes32 deviceClass);
 
-    /// @notice The same from one storage slot, with the class's last 48 bits for the class: enough to compare with the
-    /// class in an offer that the device signed, since nobody but its provider chose either.
+    /// @notice Returns the same as `deviceOf` from one storage slot, with the class truncated to its low 48 bits.
+    /// @dev 48 bits are enough to check the class in an offer that the device signed, because the same provider chose
+    /// both the registered class and the offer's class.
     function recordOf(address device)
         external
         view
         returns (address provider, uint40 index, bool active, uint48 classTag);
 
+    /// @notice Returns the low 48 bits of `deviceClass`.
     function classTagOf(bytes32 deviceClass) external pure returns (uint48);
 
+    /// @notice Returns the StakeManager that `registerWithStake` deposits into.
     function stake() external view returns (address);
-    /// @notice Confirms which key stands for a platform.
+    /// @notice Returns the account that may confirm a platform's device key.
     function attester() external view returns (address);
-    /// @notice The platform's active key; 0 where there is none.
+    /// @notice Returns the platform's active key and whether the attester confirmed it, or (0, false) if there is none.
     function deviceOnPlatform(bytes32 platformId) external view returns (address device, bool confirmed);
-    /// @notice The platform that a key was last bound to; 0 where none.
+    /// @notice Returns the platform that a key was last bound to, or 0 if it was never bound.
     function platformOf(address device) external view returns (bytes32);
 
-    /// @notice EIP-712 digest that the device signs.
+    /// @notice Returns the EIP-712 digest of `registration`, which the device signs.
     function hashRegistration(DeviceRegistration calldata registration) external view returns (bytes32);
 
-    /// @notice Registers a device for the caller.
-    /// Effects: a new index. Requirements: msg.sender = registration.provider; now ≤ expiry; key unused; class ≠ 0; the
-    /// device's signature (65 bytes, s in the lower half).
+    /// @notice Registers a device under a new index. Only `registration.provider` may call it.
+    /// @dev Reverts if the registration has expired, the class is zero, the key is already registered, or the signature
+    /// is not the device's (65 bytes, s in the lower half).
     function register(DeviceRegistration calldata registration, bytes calldata deviceSignature)
         external
         returns (uint40 index);
 
-    /// @notice `register`, and `amount` of stake from the caller's wallet on his EIP-3009 signature for
-    /// StakeDeposit(caller, amount, salt): see IStakeManager.stakeWithAuthorization.
+    /// @notice Calls `register`, then stakes `amount` from the caller's wallet with the caller's EIP-3009 signature for
+    /// StakeDeposit(caller, amount, salt). Only `registration.provider` may call it.
+    /// @dev Reverts if `register` or IStakeManager.stakeWithAuthorization reverts.
     function registerWithStake(
         DeviceRegistration calldata registration,
         bytes calldata deviceSignature,
@@ -94,13 +100,17 @@ interface IDeviceRegistry {
         Payment calldata payment
     ) external returns (uint40 index);
 
-    /// @notice Binds a platform to a device. Only its provider. Requirements: the device is active, the platform free
-    /// or already its own.
+    /// @notice Binds a hardware platform to a device key, without the attester's confirmation. Does nothing if the
+    /// device is already the platform's active key. Only the device's provider may call it.
+    /// @dev Reverts if `platformId` is zero, the device is inactive, another active key holds the platform, or the
+    /// device holds another confirmed platform.
     function claimPlatform(address device, bytes32 platformId) external;
 
-    /// @notice Binds a platform to a device, whoever had claimed it. Only the attester.
+    /// @notice Binds a platform to a device as confirmed, replacing any earlier binding. Only the attester may call it.
+    /// @dev Reverts if `platformId` is zero or the device is not active.
     function confirmPlatform(address device, bytes32 platformId) external;
 
-    /// @notice Takes a device out of service for ever; jobs that it accepted run on. Only its provider.
+    /// @notice Deactivates a device permanently. Jobs that it has accepted continue. Only its provider may call it.
+    /// @dev Reverts if the device is unknown or already deactivated.
     function deactivate(address device) external;
 }

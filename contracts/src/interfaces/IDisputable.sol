@@ -3,61 +3,64 @@ pragma solidity 0.8.39;
 
 import {JobState} from "./AssayTypes.sol";
 
-/// @notice A reported job, as far as a court must know it.
+/// @notice The data of a reported job that a court needs.
 struct DisputedJob {
     uint64 jobId;
     JobState state; // REPORTED, DISPUTED, or FINAL
-    uint8 code; // of the verdict that stands now
-    uint96 paid; // with it, gross, token base units
+    uint8 code; // the current verdict
+    uint96 paid; // gross pay under that verdict, in token base units
     uint96 price; // the most that any verdict may pay
     address consumer;
     address provider;
     uint40 deviceIndex;
-    uint64 epoch; // whose committee reported
-    uint40 challengeUntil; // a dispute may be opened up to and including; > 0
+    uint64 epoch; // the epoch of the committee that reported the verdict
+    uint40 challengeUntil; // inclusive deadline for opening a dispute; > 0
 }
 
-/// @notice What a court decided. The same code and pay as before: the verdict was upheld.
+/// @notice A court's decision. If `code` and `paid` equal the job's current values, the verdict is upheld.
 struct Ruling {
     uint8 code;
     uint96 paid;
-    address challenger; // who is rewarded where the ruling is FRAUD; 0: nobody
-    uint96 rewardMax; // his reward is never more, nor more than half of what the slash leaves after compensation and burning
+    address challenger; // receives the reward if the ruling is FRAUD; 0 for none
+    uint96 rewardMax; // maximum reward; it is also limited to half of the slash left after compensation and burning
 }
 
-/// @title What a court calls on the contract that settles jobs
-/// @notice `shown` are the bytes by which a caller shows a reported job again: the job itself keeps a binding over them
-/// and nothing else. The court hands them on as they came and believes only the answer; so one court serves every kind
-/// of job. Wrong bytes revert.
+/// @title The settlement functions that a court calls
+/// @notice `shown` is the encoded record of a reported job. The caller supplies it, because the job stores only a hash
+/// of it (the binding). The court forwards these bytes unchanged and trusts only the settlement's response, so one
+/// court serves every kind of job. Bytes that do not match the job cause a revert.
 ///
-/// What the court assumes. Breaks safety: a DisputedJob that is not the job's. Breaks liveness: `resolveDispute` that
-/// reverts for a ruling whose code and pay fit the job.
+/// The court makes two assumptions. Safety requires that a DisputedJob describes the job correctly. Liveness requires
+/// that `resolveDispute` does not revert for a ruling whose code and pay are valid for the job.
 interface IDisputable {
-    /// @notice Only the dispute court may call this function.
+    /// @notice The caller is not the dispute court.
     error NotCourt(address got, address want);
 
-    /// @notice `resolveUntil` is the dispute's own deadline.
+    /// @notice A dispute was opened. If it is unresolved after `resolveUntil`, anyone may call `expireDispute`.
     event DisputeOpened(uint64 indexed jobId, uint40 resolveUntil);
-    /// @notice The verdict that stands from here on.
+    /// @notice The dispute ended with this verdict.
     event DisputeResolved(uint64 indexed jobId, uint8 code, uint96 paid, bool upheld);
 
-    /// @notice The only caller of `openDispute` and `resolveDispute`.
+    /// @notice Returns the only account that may call `openDispute` and `resolveDispute`.
     function court() external view returns (address);
 
-    /// @notice The job that `shown` shows. Reverts where there is no such job, or it is not reported.
+    /// @notice Returns the job that `shown` describes. Reverts if there is no such job or it is not reported.
     function disputedJob(bytes calldata shown) external view returns (DisputedJob memory);
 
-    /// @notice Takes a job's pay, refund and lock back out of what waits for finality.
-    /// Effects: DISPUTED until resolveUntil. Requirements: only the court; REPORTED; now ≤ challengeUntil < resolveUntil.
+    /// @notice Marks a job DISPUTED until `resolveUntil`, and removes the provider's pay, the consumer's refund and the
+    /// stake lock from the amounts that await finality. Only the court may call it.
+    /// @dev Reverts unless the job is REPORTED (or CHECKPOINTED, if metered) and now ≤ challengeUntil < resolveUntil.
     function openDispute(bytes calldata shown, uint40 resolveUntil) external returns (DisputedJob memory);
 
-    /// @notice Ends a dispute.
-    /// Effects: upheld: REPORTED as before, with the same challengeUntil (FINAL at once where that has passed).
-    /// Overturned: pay, refund and lock as the ruling says, final at once; FRAUD is slashed in this transaction.
-    /// Requirements: only the court; DISPUTED; the ruling fits the job (OK pays the price, PARTIAL less, others nothing).
-    /// @return rewarded what the challenger was credited with
+    /// @notice Ends a dispute. Only the court may call it. An upheld verdict is restored with the same challengeUntil,
+    /// so it is final at once if that time has passed. An overturning ruling sets the pay, refund and lock, and is
+    /// final at once. A new FRAUD verdict is slashed in this transaction.
+    /// @dev Reverts unless the job is DISPUTED and the ruling is valid for it: OK pays the price, PARTIAL pays less,
+    /// and other codes pay nothing.
+    /// @return rewarded the amount credited to the challenger
     function resolveDispute(bytes calldata shown, Ruling calldata ruling) external returns (uint96 rewarded);
 
-    /// @notice The default after resolveUntil, should the court be silent: the first verdict stands. Anyone.
+    /// @notice Upholds the original verdict of a dispute that the court did not resolve in time. Anyone may call it.
+    /// @dev Reverts unless the job is DISPUTED and resolveUntil has passed.
     function expireDispute(bytes calldata shown) external;
 }

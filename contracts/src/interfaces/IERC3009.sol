@@ -3,8 +3,10 @@ pragma solidity 0.8.39;
 
 /// @title The part of EIP-3009 that the vault uses
 interface IERC3009 {
-    /// @notice Moves `value` from `from` to `to` on `from`'s signature. Requires `msg.sender == to`, so that nobody can
-    /// take the authorisation out of a pending transaction and leave the receiver unaware of the payment.
+    /// @notice Transfers `value` from `from` to `to`, authorised by the signature of `from`. Only `to` may call, so
+    /// that a front-runner cannot execute the authorisation without the receiver noticing the payment.
+    /// @dev Reverts if the signature is invalid, outside its validity period or already used, or the balance is too
+    /// low.
     function receiveWithAuthorization(
         address from,
         address to,
@@ -18,8 +20,9 @@ interface IERC3009 {
     ) external;
 }
 
-/// @title The same with a signature of any length, for ERC-1271 wallets, as widely used stablecoins have it
+/// @title The EIP-3009 variant of widely used stablecoins that accepts ERC-1271 signatures of any length
 interface IERC3009Bytes {
+    /// @notice Same caller, effect and reverts as in IERC3009, with the signature passed as bytes.
     function receiveWithAuthorization(
         address from,
         address to,

@@ -3,45 +3,47 @@ pragma solidity 0.8.39;
 
 import {JobState} from "./AssayTypes.sol";
 
-/// @title What insurance asks a market: the state, which is the first word of every market's `job`
+/// @title The market view that the insurance pool reads
 interface IJobStates {
+    /// @notice Returns the job's state, which is the first word that every market's `job` returns.
     function job(uint64 jobId) external view returns (JobState state);
 }
 
-/// @notice Life of one consumer's cover for one job.
+/// @notice The state of one consumer's insurance cover for one job.
 enum CoverState {
     NONE,
     ACTIVE,
-    FAULTED, // the provider's fault was reported: to be paid
+    FAULTED, // the provider's fault was reported, and the payout is due
     PAID,
-    CLOSED // taken back before Accept, or run out
+    CLOSED // cancelled before Accept, or expired
 }
 
 /// @title Service credits for covered jobs
-/// @notice A consumer buys cover for one job before it is accepted. Where the job then ends by the provider's fault
-/// (fraud slashed, or run time passed), he gets back his premium and what that fault itself brought to this pool, up to
-/// the cover's limit. A payout never exceeds that sum: so the pool can always pay, and an operator who orders from
-/// himself with cover gets back only a part of what he loses.
+/// @notice A consumer buys cover for one job before it is accepted. If the job ends through the provider's fault (a
+/// slashed fraud or a missed run deadline), the consumer receives the premium plus the part of the provider's slash or
+/// penalty that went to this pool, up to the cover's limit. A payout never exceeds that sum. The pool can therefore
+/// always pay, and a provider that insures an order to itself recovers only part of its loss.
 ///
-/// Where a job ends well the premium stays. What is not reserved for open covers can only be burned.
+/// If an accepted job ends without such a fault, the pool keeps the premium. Funds not reserved for open covers can
+/// only be burned.
 ///
-/// A module of the vault, and StakeManager's and FeeRouter's `insurance`. Constructor: `InsurancePool(address vault,
-/// address stake, address governor, address market, address rateMarket, address settlement, uint32 termS)`; rateMarket 0:
-/// none.
+/// This contract is a module of the vault, and the `insurance` account of StakeManager and FeeRouter. Constructor:
+/// `InsurancePool(address vault, address stake, address governor, address market, address rateMarket, address
+/// settlement, uint32 termS)`. rateMarket may be 0.
 interface IInsurancePool {
     /// @notice Only the governor may call this function.
     error NotGovernor(address got, address want);
-    /// @notice Only a market or the settlement reports faults.
+    /// @notice The caller is not a market or the Settlement, so it may not report faults.
     error NotReporter(address got);
     /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice The premium must not be zero.
+    /// @notice The premium is zero.
     error ZeroAmount();
-    /// @notice The limit must be at least the premium.
+    /// @notice The cover's payout limit is below the premium.
     error LimitTooSmall(uint96 got, uint96 min);
     /// @notice The job's state does not allow this call.
     error WrongJobState(uint64 jobId, uint8 got);
-    /// @notice The buyer's cover for the job is in another state.
+    /// @notice The buyer's cover for the job is in state `got`, but this call requires `want`.
     error WrongCoverState(uint64 jobId, address buyer, CoverState got, CoverState want);
     /// @notice The cover has not expired yet.
     error TermNotOver(uint256 got, uint256 want);
@@ -49,46 +51,59 @@ interface IInsurancePool {
     error NothingToBurn();
 
     event CoverBought(uint64 indexed jobId, address indexed buyer, uint96 premium, uint96 limit, uint40 until);
-    /// @notice `contributed` came from this fault's slash or penalty.
+    /// @notice A provider's fault was recorded for a cover. `contributed` is the pool's share of the slash or penalty.
     event FaultNoted(uint64 indexed jobId, address indexed buyer, uint96 contributed);
     event CoverPaid(uint64 indexed jobId, address indexed buyer, uint96 amount);
-    /// @notice `refunded` of the premium went back: all before Accept, nothing after the term.
+    /// @notice A cover was closed. `refunded` is the whole premium after `takeBack`, and 0 after `close`.
     event CoverClosed(uint64 indexed jobId, address indexed buyer, uint96 refunded);
     event SurplusBurned(uint256 amount);
 
+    /// @notice Returns the TokenVault.
     function vault() external view returns (address);
+    /// @notice Returns the StakeManager.
     function stake() external view returns (address);
+    /// @notice Returns the account that may burn the surplus.
     function governor() external view returns (address);
+    /// @notice Returns the JobMarket.
     function market() external view returns (address);
+    /// @notice Returns the RateMarket, or 0 if there is none.
     function rateMarket() external view returns (address);
+    /// @notice Returns the Settlement.
     function settlement() external view returns (address);
-    /// @notice Seconds a cover lasts; longer than any job with its windows.
+    /// @notice Returns a cover's duration in seconds. It should exceed any job's duration, including the job's report
+    /// and challenge windows.
     function termS() external view returns (uint32);
-    /// @notice Owed to open covers at most.
+    /// @notice Returns the maximum amount owed to open covers.
     function reserved() external view returns (uint256);
+    /// @notice Returns the buyer's cover for the job, or NONE and zeros if there is none.
     function coverOf(uint64 jobId, address buyer)
         external
         view
         returns (CoverState state, uint96 premium, uint96 limit, uint96 contributed, uint40 until);
 
-    /// @notice Buys cover from the caller's vault credit. Only the cover of the job's own consumer can ever be paid.
-    /// Requirements: the job is unknown, FUNDED or ASSIGNED; limit ≥ premium > 0; no cover of the caller for it yet.
+    /// @notice Buys cover with the caller's vault credit. Anyone may call it, but only the job's consumer can receive a
+    /// payout. Reverts unless the job is unknown, FUNDED or ASSIGNED, limit ≥ premium > 0, the caller has never bought
+    /// cover for the job, and the caller's credit covers the premium.
     function buy(uint64 jobId, uint96 premium, uint96 limit) external;
 
-    /// @notice Gives the premium back while the job is not accepted, or never was. Only the buyer.
+    /// @notice Cancels the caller's own cover and refunds the premium. Reverts unless the cover is ACTIVE and the job
+    /// is unknown, FUNDED, ASSIGNED, EXPIRED or CANCELLED.
     function takeBack(uint64 jobId) external;
 
-    /// @notice A market or the settlement reports that the job ended by its provider's fault. Does nothing where there
-    /// is no such cover: so it stops no slash.
-    /// @param contributed what the slash or penalty sent to insurance
+    /// @notice Records that the job ended through its provider's fault. Reverts unless a market or the Settlement calls
+    /// it. Does nothing if the consumer has no ACTIVE or FAULTED cover, so that it cannot block a slash.
+    /// @param contributed the amount that the slash or penalty sent to insurance
     function noteFault(uint64 jobId, address consumer, uint96 contributed) external;
 
-    /// @notice Pays min(limit, premium + contributed) into the buyer's vault credit. Anyone. Requirements: FAULTED.
+    /// @notice Credits the buyer with min(limit, premium + contributed) in the vault. Anyone may call it. Reverts
+    /// unless the cover is FAULTED.
     function pay(uint64 jobId, address buyer) external returns (uint96 amount);
 
-    /// @notice Ends a cover whose term is over. Anyone. Requirements: ACTIVE, now > until.
+    /// @notice Closes an expired cover without a refund. Anyone may call it. Reverts unless it is ACTIVE and now >
+    /// until.
     function close(uint64 jobId, address buyer) external;
 
-    /// @notice Burns what is not reserved. Only the governor.
+    /// @notice Burns all unreserved funds and returns the amount. Only the governor may call it. Reverts if there are
+    /// none.
     function burnSurplus() external returns (uint256 amount);
 }

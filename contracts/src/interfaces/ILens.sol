@@ -3,9 +3,9 @@ pragma solidity 0.8.39;
 
 import {IJobBook} from "./IJobBook.sol";
 
-/// @title Many answers in one eth_call, for clients
-/// @notice Reads only, holds nothing, and nothing on chain depends on it. Every list is bounded: what is asked for beyond
-/// is refused, not cut off. All answers of one call are of one block.
+/// @title Batched reads for clients, in one eth_call
+/// @notice The Lens is read-only, holds no funds, and no contract depends on it. A list longer than PAGE_MAX reverts
+/// instead of being truncated. All results of one call come from the same block.
 ///
 /// Constructor: `Lens(address vault, address stake, address devices, address market, address settlement, address
 /// committee)`.
@@ -15,22 +15,22 @@ interface ILens {
         uint96 staked;
         uint96 locked;
         uint96 unbonding;
-        uint96 free; // what a new job may lock
+        uint96 free; // stake available to lock for a new job
         AccountView account;
     }
 
     struct AccountView {
         address account;
-        uint256 credit; // may be withdrawn now
-        uint256 claimable; // becomes credit by Settlement.claim
+        uint256 credit; // vault balance that the account can withdraw
+        uint256 claimable; // final payouts that Settlement.claim turns into credit
         uint256 claimableLock;
-        uint256 pending; // waits for finality
+        uint256 pending; // payouts that are not claimable yet
         uint256 pendingLock;
     }
 
     struct DeviceView {
         address device;
-        address provider; // 0: unknown
+        address provider; // 0 if the device is not registered
         uint40 index;
         bool active;
         bytes32 deviceClass;
@@ -42,7 +42,7 @@ interface ILens {
         address key;
         bytes32 pin; // SHA-256 of the node's TLS SubjectPublicKeyInfo
         bool removed;
-        uint64 points; // accepted reports that it signed
+        uint64 points; // number of accepted reports that this oracle signed
     }
 
     struct CommitteeView {
@@ -52,22 +52,27 @@ interface ILens {
         uint8 scheme;
         uint40 answersUntil;
         bytes32 digest;
-        bool canReport; // enough keys are left for a quorum, and it still answers
+        bool canReport; // enough keys remain for a quorum, and answersUntil has not passed
         OracleView[] oracles;
     }
 
-    /// @notice The page size exceeds the limit.
+    /// @notice The list argument is longer than PAGE_MAX.
     error PageTooLong(uint256 got, uint256 max);
 
-    /// @notice Greatest length of every list asked for.
+    /// @notice Returns the maximum length of a list argument.
     function PAGE_MAX() external view returns (uint256);
-    /// @notice As the market shows them, with FINAL where it is that; state NONE for unknown ids.
+    /// @notice Returns the market's `job` view for each id (state NONE if unknown). Reverts above PAGE_MAX ids.
     function jobs(uint64[] calldata jobIds) external view returns (IJobBook.JobView[] memory);
+    /// @notice Returns each account's credit and settlement balances. Reverts above PAGE_MAX accounts.
     function accounts(address[] calldata accounts_) external view returns (AccountView[] memory);
+    /// @notice Returns each provider's stake and balances. Reverts above PAGE_MAX providers.
     function providers(address[] calldata providers_) external view returns (ProviderView[] memory);
+    /// @notice Returns each device's registration, active jobs and nonce floor. Reverts above PAGE_MAX devices.
     function devicesOf(address[] calldata devices_) external view returns (DeviceView[] memory);
-    /// @param epoch 0: the current one
+    /// @notice Returns the committee of an epoch. Reverts if the epoch is unknown.
+    /// @param epoch the epoch, or 0 for the current one
     function committeeAt(uint64 epoch) external view returns (CommitteeView memory);
-    /// @notice All epochs that still answer, the current one last: eight at most.
+    /// @notice Returns the committees whose reporting period (answersUntil) has not ended, oldest first. The last is
+    /// the current committee. There are at most eight.
     function committees() external view returns (CommitteeView[] memory);
 }

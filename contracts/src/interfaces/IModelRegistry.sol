@@ -1,23 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-/// @title Which model an id means, and how exactly two machines must agree on it
+/// @title The registry of model ids and their verification tolerances
 /// @notice A model's id is H("assay/model/v1" ‖ sha256(weights) ‖ sha256(tokenizer) ‖ utf8(precision profile)), the
-/// `model` of a job specification. An entry is by registrar and id and never changes; a later version of a family is
-/// another entry. What the governor registered is the network's own list; anybody else puts a bond behind his entries,
-/// which the governor's revocation burns. A registrar's entries are his own: nobody takes a name or an id away from
-/// another.
+/// `model` of a job specification. An entry is keyed by registrar and id, and its description never changes. A later
+/// version of a model family is a new entry. The governor's entries are the network's own list. Any other registrar
+/// posts a bond for each entry, which is burned if the governor revokes the entry while the bond is held. Each
+/// registrar has its own namespace, so no registrar can take a name or an id from another.
 ///
-/// A module of the vault. Constructor: `ModelRegistry(address vault, address governor, uint96 bond, uint32 bondS)`.
+/// A module of the vault. Constructor:
+/// `ModelRegistry(address vault, address governor, uint96 bond, uint32 bondS, address founder)`.
 interface IModelRegistry {
     struct Model {
-        bytes32 family; // the registrar's own name for the line of versions
+        bytes32 family; // the registrar's own name for the series of versions
         uint32 version; // within the family, from 1
-        uint32 bandPpb; // greatest relative L2 distance of two honest runs, in 1/1,000,000,000
-        uint8 margin; // a distance above margin · band rejects; between, nobody is sure
+        uint32 bandPpb; // the tolerance: largest relative L2 distance between honest runs, in parts per billion
+        uint8 margin; // distances above margin · band are rejected; between band and margin · band, inconclusive
         uint40 registeredAt;
-        uint40 bondUntil; // the bond answers until then; 0: none, the governor's own
-        bool bonded; // the bond is still here
+        uint40 bondUntil; // the bond is locked until then; 0 if there is no bond, as for the governor's entries
+        bool bonded; // the bond is still held
         bool revoked;
         bytes32 weightsHash; // SHA-256
         bytes32 tokenizerHash; // SHA-256
@@ -26,19 +27,19 @@ interface IModelRegistry {
 
     /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice The hashes of the weights and the tokenizer must not be zero.
+    /// @notice The weights hash or the tokenizer hash is zero.
     error ZeroHash();
-    /// @notice Only the governor may call this function.
+    /// @notice The caller is not the governor.
     error NotGovernor(address got, address want);
-    /// @notice Only the deployer may list the first models.
+    /// @notice The caller is not the founder, the only account that may call `registerFirst`.
     error NotFounder(address got, address want);
-    /// @notice The first models can be listed only up to and including `want`.
+    /// @notice The period for `registerFirst` ended at `want`.
     error FoundingEnded(uint256 got, uint40 want);
-    /// @notice A precision profile has 1 to `max` bytes.
+    /// @notice The precision profile is empty or longer than `max` bytes.
     error WrongProfileLength(uint256 got, uint256 max);
     /// @notice The tolerance band is zero or above its limit.
     error BandOutOfRange(uint32 got, uint32 max);
-    /// @notice The margin must be at least 1.
+    /// @notice The margin is zero. It must be at least 1.
     error WrongMargin(uint8 got);
     /// @notice The registrar has already registered this model.
     error AlreadyRegistered(address registrar, bytes32 id);
@@ -48,7 +49,7 @@ interface IModelRegistry {
     error AlreadyRevoked(address registrar, bytes32 id);
     /// @notice No bond is held for this entry.
     error NoBond(address registrar, bytes32 id);
-    /// @notice The bond is held up to and including `want`.
+    /// @notice The bond cannot be returned yet. It is locked up to and including `want`.
     error BondStillAnswers(uint256 got, uint40 want);
 
     event ModelRegistered(
@@ -66,24 +67,43 @@ interface IModelRegistry {
     event ModelRevoked(address indexed registrar, bytes32 indexed id, bytes32 reason, uint96 burned);
     event BondReturned(address indexed registrar, bytes32 indexed id, uint96 amount);
 
+    /// @notice Returns the vault that holds the bonds.
     function vault() external view returns (address);
+
+    /// @notice Returns the governor, which may revoke entries and posts no bond.
     function governor() external view returns (address);
+
+    /// @notice Returns the bond for one entry, in token base units.
     function bond() external view returns (uint96);
+
+    /// @notice Returns how long a bond is locked, in seconds.
     function bondS() external view returns (uint32);
+
+    /// @notice Returns the account that may call `registerFirst`.
     function founder() external view returns (address);
+
+    /// @notice Returns the last second at which `registerFirst` may be called.
     function foundingEndsAt() external view returns (uint40);
 
+    /// @notice Returns the id of the model with these hashes and this precision profile.
     function idOf(bytes32 weightsHash, bytes32 tokenizerHash, string calldata profile) external pure returns (bytes32);
+
+    /// @notice Returns a registrar's entry, even if it is revoked. Reverts if the entry is unknown.
     function modelOf(address registrar, bytes32 id) external view returns (Model memory);
-    /// @notice Whether the registrar lists this model and nobody revoked it.
+
+    /// @notice Returns whether the registrar has registered this model and the entry is not revoked.
     function isListed(address registrar, bytes32 id) external view returns (bool);
-    /// @notice How many versions a registrar's family has.
+
+    /// @notice Returns the number of versions in a registrar's family.
     function versionsOf(address registrar, bytes32 family) external view returns (uint32);
-    /// @notice The id of a version, from 1.
+
+    /// @notice Returns the model id of a version. Versions start at 1. Reverts if the version does not exist.
     function versionAt(address registrar, bytes32 family, uint32 version) external view returns (bytes32 id);
 
-    /// @notice Registers the next version of the caller's family. Effects: `bond` of the caller's credit is held for
-    /// bondS, unless he is the governor.
+    /// @notice Registers the next version of the caller's family. Anyone may call it. Unless the caller is the
+    /// governor, `bond` is taken from its vault credit and locked for bondS. Reverts if a hash or the margin is zero,
+    /// the profile is not 1 to 32 bytes long, `bandPpb` is not 1 to 100,000,000, the caller has already registered the
+    /// model, or its credit is too small.
     function register(
         bytes32 family,
         bytes32 weightsHash,
@@ -93,8 +113,9 @@ interface IModelRegistry {
         uint8 margin
     ) external returns (bytes32 id);
 
-    /// @notice Registers an entry as the governor's, so that a new network need not wait for its timelock. Only the
-    /// founder, for one day after the deployment.
+    /// @notice Registers an entry for the governor, so that a new network need not wait for its timelock. Only the
+    /// founder may call it. Reverts if more than one day has passed since deployment, and for the arguments that
+    /// `register` rejects.
     function registerFirst(
         bytes32 family,
         bytes32 weightsHash,
@@ -104,9 +125,11 @@ interface IModelRegistry {
         uint8 margin
     ) external returns (bytes32 id);
 
-    /// @notice Marks an entry as revoked, for ever, and burns its bond where that is still here. Only the governor.
+    /// @notice Permanently revokes an entry, and burns its bond if that is still held. Only the governor may call it.
+    /// Reverts if the entry is unknown or already revoked.
     function revoke(address registrar, bytes32 id, bytes32 reason) external;
 
-    /// @notice Gives the registrar his bond back after bondS. Anyone.
+    /// @notice Returns an entry's bond to the registrar's vault credit. Anyone may call it. Reverts if the entry is
+    /// unknown, no bond is held for it, or `bondUntil` has not passed.
     function returnBond(address registrar, bytes32 id) external;
 }

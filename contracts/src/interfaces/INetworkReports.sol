@@ -9,30 +9,32 @@ pragma solidity 0.8.39;
 /// `RewardRoot(address distributor,uint64 week,uint64 previousWeek,bytes32 root,uint256 total,bytes32[] pages)`
 ///
 /// Hour h lasts from h × hourS to (h + 1) × hourS, in Unix seconds. A week is an epoch of the FeeRouter. The contract
-/// holds no funds. It cannot tell a false report from a true one: anyone can recompute reports, and a root can be vetoed.
+/// holds no funds and cannot check that a report is true. Instead, anyone can recompute a report, and the governor can
+/// veto a reward root.
 ///
 /// Constructor: `NetworkReports(address committee, address governor, uint32 slotS, uint32 hourS, FeedSpec[] feeds,
 /// ClassSpec[] classes)`.
 interface INetworkReports {
     struct Report {
         uint64 hour;
-        /// @dev The digest of the report before it; 0 for the first.
+        /// @dev The digest of the previous report; 0 for the first report.
         bytes32 previousReport;
         bytes32 manifestHash;
         bytes32 scoresRoot;
-        /// @dev By feed index. Each fits 64 bits. NO_VALUE, or a list that ends earlier, means no value in this hour.
+        /// @dev The hour's values, by feed index. Each must fit int64. A feed has no value in this hour if its entry is
+        /// NO_VALUE or the list ends before its index.
         int256[] feedValues;
     }
 
     struct RewardRoot {
         address distributor;
-        /// @dev The last week that it covers.
+        /// @dev The last week that this root covers.
         uint64 week;
-        /// @dev The week of the root that it builds on; 0 for the first.
+        /// @dev The week of the previous unvetoed root, which this root builds on; 0 for the first root.
         uint64 previousWeek;
         bytes32 root;
         uint256 total;
-        /// @dev The hashes of the pages that, joined in order, list its leaves.
+        /// @dev The hashes of the pages (see `postPage`) that, joined in order, list the leaves of the reward tree.
         bytes32[] pages;
     }
 
@@ -51,7 +53,7 @@ interface INetworkReports {
     struct Feed {
         string name;
         uint8 decimals;
-        /// @dev Implements IAggregatorFeed.
+        /// @dev The contract that exposes this feed through IAggregatorFeed.
         address adapter;
         /// @dev The latest round with a value; 0 for none.
         uint32 latestRound;
@@ -63,31 +65,32 @@ interface INetworkReports {
         FeedSpec[] feeds;
     }
 
-    /// @notice Only the governor may call this function.
+    /// @notice The caller is not the governor.
     error NotGovernor(address got, address want);
     /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice An hour must be a whole, positive number of slots.
+    /// @notice `slotS` or `hourS` is 0, or `hourS` is not a multiple of `slotS`.
     error WrongSchedule(uint32 slotS, uint32 hourS);
     /// @notice The hour is not later than the latest report's, or has not ended.
     error HourOutOfRange(uint64 got, uint64 min, uint64 max);
-    /// @notice The report does not extend the latest one.
+    /// @notice The report's `previousReport` is not the digest of the latest report.
     error WrongPreviousReport(bytes32 got, bytes32 want);
-    /// @notice There are more values than feeds, or more feeds than the contract holds.
+    /// @notice The report has more values than there are feeds, or a new feed would exceed the limit of 255.
     error TooManyFeeds(uint256 got, uint256 max);
-    /// @notice A feed keeps its decimals. Give the new feed another name.
+    /// @notice A feed with this name already exists with different decimals. Give the new feed another name.
     error FeedDecimalsChanged(string name, uint8 got, uint8 want);
     /// @notice No feed has this name.
     error UnknownFeed(string name);
     /// @notice No report has this number.
     error UnknownRound(uint32 got, uint32 max);
-    /// @notice The class file is empty or too long, in bytes.
+    /// @notice The device class file is empty or longer than `max` bytes.
     error WrongClassFileSize(uint256 got, uint256 max);
     /// @notice A root was already sent for this week or a later one, even if it was vetoed.
     error WeekAlreadyPublished(uint64 got, uint64 latest);
     /// @notice The root does not build on the latest root that was not vetoed.
     error WrongPreviousWeek(uint64 got, uint64 want);
-    /// @notice A replaced committee publishes no reward root, and reports no hour that began after its replacement.
+    /// @notice The signing committee was replaced. It may not publish a reward root, or report an hour that began after
+    /// its replacement.
     error CommitteeReplaced(uint64 epoch);
     /// @notice The week has not ended.
     error WeekNotOver(uint64 got, uint64 current);
@@ -102,51 +105,75 @@ interface INetworkReports {
     event PagePosted(bytes32 indexed pageHash, bytes page);
     event WeekPublished(address indexed distributor, uint64 indexed week, bytes32 root, uint256 total);
 
+    /// @notice The OracleCommittee that verifies the quorum signatures.
     function committee() external view returns (address);
+    /// @notice The account that may publish device classes.
     function governor() external view returns (address);
-    /// @notice The seconds that one batch of readings covers.
+    /// @notice The length of a telemetry slot: the seconds that one batch of device readings covers.
     function slotS() external view returns (uint32);
-    /// @notice The seconds that one report covers.
+    /// @notice The length in seconds of the period that one report covers.
     function hourS() external view returns (uint32);
+    /// @notice The marker for a missing feed value: the minimum of int64.
     function NO_VALUE() external view returns (int256);
 
-    /// @notice The hour in which a committee was replaced; in the far future for the current one.
+    /// @notice The hour in which the epoch's committee was replaced: far in the future for the current epoch, and 0 for
+    /// one older than the last eight. Reverts if the epoch is 0 or in the future.
     function lastHourOf(uint64 epoch) external view returns (uint64);
-    /// @notice Accepts the first quorum-signed report that extends the latest one. Hours may be skipped.
+    /// @notice Stores a quorum-signed report as the next round. Hours may be skipped. Anyone may call. Reverts if the
+    /// report does not extend the latest one, its hour has not ended or is not after the latest report's, the quorum is
+    /// invalid, the hour is after `lastHourOf` the signing epoch, there are more values than feeds, or a value does not
+    /// fit int64.
     function postReport(Report calldata report, Quorum calldata quorum) external;
+    /// @notice The EIP-712 digest of a report, which the oracles sign.
     function hashReport(Report calldata report) external view returns (bytes32);
-    /// @notice Reports are numbered from 1. All three results are 0 before the first.
+    /// @notice The latest report's round, hour and digest. Rounds count from 1. All 0 before the first report.
     function latestReport() external view returns (uint32 round, uint64 hour, bytes32 digest);
+    /// @notice The report of `round`. Reverts if there is no such round.
     function reportAt(uint32 round) external view returns (Report memory);
     /// @notice The first round that reports `hour` or a later one. One more than the latest round if there is none.
     function firstRoundFrom(uint64 hour) external view returns (uint32);
 
+    /// @notice All feeds, in index order.
     function feeds() external view returns (Feed[] memory);
+    /// @notice The feed at `index`. Reverts if the index is out of range.
     function feedAt(uint8 index) external view returns (Feed memory);
-    /// @notice The address of a feed's adapter, which never changes.
+    /// @notice The address of a feed's adapter, which never changes. Reverts if the name is unknown.
     function feedOf(string calldata name) external view returns (address);
-    /// @notice A feed's value in a round, with the start and the end of the hour. All 0 if it has none.
+    /// @notice A feed's value in a round, and the start and end of that round's hour. All three are 0 if the feed has
+    /// no value in the round.
     function valueAt(uint8 index, uint80 round) external view returns (int256 value, uint256 startS, uint256 endS);
 
-    /// @notice Publishes a class, or a new version of one, and adds its new feeds. Only the governor.
-    /// @param fromHour the first hour in which it applies; raised to the next hour if that is later
+    /// @notice Publishes a device class, or a new version of one, and adds its new feeds. Only the governor may call.
+    /// Reverts if the file is empty or above 24,000 bytes, a feed's decimals would change, or there would be more than
+    /// 255 feeds.
+    /// @param fromHour the first hour in which this version applies; an hour that has begun is replaced by the next
+    /// hour from the current time
     function publishClass(ClassSpec calldata spec, uint64 fromHour) external;
-    /// @notice The number of versions of all classes together.
+    /// @notice The total number of published versions, over all device classes.
     function classCount() external view returns (uint32);
+    /// @notice The class version at `index`, in order of publication. Reverts if the index is out of range.
     function classAt(uint32 index) external view returns (string memory name, uint64 fromHour, bytes memory file);
+    /// @notice Whether a class with this name has been published, even if it does not apply yet.
     function isClass(string calldata name) external view returns (bool);
 
-    /// @notice Logs a part of a reward root's leaves, so that anyone can claim and audit with the chain alone.
+    /// @notice Logs a page of a reward root's leaves, so that claims and audits need only chain data. Anyone may call.
+    /// Does nothing if the page is already logged.
     function postPage(bytes calldata page) external;
     /// @notice The time of the block that first logged a page; 0 if none did.
     function pagePostedAt(bytes32 pageHash) external view returns (uint40);
-    /// @notice Forwards a quorum-signed root to a RewardDistributor whose publisher is this contract.
-    /// @dev A distributor advances 64 epochs at most, so after a long pause its epoch lags behind the week.
+    /// @notice Forwards a quorum-signed root to a RewardDistributor whose publisher is this contract. Anyone may call.
+    /// Reverts if the quorum is invalid or not of the current epoch, the week has not ended or is not after the latest
+    /// one sent, `previousWeek` is not that of the latest unvetoed root, a page is missing, or the distributor rejects
+    /// the root.
+    /// @dev A distributor advances at most 64 epochs per root, so after a long pause its epoch lags behind the week.
     function publishRoot(RewardRoot calldata root, Quorum calldata quorum) external;
+    /// @notice The EIP-712 digest of a reward root, which the oracles sign.
     function hashRoot(RewardRoot calldata root) external view returns (bytes32);
-    /// @notice The week of the latest root that was sent, and of the latest that was not vetoed; 0 for none.
+    /// @notice The weeks of the latest reward root sent to `distributor` (`latest`) and of the latest unvetoed root
+    /// (`standing`). Each is 0 if there is no such root.
     function weeksOf(address distributor) external view returns (uint64 latest, uint64 standing);
-    /// @notice A root that was sent, and the time from which it can be claimed. All 0 if there is none for that week.
+    /// @notice The reward root sent to `distributor` for `week`, and the time from which its rewards can be claimed.
+    /// All fields are 0 if no root was sent for that week.
     function rootAt(address distributor, uint64 week)
         external
         view

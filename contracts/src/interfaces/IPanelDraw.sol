@@ -1,106 +1,129 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-/// @notice Which panel decides a case.
+/// @notice The kind of panel that decides an appeal.
 enum Panel {
-    NAMED, // the one named at deployment, or later by the governor
-    AWAITED, // one that is to be drawn
+    NAMED, // the panel appointed at deployment, or later by the governor
+    AWAITED, // a random panel that has not been selected yet
     DRAWN
 }
 
-/// @title Who judges again what a committee has judged
-/// @notice Draws an appeal panel from the oracles that are registered with the OracleStake, so that nobody chooses its
-/// members:
+/// @title Random selection of appeal panels
+/// @notice Draws an appeal panel from the oracles registered with the OracleStake, so that no party chooses its
+/// members.
 ///
-/// - *Candidates* are the keys that had bondMin when the case was opened, and for ageS before; what anyone does later,
-///   be it asking back, coming back or registering, changes nothing. Left out: keys of the job's committee and whatever else
-///   their operators registered, the job's parties, removed keys, and an operator's second key. The first challenger is
-///   left out only if enough candidates remain.
-/// - *The seed* is of one block, delayBlocks after the one that opened the case: no earlier block knows it, and whoever
-///   draws, and when, gets the same. The chain shows that block for as long as EIP-2935 says (8,191 blocks; 256 without).
-///   With randao it is the beacon chain's RANDAO out of the block's header, which a block's builder cannot change (each
-///   proposer before it can withhold a block, and so choose between two); without, the block's hash, which its validator
-///   can change: for chains that have no RANDAO and whose validators are known.
-/// - The seed puts all places in an order; the first `size` candidates are the panel. With fewer candidates there is
-///   none.
+/// - *Candidates* are the keys that had the OracleStake's minimum stake (bondMin) when the case was opened and for ageS
+///   seconds before. Later unbonding, restaking or registration has no effect. The draw excludes the keys of the job's
+///   committee, their operators' other keys, the job's parties, removed keys, and an operator's second key. It excludes
+///   the first challenger only if enough candidates remain.
+/// - *The seed* comes from the anchor block, delayBlocks after the block that opened the case. It is unknown before
+///   that block and does not depend on the caller or the time of the draw. The block's hash is available for 8,191
+///   blocks with EIP-2935, and for 256 without it.
+/// - With `randao`, the seed uses the beacon chain's RANDAO from the block's header. The block's builder cannot change
+///   it, but each earlier proposer can choose between two values by withholding a block. Without `randao`, the seed
+///   uses the block's hash, which its validator can influence. That mode is for chains with known validators and no
+///   RANDAO.
+/// - The seed shuffles all slots of the oracle registry (`places`). The first `size` candidates form the panel. With
+///   fewer candidates, no panel is drawn.
 ///
-/// One verdict has one draw, however often it is challenged; a later verdict of a metered job is drawn for anew.
+/// A panel is drawn only once per verdict, however often that verdict is challenged. A later verdict of a metered job
+/// gets a new panel.
 ///
-/// `shown` shows a job to its settlement (IDisputable). Holds no money. Constructor: `PanelDraw(address court, address settlement, address oracleStake, address
-/// committee, Params params)`.
+/// `shown` is the job's encoded record (IDisputable). This contract holds no funds.
+///
+/// Constructor: `PanelDraw(address court, address settlement, address oracleStake, address committee, Params params)`.
 interface IPanelDraw {
-    /// @notice None ever changes.
+    /// @notice The parameters of the draw. They are immutable.
     struct Params {
-        /// @dev Members of a panel, 1 to 31.
+        /// @dev Number of members of a panel, 1 to 31.
         uint8 size;
-        /// @dev From the opening to the block of the seed; > 0. Must be far less than half of the court's voteWindowS.
+        /// @dev Number of blocks from the start of a case to the anchor block, which provides the random seed; > 0.
+        /// This delay must be far shorter than half of the court's voteWindowS.
         uint32 delayBlocks;
-        /// @dev Seconds for which a candidate had its stake: more than a job lasts, so that nobody registers for one.
+        /// @dev Seconds for which a candidate must have been staked. It must exceed a job's duration, so that an oracle
+        /// cannot register in order to judge a particular job.
         uint32 ageS;
-        /// @dev Whether block headers carry a RANDAO.
+        /// @dev Whether the seed uses the beacon chain's randomness (RANDAO) from the block header instead of the block
+        /// hash.
         bool randao;
     }
 
-    /// @notice What decides, beside the job, who is drawn for one verdict. Fixed when it is first challenged.
+    /// @notice The inputs, besides the job, that determine one verdict's panel. They are set at its first challenge.
     struct Draw {
         uint64 anchor; // number of the block that gives the seed
         uint40 openedAt;
-        uint40 challengeUntil; // names the verdict; 0: nothing was called for
-        uint16 places; // of the OracleStake at the opening
-        Panel panel; // what came of it
-        address challenger; // the first
+        uint40 challengeUntil; // challenge deadline, which identifies the verdict; 0 if no draw was requested
+        uint16 places; // number of the OracleStake's registry slots when the case was opened
+        Panel panel; // the result of the draw
+        address challenger; // the first challenger
     }
 
     /// @notice A contract or account is the zero address.
     error ZeroAddress();
     /// @notice The parameter `what` is outside its range.
     error ParamOutOfRange(string what, uint256 got, uint256 min, uint256 max);
-    /// @notice The block does not exist yet, or its hash is no longer available.
+    /// @notice The anchor block, which provides the seed, is not yet a past block, or its hash is no longer available.
     error BlockUnknown(uint64 anchor);
-    /// @notice Only the dispute court may call this function.
+    /// @notice The caller is not the dispute court.
     error NotCourt(address got, address want);
     /// @notice The job has no pending panel draw.
     error NothingToDraw(uint64 jobId);
-    /// @notice The member was removed or punished since it was drawn.
+    /// @notice The panel member's oracle key has been removed or punished, so it may not vote.
     error MayNotVote(address member);
 
-    /// @notice The panel is to be drawn once block `anchor` is over (IDisputeCourt.drawPanel).
+    /// @notice The panel can be drawn after block `anchor`, with IDisputeCourt.drawPanel.
     event PanelAwaited(uint64 indexed jobId, uint64 anchor, uint16 places);
-    /// @notice No members: there were too few candidates.
+    /// @notice The random selection of a panel finished. `members` is empty if there were too few candidates.
     event PanelDrawn(uint64 indexed jobId, address[] members);
 
+    /// @notice Returns the dispute court, the only caller of `summon`, `draw` and `penalise`.
     function court() external view returns (address);
+    /// @notice Returns the contract that provides job data (IDisputable).
     function settlement() external view returns (address);
+    /// @notice Returns the registry from which panels are drawn.
     function oracleStake() external view returns (address);
+    /// @notice Returns the OracleCommittee.
     function committee() external view returns (address);
+    /// @notice Returns the parameters of the draw.
     function params() external view returns (Params memory);
 
-    /// @notice Whether the block is still to come, or the chain can still show it.
+    /// @notice Returns whether block `anchor` is the current or a future block, or its hash is still available.
     function isReachable(uint64 anchor) external view returns (bool);
 
-    /// @notice The draw for the job's last challenged verdict, and the members that it gave.
+    /// @notice Returns the inputs and result of the job's latest panel selection, and the most recently selected
+    /// members.
     function drawOf(uint64 jobId) external view returns (Draw memory made, address[] memory members);
+    /// @notice Returns the job's most recently drawn members, or an empty list if there are none.
     function membersOf(uint64 jobId) external view returns (address[] memory);
 
-    /// @notice Candidates for a case that were opened now about a job of this epoch, of distinct operators.
+    /// @notice Returns how many oracles with distinct operators could be drawn if a job reported in `epoch` were
+    /// appealed now. The count does not exclude the job's parties.
     function candidates(uint64 epoch) external view returns (uint256);
 
-    /// @notice Whom `draw` would draw, or nobody where there are fewer candidates than a panel needs.
-    /// @param header RLP of the anchor's header; not read without randao
+    /// @notice Returns the members that `draw` would select, or an empty list if there are too few candidates.
+    /// @dev Reverts if `shown` is invalid, the anchor's hash is unavailable, or a required header is not the anchor's.
+    /// @param header the anchor block's RLP-encoded header; ignored without `randao`
     function foresee(bytes calldata shown, bytes calldata header) external view returns (address[] memory members);
 
-    /// @notice Calls for a panel. Only the court. Effects: a verdict that was challenged before keeps its panel, or its
-    /// seed as long as the chain can show it. NAMED where fewer keys are registered than a panel needs.
+    /// @notice Requests a panel for the job's verdict. Only the court may call it. If the verdict was challenged
+    /// before, it keeps its panel. If its draw is still pending, it keeps its anchor block while `isReachable` holds.
+    /// In other cases, the function returns NAMED (the appointed panel decides) if too few keys are registered, and
+    /// AWAITED otherwise.
+    /// @dev Reverts if `shown` is invalid.
     function summon(bytes calldata shown, address challenger) external returns (Panel panel);
 
-    /// @notice Draws. Only the court. Effects: NAMED if there are too few candidates. If the chain can no longer prove
-    /// the anchor block, a later block becomes the anchor and the panel is still AWAITED.
+    /// @notice Draws the panel. Only the court may call it. Returns NAMED (the appointed panel decides) if there are
+    /// too few candidates. If the anchor's hash is no longer available, a later block becomes the anchor and the panel
+    /// stays AWAITED.
+    /// @dev Reverts if no draw is pending, the anchor is not yet a past block, or `shown` or a required header is
+    /// invalid.
     function draw(bytes calldata shown, bytes calldata header) external returns (Panel panel);
 
-    /// @notice Reverts where a drawn member may not vote: removed or punished.
+    /// @notice Reverts if a drawn member may not vote because it was removed or punished.
     function requireAble(address member) external view;
 
-    /// @notice Members of the job's panel whose bit is not in `spared` lose up to `penalty` of their stake. Only the
-    /// court. Does nothing if the OracleStake names another PanelDraw, as it does after an upgrade.
+    /// @notice Takes up to `penalty` from the stake of each member of the job's panel whose bit is not set in `spared`.
+    /// Only the court may call it. Does nothing if the OracleStake names another PanelDraw, as it does after an
+    /// upgrade.
     function penalise(uint64 jobId, uint256 spared, uint96 penalty) external;
 }

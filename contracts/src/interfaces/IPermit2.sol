@@ -19,8 +19,10 @@ interface IPermit2 {
         uint256 requestedAmount;
     }
 
-    /// @notice Moves tokens of `owner` on his signature over the permit, the caller as its spender, and `witness`. Each
-    /// nonce works once. `owner` may be an ERC-1271 wallet.
+    /// @notice Transfers tokens of `owner`, authorised by its signature over the permit, the spender and `witness`.
+    /// Only the signed spender may call. `owner` may be an ERC-1271 wallet.
+    /// @dev Reverts if the signature is invalid or expired, the nonce was used, the requested amount exceeds the
+    /// permitted amount, or the transfer fails.
     function permitWitnessTransferFrom(
         PermitTransferFrom memory permit,
         SignatureTransferDetails calldata transferDetails,

@@ -3,51 +3,56 @@ pragma solidity 0.8.39;
 
 import {DisputedJob} from "./IDisputable.sol";
 
-/// @title What Settlement asks of a market about a dispute
-/// @notice `shown` begins with the job's id; the rest is the market's own. JobMarket: abi.encode(uint64 jobId, JobCard,
-/// JobOutcome).
+/// @title The dispute functions that Settlement requires of a market
+/// @notice `shown` is the encoded job data that the caller supplies. It begins with the job's id, and each market
+/// defines the rest. For the JobMarket it is abi.encode(uint64 jobId, JobCard, JobOutcome).
 interface ISettledMarket {
+    /// @notice Returns the job and its verdict. Reverts if `shown` is malformed or does not match the stored job.
     function disputedJob(bytes calldata shown) external view returns (DisputedJob memory);
 
-    /// @notice What stands behind a verdict about `price`.
+    /// @notice Returns the escrow and the stake that back a verdict on `price`.
     /// @return escrow `price`, or 0 if the job had been refunded before the verdict
-    /// @return lock the provider's stake that is locked for the verdict: lockOf(price), less a penalty taken before
+    /// @return lock the provider's stake that is locked for the verdict: lockOf(price), less any earlier penalty
     function collateralOf(uint64 jobId, uint96 price) external view returns (uint96 escrow, uint96 lock);
 
-    /// @notice Effects: DISPUTED until resolveUntil. Requirements: only Settlement; REPORTED; now ≤ challengeUntil <
-    /// resolveUntil.
-    /// @return job as it was
+    /// @notice Marks the job DISPUTED until resolveUntil. Only Settlement may call it. Reverts unless `shown` matches,
+    /// the job is REPORTED (or CHECKPOINTED, if metered), and now ≤ challengeUntil < resolveUntil.
+    /// @return job the job with the disputed verdict
     function openDispute(bytes calldata shown, uint40 resolveUntil) external returns (DisputedJob memory job);
 
-    /// @notice Effects: upheld (same code and pay): REPORTED as before. Otherwise REPORTED as ruled, final at once:
-    /// challengeUntil = now − 1; FRAUD is marked as slashed, for the caller slashes it now. Requirements: only Settlement; DISPUTED; the code knows this pay; with `overdue`, now >
-    /// resolveUntil. An overturned FRAUD of a job that had been refunded becomes FAILED, whatever was ruled.
-    /// @return job with the verdict that stands now
+    /// @notice Ends a dispute. If the code and pay are unchanged, or with `overdue`, the verdict is upheld and the job
+    /// returns to its earlier state. Otherwise the job is REPORTED with the ruling, which is final immediately
+    /// (challengeUntil = now − 1). A FRAUD ruling is marked as slashed, and the caller must slash it in the same call.
+    /// An overturned FRAUD of a refunded job becomes FAILED, regardless of the ruling.
+    /// Only Settlement may call it. Reverts unless `shown` matches, the job is DISPUTED, an overturning `code` is valid
+    /// with `paid`, and, with `overdue`, now > resolveUntil.
+    /// @return job the job with the resulting verdict
     function resolveDispute(bytes calldata shown, uint8 code, uint96 paid, bool overdue)
         external
         returns (DisputedJob memory job);
 }
 
-/// @title What the market for metered jobs does with its verdicts
+/// @title The verdict functions that Settlement requires of the metered market
 interface IMeteredMarket is ISettledMarket {
-    /// @notice What a verdict moved.
+    /// @notice The funds and the stake lock that one verdict adds to Settlement's buckets.
     struct Moved {
         address consumer;
         address provider;
-        uint96 paid; // now, gross, before the fee
+        uint96 paid; // the provider's pay from this verdict alone, before the fee
         uint96 refunded;
-        uint96 lock; // to be freed with the bucket
-        uint96 value; // the money at risk, by which the challenge window is long
+        uint96 lock; // the provider's stake to unlock when the bucket is claimed
+        uint96 value; // the amount at risk, which determines the challenge window
     }
 
-    /// @notice As IJobMarket.reportVerdicts, for job ids with bit 63; a card has 89 bytes, of whatever meaning. The sum
-    /// of what moved must be in the *JobMarket's* ledger when this returns (vault.moveLedger), from where claims are
-    /// paid. Only Settlement.
+    /// @notice Like IJobMarket.reportVerdicts, for job ids with bit 63 set. Each job's entry in `cards` has 89 bytes,
+    /// whose meaning the market defines. Before returning, the market must move all pay and refunds to the
+    /// *JobMarket's* ledger (vault.moveLedger), from which claims are paid. Reverts unless Settlement calls it.
     function reportVerdicts(uint64 epoch, bytes calldata verdicts, bytes calldata cards)
         external
         returns (Moved[] memory moved, uint256 wrongCards);
 
-    /// @notice Marks a FRAUD as slashed, once, after its challengeUntil; the caller slashes it now, as a fixed-price one:
-    /// the lock is that of `collateralOf`. Only Settlement.
+    /// @notice Marks a FRAUD verdict as slashed. The caller must then slash it like a fixed-price job, with the lock
+    /// from `collateralOf`. Only Settlement may call it. Reverts unless `shown` matches, the job is REPORTED as FRAUD,
+    /// challengeUntil has passed, and the job has not been slashed.
     function takeFraud(bytes calldata shown) external returns (DisputedJob memory job);
 }

@@ -3,17 +3,17 @@ pragma solidity 0.8.39;
 
 import {JobCard, JobOutcome, Report} from "./AssayTypes.sol";
 
-/// @title From a quorum's report to money
-/// @notice Pay, refunds, fees and locks to free wait in *buckets* of bucketS seconds, index = ceil(challengeUntil /
-/// bucketS), and are claimable when now > index·bucketS. As no challenge window is longer than bucketS, an account never
-/// has more than two buckets waiting. The fee waits as long as the pay that it is part of, so that a dispute can take
-/// both back. The money itself lies in the JobMarket's ledger until it is claimed.
+/// @title Turns a quorum's report into payments
+/// @notice Pay, refunds, fees and stake locks wait in *buckets* of bucketS seconds. A bucket has index =
+/// ceil(challengeUntil / bucketS) and is claimable when now > index·bucketS. No challenge window exceeds bucketS, so an
+/// account has at most two pending buckets. A fee waits as long as the pay from which it is deducted, so that a dispute
+/// can reverse both. The funds stay in the JobMarket's ledger until they are claimed.
 ///
-/// Verdicts of job ids with bit 63 go to the metered market, all others to the JobMarket.
+/// Verdicts whose job id has bit 63 set go to the metered market, and all others to the JobMarket.
 ///
 /// Constructor: `Settlement(address stake, address market, address committee, address feeReceiver, address
-/// meteredMarket, address court)`; the last two may be 0: no such jobs, no disputes. It refuses a wiring in which
-/// contracts that are there already do not know it.
+/// meteredMarket, address court)`. A zero meteredMarket disables metered jobs, and a zero court disables disputes. It
+/// reverts if the StakeManager or the JobMarket is not wired to this contract.
 interface ISettlement {
     /// @notice The deployment is misconfigured: the contract `what` points to `got` instead of `want`.
     error WrongWiring(string what, address got, address want);
@@ -23,13 +23,13 @@ interface ISettlement {
     error ReportFromTheFuture(uint40 got, uint256 max);
     /// @notice The report expired at `want` (chain time, seconds). The committee must sign the verdicts again.
     error ReportExpired(uint256 got, uint40 want);
-    /// @notice count must be 1 to 256.
+    /// @notice The report's verdict count is not between 1 and 256.
     error WrongVerdictCount(uint256 got);
     /// @notice The verdicts' length does not match the report's count. Each verdict has 53 bytes.
     error WrongVerdictsLength(uint256 got, uint256 want);
     /// @notice These are not the verdicts whose hash the committee signed.
     error WrongVerdictsHash(bytes32 got, bytes32 want);
-    /// @notice Pass one card of 89 bytes for each verdict, or no cards.
+    /// @notice `cards` has the wrong length. Pass one packed JobCard of 89 bytes for each verdict, or none.
     error WrongCardsLength(uint256 got, uint256 want);
     /// @notice The account has no final earnings left to claim.
     error NothingToClaim(address account);
@@ -37,18 +37,18 @@ interface ISettlement {
     error BucketOutOfRange(address account, uint256 got, uint256 limit);
     /// @notice This is a metered job, and the Settlement serves no metered market.
     error NoMeteredMarket(uint64 jobId);
-    /// @notice The job data is too short to contain its id.
+    /// @notice The encoded job (`shown`) is too short to contain a job id.
     error WrongShown(uint256 bytesGiven);
 
-    /// @notice Every verdict was applied or can never apply. `digest` is the Report's EIP-712 digest. Verdict k of this
-    /// transaction's calldata has leaf k under evidenceRoot.
+    /// @notice The report was accepted, and no verdict is waiting for a correct JobCard. `digest` is the Report's
+    /// EIP-712 digest. Verdict k of this transaction's calldata has leaf k under evidenceRoot.
     event ReportAccepted(uint64 indexed epoch, uint64 indexed seq, bytes32 digest, bytes32 evidenceRoot, uint16 count);
-    /// @notice As ReportAccepted, but verdicts wait for their cards: bit k of wrongCards is verdict k. Whoever shows the
-    /// right ones with the same report settles them.
+    /// @notice The report was accepted, but some verdicts lack their correct JobCards: bit k of wrongCards marks
+    /// verdict k. Anyone can settle them by submitting the same report with the correct cards.
     event ReportIncomplete(uint64 indexed epoch, uint64 indexed seq, bytes32 digest, uint256 wrongCards);
     /// @notice `amount` became the account's vault credit and `lock` of its stake was freed.
     event Claimed(address indexed account, uint256 amount, uint256 lock);
-    /// @notice A fraud was slashed: taken = compensation + burned + insurance.
+    /// @notice A provider was slashed for fraud: taken = compensation + burned + insurance.
     event JobSlashed(
         uint64 indexed jobId,
         address indexed provider,
@@ -58,28 +58,35 @@ interface ISettlement {
         uint96 insurance
     );
 
+    /// @notice Returns the StakeManager.
     function stake() external view returns (address);
+    /// @notice Returns the JobMarket.
     function market() external view returns (address);
+    /// @notice Returns the OracleCommittee, which verifies the signatures of reports.
     function committee() external view returns (address);
-    /// @notice Gets the fees: its buckets fill and are claimed like everybody's.
+    /// @notice Returns the account that receives fees. It claims them from buckets like any other account.
     function feeReceiver() external view returns (address);
-    /// @notice 0: none.
+    /// @notice Returns the market for metered jobs, or 0 if there is none.
     function meteredMarket() external view returns (address);
+    /// @notice Returns the length of a bucket in seconds.
     function bucketS() external view returns (uint32);
+    /// @notice Returns the fee on a verdict's pay, in basis points.
     function feeBps() external view returns (uint16);
 
+    /// @notice Returns the Report's EIP-712 digest.
     function hashReport(Report calldata report) external view returns (bytes32);
-    /// @notice What `claim(account)` would move now.
+    /// @notice Returns the funds and the stake lock that `claim(account)` would release now.
     function claimableOf(address account) external view returns (uint256 amount, uint256 lock);
-    /// @notice What waits for its bucket.
+    /// @notice Returns the funds and the stake lock in the account's buckets that have not matured.
     function pendingOf(address account) external view returns (uint256 amount, uint256 lock);
 
-    /// @notice Settles a report. Anyone may submit it, more than once: a verdict applies once.
-    /// Effects: every verdict that fits and whose card is right is applied; pay less fee, fees, refunds and locks enter
-    /// buckets.
-    /// Requirements: observedAt ≤ now ≤ validUntil; 1 to 256 verdicts of 53 bytes with this hash, a card of 89 bytes for
-    /// each, or no card at all: then the report is on record, its signers have their points, and every verdict waits
-    /// for its card (ReportIncomplete); a quorum of report.epoch.
+    /// @notice Applies every applicable verdict whose JobCard is correct, and adds net pay, fees, refunds and locks to
+    /// buckets. Anyone may submit a report, even repeatedly; each verdict applies only once.
+    /// Without cards, the report is only recorded and its signers receive their participation points
+    /// (ReportIncomplete).
+    /// Reverts unless observedAt ≤ now ≤ validUntil and a quorum of report.epoch's committee has signed. `verdicts`
+    /// must hold 1 to 256 verdicts of 53 bytes and match the report's hash. `cards` must be empty or hold 89 bytes for
+    /// each verdict.
     function settle(
         Report calldata report,
         bytes calldata verdicts,
@@ -88,14 +95,16 @@ interface ISettlement {
         bytes calldata signatures
     ) external;
 
-    /// @notice Moves all of an account's matured buckets to its vault credit and frees the locks. Anyone, for anyone.
+    /// @notice Moves an account's matured buckets to its vault credit and frees their locks. Anyone may call it for any
+    /// account. Reverts if nothing has matured.
     function claim(address account) external;
 
-    /// @notice Slashes the provider of a job reported as FRAUD, once, after challengeUntil. Anyone; nothing goes to the
-    /// caller.
+    /// @notice Slashes the provider of a job reported as FRAUD. Anyone may call it, and the caller receives nothing.
+    /// Reverts if the card or outcome is wrong, the verdict is not FRAUD or is disputed, challengeUntil has not passed,
+    /// or the job was already slashed.
     function slash(uint64 jobId, JobCard calldata card, JobOutcome calldata outcome) external;
 
-    /// @notice `slash` for a metered job: of what its FRAUD verdict moved. `shown` as the metered market reads it
-    /// (abi.encode(uint64 jobId, JobCard card, RateOutcome outcome)).
+    /// @notice Like `slash`, for a metered job. The slash is based on the amount that the FRAUD verdict moved. `shown`
+    /// is abi.encode(uint64 jobId, JobCard card, RateOutcome outcome). Also reverts without a metered market.
     function slashMetered(bytes calldata shown) external;
 }

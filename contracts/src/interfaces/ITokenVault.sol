@@ -3,33 +3,33 @@ pragma solidity 0.8.39;
 
 import {Payment} from "./AssayTypes.sol";
 
-/// @notice A module may put money into its ledger only while it is ACTIVE. A RETIRED one takes nothing new from outside,
-/// and everything it has still goes its way: a job ends on the modules with which it began.
+/// @notice Only an ACTIVE module may take funds from other accounts. A RETIRED module can still pay out its ledger and
+/// receive from other modules, because a job finishes on the modules on which it started.
 enum ModuleState {
     NONE,
-    PENDING, // announced; works from activeFrom on
+    PENDING, // announced; becomes ACTIVE at activeFrom
     ACTIVE,
-    RETIRED // for ever
+    RETIRED // permanent
 }
 
-/// @title The only contract that holds money
-/// @notice One ERC-20 token; modules (StakeManager, JobMarket, Settlement and others) with one sub-ledger each; credits
-/// of accounts; and what was burned. Money leaves the vault in one way only: an account withdraws its own credit. So a
-/// receiver that the token refuses can stop nobody but himself.
+/// @title The only contract that holds funds
+/// @notice Holds one ERC-20 token, divided into a ledger for each module (StakeManager, JobMarket, Settlement and
+/// others), the credits of accounts, and the burned amount. Tokens leave only when an account withdraws its own credit.
+/// A recipient that the token blocks therefore cannot block anyone else.
 ///
-/// A module may take anybody's credit, and answers for his consent. So a new one waits moduleDelayS from its
-/// announcement, within which everybody can withdraw; only the governor announces.
+/// A module may take any account's credit and is responsible for checking that account's consent. A new module
+/// therefore becomes active only moduleDelayS after the governor announces it, so that accounts can withdraw first.
 ///
 /// Constructor: `TokenVault(address token, address governor, address permit2, address deposits, uint32 moduleDelayS,
-/// address stake, address market, address settlement, address[] others)`: the modules of the first generation, active
-/// at once; permit2 or deposits 0: no such lane.
+/// address stake, address market, address settlement, address[] others)`. The initial modules are active immediately. A
+/// zero permit2 or deposits disables that payment method (lane).
 ///
-/// @dev Invariant: sum of credits + sum of ledgers + burned ≤ token.balanceOf(vault), with equality unless somebody
-/// sent tokens without being asked.
+/// @dev Invariant: sum of credits + sum of ledgers + burned ≤ token.balanceOf(vault), with equality unless tokens were
+/// transferred to the vault directly.
 ///
-/// What we assume of the token. Breaks safety: a balance that falls without the vault's transfer (rebasing, seizure); a
-/// receiveWithAuthorization that moves money without `from`'s signature. Breaks liveness: a token that pauses or
-/// refuses the vault. A transfer that delivers less than asked is noticed and refused.
+/// Assumptions about the token: safety fails if the vault's balance can fall without its own transfer (rebasing,
+/// seizure), or if receiveWithAuthorization moves funds without `from`'s signature. Liveness fails if the token pauses
+/// or blocks the vault. An incoming transfer that delivers less than requested reverts.
 interface ITokenVault {
     /// @notice The address is not a module, or is not active yet.
     error NotModule(address got);
@@ -37,9 +37,9 @@ interface ITokenVault {
     error NotGovernor(address got, address want);
     /// @notice The module was already announced. A retired module cannot be added again.
     error ModuleKnown(address module);
-    /// @notice A retired module cannot accept new funds.
+    /// @notice The module is retired, so it cannot take other accounts' funds or be retired again.
     error ModuleIsRetired(address module);
-    /// @notice The payment lane is unknown, or not available on this chain.
+    /// @notice The payment method (lane) is unknown, or not available on this chain.
     error UnsupportedLane(uint8 got);
     /// @notice Neither the permit nor an older approval covers the payment.
     error AllowanceTooSmall(address owner, uint256 got, uint256 want);
@@ -49,109 +49,116 @@ interface ITokenVault {
     error LedgerTooSmall(address module, uint256 got, uint256 want);
     /// @notice The vault's balance did not grow by exactly the expected amount.
     error WrongAmountReceived(uint256 got, uint256 want);
-    /// @notice A permit's signature has 65 bytes.
+    /// @notice The payment's signature is shorter than the 65 bytes of an EIP-2612 permit signature.
     error WrongSignatureLength(uint256 got, uint256 want);
     /// @notice The amount is zero.
     error NothingToMove();
     /// @notice A contract or account is the zero address.
     error ZeroAddress();
 
-    /// @notice A module was announced; it works from activeFrom on.
+    /// @notice A module was announced. It becomes active at `activeFrom`.
     event ModuleAdded(address indexed module, uint40 activeFrom);
     event ModuleRetired(address indexed module);
-    /// @notice Tokens came in for an account's credit.
+    /// @notice Tokens were deposited to an account's credit.
     event Deposited(address indexed account, uint256 amount);
-    /// @notice An account took `amount` of its credit out, to `to`.
+    /// @notice An account withdrew `amount` of its credit to `to`.
     event Withdrawn(address indexed account, address indexed to, uint256 amount);
-    /// @notice Tokens came in from `from` straight into a module's ledger; `nonce` is the EIP-712 digest that bound
-    /// them.
+    /// @notice Tokens were collected from `from` into a module's ledger. `nonce` is the EIP-712 digest of the message
+    /// that the payment funds, such as an Order.
     event Collected(address indexed module, address indexed from, bytes32 indexed nonce, uint256 amount);
-    /// @notice Credit became a module's.
+    /// @notice An account's credit was moved to a module's ledger.
     event CreditTaken(address indexed module, address indexed account, uint256 amount);
-    /// @notice A module's money became credit.
+    /// @notice Funds were moved from a module's ledger to an account's credit.
     event CreditGiven(address indexed module, address indexed account, uint256 amount);
-    /// @notice Money went from one module's ledger to another's.
+    /// @notice Funds were moved from one module's ledger to another's.
     event LedgerMoved(address indexed from, address indexed to, uint256 amount);
-    /// @notice A module's money was made unusable for ever.
+    /// @notice Funds in a module's ledger were burned. The tokens stay in the vault and can never be withdrawn.
     event Burned(address indexed module, uint256 amount);
 
+    /// @notice Returns the ERC-20 token that the vault holds.
     function token() external view returns (address);
+    /// @notice Returns the initial StakeManager.
     function stake() external view returns (address);
+    /// @notice Returns the initial JobMarket.
     function market() external view returns (address);
+    /// @notice Returns the initial Settlement.
     function settlement() external view returns (address);
-    /// @notice Announces and retires modules. Cannot touch money.
+    /// @notice Returns the account that announces and retires modules. It cannot move funds directly.
     function governor() external view returns (address);
-    /// @notice Permit2's address; 0: lane 2 is refused.
+    /// @notice Returns Permit2's address, or 0 if payment through Permit2 (lane 2) is disabled.
     function permit2() external view returns (address);
-    /// @notice The DepositFactory; 0: lane 4 is refused.
+    /// @notice Returns the DepositFactory, or 0 if payment through deposit addresses (lane 4) is disabled.
     function deposits() external view returns (address);
-    /// @notice Seconds from a module's announcement until it works.
+    /// @notice Returns the seconds from a module's announcement until it is active.
     function moduleDelayS() external view returns (uint32);
+    /// @notice Returns a module's state and activation time, or NONE and 0 for an unknown address.
     function moduleOf(address module) external view returns (ModuleState state, uint40 activeFrom);
 
-    /// @notice What `account` may withdraw.
+    /// @notice Returns the amount that `account` may withdraw.
     function creditOf(address account) external view returns (uint256);
-    /// @notice What `module` answers for.
+    /// @notice Returns the balance of `module`'s ledger: the funds that the vault holds for that module.
     function ledgerOf(address module) external view returns (uint256);
-    /// @notice What can never leave.
+    /// @notice Returns the total burned amount, which can never leave the vault.
     function burned() external view returns (uint256);
-    /// @notice The vault's own EIP-712 domain (name Assay, version 1).
+    /// @notice Returns the vault's own EIP-712 domain separator (name Assay, version 1).
     function domainSeparator() external view returns (bytes32);
 
-    /// @notice Credits the caller with `amount` of tokens that he approved.
-    /// Effects: credit + amount. Requirements: amount > 0; exactly amount arrives.
+    /// @notice Transfers `amount` of the caller's approved tokens to its credit. Anyone may call it. Reverts if
+    /// `amount` is 0 or the vault does not receive exactly `amount`.
     function deposit(uint256 amount) external;
 
-    /// @notice Credits `account` with its own money, on its EIP-3009 signature. Anyone may submit it.
-    /// The authorisation's nonce is the digest of CreditDeposit(account, amount, salt) in the vault's domain; so an
-    /// authorisation that pays an Order can never be diverted to here.
-    /// Effects: credit + amount. Requirements: the token accepts the authorisation; exactly amount arrives.
+    /// @notice Deposits `account`'s tokens to its credit with its EIP-3009 signature. Anyone may submit it. The nonce
+    /// is the digest of CreditDeposit(account, amount, salt) in the vault's domain, so an authorisation that pays for
+    /// an Order cannot be redirected here.
+    /// Reverts if `amount` is 0, the token rejects the authorisation, or the vault does not receive exactly `amount`.
     function depositWithAuthorization(address account, uint96 amount, uint64 salt, Payment calldata payment) external;
 
-    /// @notice Pays `amount` of the caller's credit out to `to`. Never paused.
-    /// Effects: credit − amount. Requirements: amount > 0, to ≠ 0, credit ≥ amount.
+    /// @notice Sends `amount` of the caller's credit to `to`. Anyone may call it. Never paused. Reverts if `amount` or
+    /// `to` is zero, the credit is too small, or the token transfer fails.
     function withdraw(address to, uint256 amount) external;
 
-    /// @notice Announces a module. Effects: PENDING, ACTIVE from now + moduleDelayS on. Only the governor.
+    /// @notice Announces a module, which is PENDING until now + moduleDelayS and then ACTIVE. Only the governor may
+    /// call it. Reverts if the address is zero or was already announced.
     function addModule(address module) external;
 
-    /// @notice Effects: RETIRED, for ever. Only the governor.
+    /// @notice Retires a module permanently. Only the governor may call it. Reverts if it is unknown or already
+    /// retired.
     function retireModule(address module) external;
 
     /// @notice Collects `amount` from `from` into the calling module's ledger.
     /// The digest is the EIP-712 digest of `structHash` in the domain of *the caller*, so a module can only ever use
-    /// what was signed for a message of its own.
+    /// payments that were signed for its own messages.
     ///
-    /// | lane | payment | who is asked |
+    /// | lane | payment | external call |
     /// | --- | --- | --- |
     /// | 1 EIP3009 | validAfter, validBefore; 65 bytes r‖s‖v, any other length is an ERC-1271 wallet's | the token's
     /// receiveWithAuthorization, nonce = digest |
     /// | 2 PERMIT2 | validBefore = Permit2's deadline; signature of any length | permitWitnessTransferFrom, nonce =
     /// digest, witness = structHash, which must be an Order's |
-    /// | 3 EIP2612 | validBefore = the permit's deadline; 65 bytes of the permit, then whatever the module wants | the
-    /// token's permit, whose failure is no error, then its allowance. Binds nothing: the module has checked `from`'s
+    /// | 3 EIP2612 | validBefore = the permit's deadline; 65 bytes of the permit, then module-specific data | the
+    /// token's permit, whose failure is ignored, then its allowance. Binds nothing: the module has checked `from`'s
     /// signature over the message |
-    /// | 4 DEPOSIT | validBefore = refundableAt | the DepositFactory: what waits at addressOf(digest, from,
+    /// | 4 DEPOSIT | validBefore = refundableAt | the DepositFactory: the funds at addressOf(digest, from,
     /// refundableAt) |
     ///
-    /// Effects: ledger + amount. Requirements: called by an ACTIVE module; exactly amount arrives.
+    /// Only an ACTIVE module may call it, or a retired module that is itself `from`. Reverts if `amount` is 0, the
+    /// lane is unsupported, the payment fails, or the vault does not receive exactly `amount`.
     function collect(uint8 lane, bytes32 structHash, address from, uint256 amount, Payment calldata payment) external;
 
-    /// @notice Takes `amount` of `account`'s credit into the calling module's ledger. The module answers for the
-    /// account's consent.
-    /// Effects: credit − amount, ledger + amount. Requirements: called by an ACTIVE module, or by a retired one for its own
-    /// credit; credit ≥ amount.
+    /// @notice Moves `amount` of `account`'s credit to the caller's ledger. The module must check the account's
+    /// consent. Only an ACTIVE module may call it, or a retired one for its own credit. Reverts if the credit is too
+    /// small.
     function takeCredit(address account, uint256 amount) external;
 
-    /// @notice Gives `amount` of the calling module's ledger to `account` as credit.
-    /// Effects: ledger − amount, credit + amount. Requirements: called by a module; ledger ≥ amount; account ≠ 0.
+    /// @notice Moves `amount` from the caller's ledger to `account`'s credit. Only an active or retired module may call
+    /// it. Reverts if `account` is zero or the ledger is too small.
     function giveCredit(address account, uint256 amount) external;
 
-    /// @notice Moves `amount` from the calling module's ledger to that of `to`.
-    /// Effects: ledger − amount, ledger of to + amount. Requirements: caller and `to` are modules, retired or not; ledger ≥ amount.
+    /// @notice Moves `amount` from the caller's ledger to that of `to`. Reverts unless both are modules that have
+    /// reached activeFrom, retired or not, and the caller's ledger covers `amount`.
     function moveLedger(address to, uint256 amount) external;
 
-    /// @notice Burns `amount` of the calling module's ledger.
-    /// Effects: ledger − amount, burned + amount. Requirements: called by a module; ledger ≥ amount.
+    /// @notice Burns `amount` of the caller's ledger. Only an active or retired module may call it. Reverts if the
+    /// ledger is too small.
     function burn(uint256 amount) external;
 }

@@ -12,14 +12,14 @@ import {ChallengeWindow} from "../libraries/ChallengeWindow.sol";
 import {JobWord} from "./JobWord.sol";
 import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
 
-/// @title What all of a job's moves share: parameters, storage, hashes, and reading a job
+/// @title Parameters, storage, hashing and job loading shared by all parts of the JobMarket
 abstract contract JobBook is IJobBook, EIP712 {
     using JobWord for uint256;
 
     struct DeviceSlot {
-        uint96 volume; // sum of all prices ever joined
+        uint96 volume; // sum of the prices of all jobs ever assigned to the device
         uint64 nonceFloor;
-        uint32 active; // joined and unfinished jobs
+        uint32 active; // number of the device's assigned, unfinished jobs
     }
 
     struct Wiring {
@@ -32,7 +32,8 @@ abstract contract JobBook is IJobBook, EIP712 {
         address guardian;
     }
 
-    /// @dev One word, which every new job reads.
+    /// @dev The end of the pause and the current committee epoch. They share a storage slot, because new jobs read
+    /// both.
     struct Gate {
         uint40 pausedUntil;
         uint24 epoch;
@@ -67,7 +68,7 @@ abstract contract JobBook is IJobBook, EIP712 {
     uint8 internal immutable ATTEMPTS_MAX_MAX;
     uint96 internal immutable COMPENSATION_CAP;
 
-    /// @dev Epoch 1 is not announced: whoever is wired from the beginning starts with it.
+    /// @dev Starts at epoch 1, because the committee does not announce that epoch to its listeners.
     Gate internal _gate = Gate(0, 1);
     mapping(uint64 jobId => uint256 word) internal _jobs;
     mapping(uint40 deviceIndex => DeviceSlot) internal _devices;
@@ -125,13 +126,13 @@ abstract contract JobBook is IJobBook, EIP712 {
         return Bps.up(price, LOCK_BPS);
     }
 
-    /// @dev Never more than the lock.
+    /// @dev Returns the provider's penalty for a running job that times out, capped at the job's locked stake.
     function _penaltyOf(uint96 price) internal view returns (uint96) {
         (uint96 penalty, uint96 lock) = (Bps.down(price, PENALTY_BPS), _lockOf(price));
         return penalty < lock ? penalty : lock;
     }
 
-    /// @dev What a penalty has left of the job's lock.
+    /// @dev Returns the stake still locked for the job: the initial lock, less the timeout penalty if one was taken.
     function _remainingLock(uint256 word, uint96 price) internal view returns (uint96) {
         return _lockOf(price) - (word.has(JobWord.PENALISED) ? _penaltyOf(price) : 0);
     }
@@ -140,14 +141,16 @@ abstract contract JobBook is IJobBook, EIP712 {
         return ChallengeWindow.secondsFor(price, CHALLENGE_WINDOW_S, CHALLENGE_WINDOW_MAX_S, CHALLENGE_VALUE);
     }
 
-    /// @dev The job of this id; refuses where there is none or the card is not its.
+    /// @dev Returns the job's packed storage word. Reverts if the job does not exist or `card` (the job's record,
+    /// supplied by the caller) does not match the stored hash.
     function _load(uint64 jobId, JobCard memory card) internal view returns (uint256 word) {
         word = _jobs[jobId];
         if (word == 0) revert WrongState(jobId, JobState.NONE);
         if (word.bindingOf() != JobWord.bindingOf(card)) revert WrongBinding(jobId);
     }
 
-    /// @dev The job of this id from REPORTED on; refuses any other state than `want`.
+    /// @dev Returns a reported job's packed storage word. Reverts unless the job's state is `want` and `card` and
+    /// `outcome` match the stored hash.
     function _loadReported(uint64 jobId, JobCard memory card, JobOutcome memory outcome, JobState want)
         internal
         view
@@ -174,18 +177,20 @@ abstract contract JobBook is IJobBook, EIP712 {
         return uint40(block.timestamp) + seconds_;
     }
 
-    /// @dev The device may take another job.
+    /// @dev Frees one of the device's concurrent job slots.
     function _release(uint40 deviceIndex) internal {
         _devices[deviceIndex].active -= 1;
     }
 
-    /// @dev Last in every caller: nothing is written after a call to another contract.
+    /// @dev Credits `amount` to the consumer in the vault. This is an external call, so it must follow all storage
+    /// writes.
     function _refund(uint64 jobId, address consumer, uint96 amount) internal {
         emit JobRefunded(jobId, consumer, amount);
         ITokenVault(vault).giveCredit(consumer, amount);
     }
 
-    /// @dev A word in use is the record that this Order, over whatever lane, was consumed.
+    /// @dev Stores a new FUNDED job for this attempt at the Order. The stored job also prevents a replay of the Order,
+    /// regardless of the payment method.
     function _openAttempt(
         uint64 jobId,
         bytes32 orderHash,
@@ -202,7 +207,7 @@ abstract contract JobBook is IJobBook, EIP712 {
         emit JobFunded(jobId, orderHash, consumer, amount, attempt, deadline);
     }
 
-    /// @dev The card must be the job's, and of this Order and offer.
+    /// @dev Like `_load`, but also requires that the card belongs to this Order and Offer.
     function _loadBound(uint64 jobId, bytes32 orderHash, bytes32 offerHash, JobCard calldata card)
         internal
         view
@@ -212,7 +217,8 @@ abstract contract JobBook is IJobBook, EIP712 {
         if (card.terms != JobWord.termsOf(orderHash, offerHash)) revert WrongBinding(jobId);
     }
 
-    /// @return active whether the job's device, which the signer must be, is still in service
+    /// @dev Reverts unless `signer` is the job's device.
+    /// @return active whether the device is still active
     function _requireDevice(address signer, uint40 deviceIndex) internal view returns (bool active) {
         uint40 index;
         (, index, active,) = IDeviceRegistry(devices).deviceOf(signer);
@@ -225,8 +231,9 @@ abstract contract JobBook is IJobBook, EIP712 {
         _refund(jobId, card.consumer, card.amount);
     }
 
-    /// @dev Ends a job without a verdict. The provider may have seen its samples, so it stays liable for fraud.
-    /// @return held false if the liability window has passed already: then the caller frees the lock
+    /// @dev Ends an accepted job without a verdict. The provider may already know which samples the oracles check, so
+    /// it stays liable for fraud until `liabilityWindowS` after `endedAt`.
+    /// @return held false if the liability window has already passed, in which case the caller must free the lock
     function _endAccepted(uint64 jobId, uint256 word, uint40 deviceIndex, uint40 endedAt) internal returns (bool held) {
         uint40 until = endedAt + liabilityWindowS;
         held = block.timestamp <= until;

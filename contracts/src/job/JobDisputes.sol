@@ -8,7 +8,7 @@ import {PackedVerdicts} from "../libraries/PackedVerdicts.sol";
 import {JobBook} from "./JobBook.sol";
 import {JobWord} from "./JobWord.sol";
 
-/// @title What a dispute does to a job: documented on ISettledMarket
+/// @title Job state changes during a dispute: documented on ISettledMarket
 abstract contract JobDisputes is JobBook, ISettledMarket {
     using JobWord for uint256;
 
@@ -56,7 +56,7 @@ abstract contract JobDisputes is JobBook, ISettledMarket {
             if (!PackedVerdicts.isKnownCode(code) || !PackedVerdicts.isRightAmount(code, paid, card.amount)) {
                 revert WrongRuling(code, paid);
             }
-            // The consumer has had its refund, so an acquittal has nothing to pay with.
+            // The consumer was already refunded, so no escrow is left to pay an acquitted provider.
             if (word.has(JobWord.LIABLE)) (code, paid) = (PackedVerdicts.FAILED, 0);
             (outcome.code, outcome.paid, outcome.challengeUntil) = (code, paid, uint40(block.timestamp) - 1);
             if (flags != 0) flags |= JobWord.SLASHED;

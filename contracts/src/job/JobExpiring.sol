@@ -8,7 +8,7 @@ import {Faults} from "../libraries/Faults.sol";
 import {JobBook} from "./JobBook.sol";
 import {JobWord} from "./JobWord.sol";
 
-/// @title The defaults when nobody moves
+/// @title Timeout handling for jobs that missed a deadline
 abstract contract JobExpiring is JobBook, IJobEntry {
     using JobWord for uint256;
 
@@ -26,7 +26,7 @@ abstract contract JobExpiring is JobBook, IJobEntry {
             _requireExpired(deadline);
             _endUnaccepted(jobId, word, card);
         } else if (from == JobState.ASSIGNED) {
-            // Others wait, so that `retry` comes first; the consumer may do without it.
+            // Third parties must wait out the grace period, which gives `retry` priority. The consumer need not wait.
             bool waits = word.has(JobWord.RETRYABLE) && msg.sender != card.consumer;
             _requireExpired(waits ? uint256(deadline) + RETRY_GRACE_S : deadline);
             _release(card.deviceIndex);
@@ -64,7 +64,7 @@ abstract contract JobExpiring is JobBook, IJobEntry {
             emit JobExpired(jobId, JobState.COMMITTED);
             _endWithoutPenalty(jobId, word, card, word.deadlineOf());
         } else {
-            // From the old deadline, not from now: whoever calls late must not prolong it.
+            // Extend from the old deadline, so that a late call cannot prolong the job.
             uint40 extended = word.deadlineOf() + REPORT_EXTENSION_S;
             _jobs[jobId] = (word | JobWord.EXTENDED).withDeadline(extended);
             emit ReportTimeExtended(jobId, extended);

@@ -36,7 +36,8 @@ contract JobMarket is JobOpening, JobExpiring {
         EXITS = address(new JobExits(wiring, params_, liabilityWindowS_));
     }
 
-    /// @dev Whatever is not here is there (IJobExits, ISettledMarket, IEpochListener); it never changes.
+    /// @dev Delegates all other functions (IJobExits, ISettledMarket, IEpochListener) to the immutable JobExits
+    /// contract. Access control and reverts are those of the delegated function.
     fallback() external {
         Delegate.run(EXITS);
     }
@@ -50,7 +51,7 @@ contract JobMarket is JobOpening, JobExpiring {
             uint256 count = verdicts.length / PackedVerdicts.SIZE;
             bytes memory buffer = new bytes(160);
             uint256 device = 0;
-            uint256 ended = 0; // jobs of `device` not yet subtracted
+            uint256 ended = 0; // ended jobs not yet subtracted from the active count of `device`
             for (uint256 i = 0; i < count; ++i) {
                 uint256 front = PackedVerdicts.frontAt(verdicts, i);
                 uint64 jobId = uint64(front >> 192);
@@ -63,7 +64,7 @@ contract JobMarket is JobOpening, JobExpiring {
                     continue;
                 }
                 _jobs[jobId] = _report(word, verdicts, i, front, uint96(tail), buffer);
-                if (word.has(JobWord.LIABLE)) continue; // the escrow and the device were released before
+                if (word.has(JobWord.LIABLE)) continue; // already refunded: no escrow or device slot to release
                 applied |= 1 << i;
                 uint256 index = uint40(tail >> 96);
                 if (index != device) {
@@ -88,9 +89,9 @@ contract JobMarket is JobOpening, JobExpiring {
         _jobs[jobId] = word | JobWord.SLASHED;
     }
 
-    /// @dev Leaves the card in the first 89 bytes of `buffer`, for `_report`.
-    /// @return binding of the card
-    /// @return tail the card's last 32 bytes: … deviceIndex 40 | amount 96
+    /// @dev Copies the packed JobCard at index `i` to the first 89 bytes of `buffer`, where `_report` reads it.
+    /// @return binding the low 176 bits of the card's hash
+    /// @return tail the card's last 32 bytes, which end in deviceIndex (40 bits) and amount (96 bits)
     function _cardAt(bytes calldata cards, uint256 i, bytes memory buffer)
         private
         pure
@@ -107,7 +108,8 @@ contract JobMarket is JobOpening, JobExpiring {
         binding = uint176(binding);
     }
 
-    /// @return reported the job's new word
+    /// @dev Emits JobReported for verdict `i`. `buffer` must already hold the job's packed JobCard.
+    /// @return reported the job's new storage word, in state REPORTED; the caller stores it
     function _report(uint256 word, bytes calldata verdicts, uint256 i, uint256 front, uint96 price, bytes memory buffer)
         private
         returns (uint256 reported)
@@ -119,7 +121,7 @@ contract JobMarket is JobOpening, JobExpiring {
         bytes32 resultHash;
         uint256 binding;
         assembly ("memory-safe") {
-            // Behind the card: code, paid and result as they are in the verdict, then challengeUntil.
+            // Append the outcome to the card: code, paid and resultHash from the verdict, then challengeUntil.
             let verdict := add(verdicts.offset, mul(i, size))
             let to := add(add(buffer, 32), cardBytes)
             resultHash := calldataload(add(verdict, 21))

@@ -13,13 +13,13 @@ import {JobWord} from "./JobWord.sol";
 import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 
-/// @title From paid to assigned or running: fund, join, open, accept
+/// @title Funding, assigning and starting jobs: fund, join, open, accept
 abstract contract JobOpening is JobPaying, IJobEntry {
     using JobWord for uint256;
     using OrderWords for Order;
     using OfferWords for Offer;
 
-    /// @dev An Order's two hashes and its job's id.
+    /// @dev The Order's EIP-712 struct hash and digest, the Offer's digest, and the job's id.
     struct Hashes {
         bytes32 structHash;
         bytes32 order;
@@ -176,7 +176,7 @@ abstract contract JobOpening is JobPaying, IJobEntry {
         IStakeManager(stake).lock(card.provider, lock);
     }
 
-    /// @dev The job runs from here on; its payment and its lock follow.
+    /// @dev Stores the job as RUNNING. The caller is responsible for the payment and the stake lock.
     function _run(
         Order calldata order,
         Offer calldata offer,
@@ -209,8 +209,8 @@ abstract contract JobOpening is JobPaying, IJobEntry {
         if (taken > price) _refund(hashes.jobId, order.consumer, taken - price);
     }
 
-    /// @dev Out of credit and from a deposit address no more than the price; the other lanes' signatures name the
-    /// Order's amount.
+    /// @dev Returns the amount to collect from the consumer. The payment methods PRIOR_BALANCE and DEPOSIT collect only
+    /// the price. The others collect the Order's full amount, because the payment signature covers that amount.
     function _takenOf(Order calldata order, uint96 price) private pure returns (uint96) {
         uint8 lane = order.lane;
         return lane == Lanes.PRIOR_BALANCE || lane == Lanes.DEPOSIT ? price : order.amount;
@@ -253,7 +253,7 @@ abstract contract JobOpening is JobPaying, IJobEntry {
         );
     }
 
-    /// @dev Takes a place on the device and of its volume.
+    /// @dev Reserves a concurrent job slot on the device and adds the price to its cumulative volume.
     function _reserve(uint40 deviceIndex, Offer calldata offer) private {
         DeviceSlot memory slot = _devices[deviceIndex];
         if (offer.nonce < slot.nonceFloor) revert OfferWithdrawn(offer.nonce, slot.nonceFloor);
@@ -275,7 +275,9 @@ abstract contract JobOpening is JobPaying, IJobEntry {
         }
     }
 
-    /// @dev The registry tells 48 bits of the class, which the same provider chose as what the device signs.
+    /// @dev Returns the provider and index of the Offer's device. Reverts if the device is inactive or registered with
+    /// another class. Only the low 48 bits of the class are compared. This suffices because the same provider chooses
+    /// both the registered class and the class in the Offer.
     function _deviceOf(Offer calldata offer) private view returns (address provider, uint40 index) {
         bool active;
         uint48 classTag;
@@ -306,8 +308,9 @@ abstract contract JobOpening is JobPaying, IJobEntry {
         _requireSigned(_hashTypedDataV4(structHash), signature, device);
     }
 
-    /// @dev Reads whole words: bits above a field's width make its value too large for its bound, or are as the
-    /// consumer signed them.
+    /// @dev Reverts if the Order is expired or outside the market's limits. Fields are read as whole 32-byte calldata
+    /// words, without masking. This is safe: any excess high bits either fail the range check or are covered by the
+    /// consumer's signature.
     function _requireFundable(Order calldata order) private view {
         unchecked {
             if (order.word(OrderWords.GRADE) - GRADE_MIN > GRADE_MAX - GRADE_MIN) revert UnknownGrade(order.grade);

@@ -7,13 +7,14 @@ import {Lanes} from "../libraries/Lanes.sol";
 import {JobBook} from "./JobBook.sol";
 import {SignatureChecker} from "@openzeppelin/contracts/utils/cryptography/SignatureChecker.sol";
 
-/// @title How a consumer's money reaches escrow, by payment lane
+/// @title Collects a consumer's payment into escrow, using the Order's payment method (`lane`)
 abstract contract JobPaying is JobBook {
-    /// @dev In lane EIP2612 the permit's signature comes before the Order's.
+    /// @dev Length of the permit signature. In an EIP2612 payment, the Order's signature follows these bytes.
     uint256 private constant PERMIT_BYTES = 65;
 
-    /// @dev The last but refunds and locks: nothing of the job is written after it. Two lanes bind no Order by
-    /// themselves, and need the consumer's signature over it.
+    /// @dev Moves `amount` from the consumer into escrow. Call this after all writes to the job; only refunds and stake
+    /// locks may follow. PRIOR_BALANCE and EIP2612 payments are not bound to an Order, so the consumer must sign the
+    /// Order or be the caller.
     function _collect(
         Order calldata order,
         bytes32 structHash,
@@ -37,7 +38,7 @@ abstract contract JobPaying is JobBook {
         ITokenVault(vault).collect(lane, structHash, consumer, amount, payment);
     }
 
-    /// @dev Whether the consumer himself calls, or signed the Order.
+    /// @dev Returns whether the consumer is the caller or signed the Order.
     function _isConsumers(address consumer, bytes32 orderHash, bytes calldata signature) internal view returns (bool) {
         return msg.sender == consumer || SignatureChecker.isValidSignatureNowCalldata(consumer, orderHash, signature);
     }

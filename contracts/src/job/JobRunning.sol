@@ -9,7 +9,7 @@ import {JobBook} from "./JobBook.sol";
 import {JobWord} from "./JobWord.sol";
 import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 
-/// @title How a job goes on or ends by a party's move: postCommit, fail, releaseLocks, cancel, retry
+/// @title Calls that advance or end a job: postCommit, fail, releaseLocks, cancel, retry
 abstract contract JobRunning is JobBook, IJobExits {
     using JobWord for uint256;
 

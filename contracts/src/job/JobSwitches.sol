@@ -6,9 +6,9 @@ import {IEpochListener} from "../interfaces/IEpochListener.sol";
 import {IJobExits} from "../interfaces/IJobMarket.sol";
 import {JobBook} from "./JobBook.sol";
 
-/// @title What a device, the governor, the guardian and the committee switch
+/// @title Controls for devices, governor, guardian and committee: nonce floors, pausing and epochs
 abstract contract JobSwitches is JobBook, IJobExits, IEpochListener {
-    /// @dev Seconds of a pause, after which it is over by itself.
+    /// @dev Duration of a pause in seconds. A pause ends automatically.
     uint40 private constant PAUSE_S = 7 days;
 
     modifier onlyGovernor() {

@@ -8,7 +8,7 @@ import {AssayHash} from "../libraries/AssayHash.sol";
 import {JobBook} from "./JobBook.sol";
 import {JobWord} from "./JobWord.sol";
 
-/// @title What is known of jobs and devices
+/// @title View functions for jobs and devices
 abstract contract JobViews is JobBook, IJobExits {
     using JobWord for uint256;
 

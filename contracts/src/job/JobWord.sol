@@ -3,19 +3,20 @@ pragma solidity 0.8.39;
 
 import {JobCard, JobOutcome, JobState} from "../interfaces/AssayTypes.sol";
 
-/// @title A job in one storage slot
-/// @notice From the top: state 8 | flags 8 | deadline 40 | epoch 24 | binding 176. An unused job's word is 0; no used
-/// one's is, as no state is 0.
+/// @title Packs a job into one storage slot
+/// @notice Layout in bits, most significant first: state 8 | flags 8 | deadline 40 | epoch 24 | binding 176. The
+/// binding is a truncated hash of the JobCard and, after a verdict, the JobOutcome. The word is 0 only for an unused
+/// job id, because no stored state is 0.
 library JobWord {
     uint256 internal constant RETRYABLE = 1 << 240;
     uint256 internal constant EXTENDED = 1 << 241;
     uint256 internal constant FRAUD = 1 << 242;
     uint256 internal constant SLASHED = 1 << 243;
-    /// @dev The job was refunded, but its stake lock was kept. The flag stays on a FRAUD verdict that follows.
+    /// @dev The job was refunded, but the provider's stake is still locked. A later FRAUD verdict keeps this flag set.
     uint256 internal constant LIABLE = 1 << 244;
-    /// @dev The timeout penalty was taken out of the lock.
+    /// @dev The timeout penalty was deducted from the job's locked stake.
     uint256 internal constant PENALISED = 1 << 245;
-    /// @dev A packed card: terms 32 | consumer 20 | provider 20 | deviceIndex 5 | amount 12.
+    /// @dev Size of a packed JobCard in bytes: terms 32 | consumer 20 | provider 20 | deviceIndex 5 | amount 12.
     uint256 internal constant CARD_BYTES = 89;
 
     uint256 private constant STATE_SHIFT = 248;
@@ -25,7 +26,7 @@ library JobWord {
     uint256 private constant DEADLINE_MASK = uint256(type(uint40).max) << DEADLINE_SHIFT;
     uint256 private constant BINDING_MASK = type(uint176).max;
 
-    /// @param flags of the constants above, together
+    /// @param flags bitwise OR of the flag constants above
     function pack(JobState state, uint256 flags, uint40 deadline, uint24 epoch, uint176 binding)
         internal
         pure
@@ -71,7 +72,7 @@ library JobWord {
         return (word & ~BINDING_MASK) | binding;
     }
 
-    /// @notice H(orderHash ‖ offerHash); offerHash 0 before an offer is joined.
+    /// @notice Returns keccak256(orderHash ‖ offerHash). `offerHash` is 0 until an Offer is assigned to the job.
     function termsOf(bytes32 orderHash, bytes32 offerHash) internal pure returns (bytes32 terms) {
         assembly ("memory-safe") {
             mstore(0, orderHash)

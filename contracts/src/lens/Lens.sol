@@ -14,11 +14,17 @@ import {ITokenVault} from "../interfaces/ITokenVault.sol";
 contract Lens is ILens {
     uint256 public constant PAGE_MAX = 256;
 
+    /// @notice Returns the TokenVault that the Lens reads.
     ITokenVault public immutable vault;
+    /// @notice Returns the StakeManager that the Lens reads.
     IStakeManager public immutable stake;
+    /// @notice Returns the DeviceRegistry that the Lens reads.
     IDeviceRegistry public immutable devices;
+    /// @notice Returns the JobMarket that the Lens reads.
     IJobMarket public immutable market;
+    /// @notice Returns the Settlement contract that the Lens reads.
     ISettlement public immutable settlement;
+    /// @notice Returns the OracleCommittee that the Lens reads.
     IOracleCommittee public immutable committee;
 
     modifier bounded(uint256 length) {
@@ -122,7 +128,7 @@ contract Lens is ILens {
         uint64 current = committee.currentEpoch();
         uint64 first = committee.oldestEpoch();
         while (committee.answersUntil(first) < block.timestamp) {
-            ++first; // ends at the current epoch, which answers for ever
+            ++first; // the loop ends at the current epoch at the latest, because that epoch has no expiry
         }
         shown = new CommitteeView[](current - first + 1);
         for (uint64 epoch = first; epoch <= current; ++epoch) {

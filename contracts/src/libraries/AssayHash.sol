@@ -14,7 +14,7 @@ import {
 } from "../interfaces/AssayTypes.sol";
 
 /// @title EIP-712 struct hashes, domains and ids of docs/PROTOCOL.md sections 1 and 2
-/// @dev Every message is flat and static, so its ABI encoding is its encodeData.
+/// @dev Messages have no nested or dynamic fields, so a message's ABI encoding equals its EIP-712 encodeData.
 library AssayHash {
     string internal constant NAME = "Assay";
     string internal constant VERSION = "1";
@@ -50,7 +50,7 @@ library AssayHash {
     bytes32 internal constant CREDIT_DEPOSIT_TYPEHASH =
         keccak256("CreditDeposit(address account,uint96 amount,uint64 salt)");
 
-    /// @notice The Assay domain of any verifying contract on this chain.
+    /// @notice Returns the Assay EIP-712 domain separator for `verifyingContract` on this chain.
     function domainOf(address verifyingContract) internal view returns (bytes32) {
         return keccak256(
             abi.encode(
@@ -127,7 +127,8 @@ library AssayHash {
         return keccak256(abi.encode(CREDIT_DEPOSIT_TYPEHASH, message));
     }
 
-    /// @notice The id of an Order's attempt, for a fixed price: bit 63 is 0. Attempts count from 1.
+    /// @notice Returns the job id for one attempt to execute a fixed-price Order. Attempts are numbered from 1. Bit 63
+    /// of the id is always 0.
     function jobId(bytes32 orderHash, uint8 attempt) internal pure returns (uint64 id) {
         assembly ("memory-safe") {
             mstore(0, orderHash)
@@ -136,8 +137,9 @@ library AssayHash {
         }
     }
 
-    /// @dev Hashes the type hash and `count` words of calldata as they are: what abi.encode would give, for a tenth of
-    /// its gas. Bits above a field's width are hashed too; then no signature fits, and reading the field reverts.
+    /// @dev Hashes the type hash and `count` raw calldata words. This matches hashing abi.encode's output, at a tenth
+    /// of the gas. Non-zero bits above a field's width are hashed too. Such a message fails its signature check, and
+    /// reading that field reverts.
     function _hashWords(bytes32 typehash, uint256 offset, uint256 count) private pure returns (bytes32 digest) {
         assembly ("memory-safe") {
             let free := mload(0x40)

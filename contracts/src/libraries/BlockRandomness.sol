@@ -3,13 +3,13 @@ pragma solidity 0.8.39;
 
 /// @title Hashes of past blocks, and the randomness that a header carries
 library BlockRandomness {
-    /// @dev Answers for the last 8,191 blocks. Source: EIP-2935.
+    /// @dev The system contract that returns the hashes of the last 8,191 blocks. Source: EIP-2935.
     address private constant HISTORY = 0x0000F90827F1C53a10cb7A02335B175320002935;
-    /// @dev What a header of more than 255 bytes begins with, and where the sixth field behind its bloom filter's comes.
-    /// Source: Yellow Paper, 4.4 and appendix B.
+    /// @dev The RLP layout of a header longer than 255 bytes: its first byte, the length up to the end of the bloom
+    /// filter, and the number of fields between the filter and mixHash. Source: Yellow Paper, 4.4 and appendix B.
     uint256 private constant LONG_LIST = 0xf9;
     uint256 private constant FIXED_BYTES = 448; // list 3, six hashes of 33 less the beneficiary's 12, bloom filter 259
-    uint256 private constant FIELDS_BEFORE_MIX = 6; // difficulty, number, two of gas, time, extra data
+    uint256 private constant FIELDS_BEFORE_MIX = 6; // difficulty, number, gas limit, gas used, time, extra data
     uint256 private constant HASH_FIELD = 0xa0;
 
     /// @notice The header does not match the block's hash.
@@ -17,7 +17,7 @@ library BlockRandomness {
     /// @notice The bytes are not a block header with a mixHash.
     error NoMixHash();
 
-    /// @return 0 where the chain does not know, or not any more
+    /// @return The block's hash, or 0 if the block is not in the past or its hash is no longer available.
     function hashOf(uint256 number) internal view returns (bytes32) {
         if (number >= block.number) return 0;
         bytes32 recent = blockhash(number);
@@ -26,10 +26,10 @@ library BlockRandomness {
         return known && answer.length == 32 ? bytes32(answer) : bytes32(0);
     }
 
-    /// @notice The beacon chain's RANDAO as block `number` saw it, which nobody who builds that block can change.
-    /// @param hash of the block; not 0
-    /// @param header RLP
+    /// @notice Returns the header's mixHash: the beacon chain's RANDAO value, which the block's builder cannot change.
     /// Source: EIP-4399.
+    /// @param hash the block's hash; must not be 0
+    /// @param header the RLP-encoded header
     function mixOf(bytes32 hash, bytes calldata header) internal pure returns (bytes32) {
         bytes32 got = keccak256(header);
         if (got != hash) revert HeaderNotOfBlock(got, hash);
@@ -42,7 +42,7 @@ library BlockRandomness {
         return bytes32(header[place + 1:place + 33]);
     }
 
-    /// @dev Of at most 55 bytes, as all of these are.
+    /// @dev Returns the offset after the RLP string at `place`. Supports at most 55 bytes, enough for these fields.
     function _afterField(bytes calldata header, uint256 place) private pure returns (uint256) {
         if (place >= header.length) revert NoMixHash();
         uint256 first = uint8(header[place]);

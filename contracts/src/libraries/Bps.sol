@@ -4,7 +4,7 @@ pragma solidity 0.8.39;
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 
-/// @title Shares of amounts in 1/10,000
+/// @title Shares of an amount in basis points (1/10,000), rounded up or down
 library Bps {
     uint256 internal constant ONE = 10_000;
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-/// @title Seconds from report to finality: they grow with what is at stake
-/// @notice leastS up to `value`, above it leastS·price/value, mostS at most. Neither parameter is 0, so no window is.
+/// @title The challenge window: seconds from a job's report until its verdict is final, scaled by the job's price
+/// @notice The window is leastS for a price up to `value`. Above that it is leastS·price/value, capped at mostS. The
+/// parameters must be non-zero, so the window is never 0.
 library ChallengeWindow {
     function secondsFor(uint256 price, uint32 leastS, uint32 mostS, uint96 value) internal pure returns (uint32) {
         unchecked {

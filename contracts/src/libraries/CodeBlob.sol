@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-/// @title Bytes kept as the code of a contract: cheap to read at once, and never changed
+/// @title Stores immutable bytes as contract code, which is cheaper to read in bulk than storage
 library CodeBlob {
     /// @notice The bytes could not be stored as code. They are too long, or the call ran out of gas.
     error BlobNotCreated(uint256 size);
 
-    /// @notice Creates a contract whose code is one zero byte (STOP, so that a call does nothing) and then what `frame`
-    /// holds from byte `head` on.
-    /// @dev The creation code is written over the head's last eleven bytes, and the head is zero there afterwards.
+    /// @notice Creates a contract whose code is a zero byte (STOP, so that a call does nothing) followed by `frame`
+    /// from offset `head` on.
+    /// @dev Uses the eleven bytes before offset `head` for the creation code, and leaves them zero.
     function writeAfter(bytes memory frame, uint256 head) internal returns (address blob) {
         uint256 size = frame.length - head;
-        // PUSH2 size, DUP1, PUSH1 10, RETURNDATASIZE, CODECOPY, RETURNDATASIZE, RETURN: returns what follows these ten
-        // bytes. RETURNDATASIZE would not be 0 after another call; it is in a creation's own frame.
+        // The creation code is PUSH2 size+1, DUP1, PUSH1 10, RETURNDATASIZE, CODECOPY, RETURNDATASIZE, RETURN. It
+        // returns everything after these ten bytes. RETURNDATASIZE pushes 0, because the code has made no call.
         uint256 prefix = 0x61 << 80 | (size + 1) << 64 | 0x80600a3d393df300; // eleven bytes, with the STOP
         assembly ("memory-safe") {
             let place := add(add(frame, 32), sub(head, 11))
@@ -24,7 +24,7 @@ library CodeBlob {
         if (blob == address(0)) revert BlobNotCreated(size);
     }
 
-    /// @notice `size` bytes of the blob from `offset`, both without the leading zero byte.
+    /// @notice Reads `size` bytes from `offset`. Offset 0 is the first byte after the leading STOP.
     function read(address blob, uint256 offset, uint256 size) internal view returns (bytes memory data) {
         assembly ("memory-safe") {
             data := mload(0x40)

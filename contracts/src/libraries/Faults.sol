@@ -3,16 +3,19 @@ pragma solidity 0.8.39;
 
 import {IInsurancePool} from "../interfaces/IInsurancePool.sol";
 
-/// @title Telling the insurance of a fault
+/// @title Notifies the insurance pool of a fault
 library Faults {
-    /// @dev Far more than the pool needs. An insurance contract that uses up this much is at fault itself.
+    /// @dev Far more gas than the pool needs. If the call fails with this much, the caller is not to blame.
     uint256 private constant AMPLE_GAS = 2_000_000;
 
-    /// @notice At least `want` gas must remain at this point. Raise the gas limit.
+    /// @notice Too little gas remained to notify the insurance pool. Raise the gas limit so that at least `want`
+    /// remains.
     error NotEnoughGas(uint256 got, uint256 want);
 
-    /// @dev Insurance may be a plain account, and whatever it is, it stops no slash and no refund. But the caller must
-    /// not be able to void a cover by sending too little gas: the 64th that EIP-150 keeps back is enough to finish.
+    /// @dev Notifies the pool, unless `insurance` has no code. A failure of the pool is ignored, so that it cannot
+    /// block a slash or a refund. However, a caller could void the consumer's insurance cover by supplying too little
+    /// gas: the pool would fail, and the 1/64 that EIP-150 retains could finish the transaction. So this function
+    /// reverts if the call started below AMPLE_GAS and failed with almost no gas left.
     function note(address insurance, uint64 jobId, address consumer, uint96 contributed) internal {
         if (insurance.code.length == 0) return;
         uint256 before = gasleft();

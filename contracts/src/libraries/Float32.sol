@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-/// @title IEEE 754 single precision, as results carry it, big-endian
+/// @title Decodes the big-endian IEEE 754 single-precision values in results
 library Float32 {
     /// @notice The value is infinite, NaN or too large.
     error NotFinite(uint32 bits);
 
-    /// @dev 2^e stands for one.
+    /// @dev The number of fractional bits: 2^ONE_BITS represents 1.
     uint256 internal constant ONE_BITS = 40;
-    /// @dev Values below 2^7 only: components of embeddings, scores.
+    /// @dev Only magnitudes below 2^7 are supported, which covers embedding components and scores.
     uint256 private constant EXPONENT_MAX = 127 + 6;
 
-    /// @notice The number times 2^40, cut off towards zero: exact down to 2^-17, and never off by more than 2^-40.
+    /// @notice Returns the value times 2^40, truncated towards zero. It is exact for magnitudes of at least 2^-17, and
+    /// the error never exceeds 2^-40.
     function toFixed(uint32 bits) internal pure returns (int256 value) {
         unchecked {
             uint256 exponent = (bits >> 23) & 0xff;

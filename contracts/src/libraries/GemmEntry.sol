@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-/// @title One entry of a matrix product, computed again: C[i,j] = Σ A[i,k]·B[k,j], operands in [-8, 7]
-/// @notice A *packed row* holds n operands in n/2 bytes: operand k is hexadecimal digit k, first digit first, less 8.
+/// @title Recomputes one entry of a matrix product: C[i,j] = Σ A[i,k]·B[k,j], operands in [-8, 7]
+/// @notice A *packed row* holds n operands in n/2 bytes: operand k is hexadecimal digit k, from the left, minus 8.
 /// Row i of A, and row j of Bᵀ (column j of B), come from a seed:
 /// `key = SHA-256("assay/gemm/v1" ‖ u8 matrix ‖ seed ‖ u32 row)`,
 /// `packed row = SHA-256(key ‖ u32 0) ‖ SHA-256(key ‖ u32 1) ‖ …`, with matrix 0 for A and 1 for Bᵀ.
-/// n is a multiple of 64, 64 to 65,536: so a row is whole digests, and an entry fits 23 bits and a sign.
-/// @dev docs/design/decisions/0007 says why SHA-256, and what it costs.
+/// n is a multiple of 64, from 64 to 65,536. So a row consists of whole digests, and an entry fits 23 bits and a sign.
+/// @dev docs/design/decisions/0007 explains the choice of SHA-256 and its cost.
 library GemmEntry {
-    /// @notice n must be a multiple of 64 from 64 to 65,536.
+    /// @notice The matrix size is not a multiple of 64 from 64 to 65,536.
     error WrongSize(uint256 got);
     /// @notice The packed rows differ in length.
     error WrongRowBytes(uint256 got, uint256 want);
@@ -22,7 +22,7 @@ library GemmEntry {
     uint256 internal constant SIZE_MAX = 65_536;
     uint256 private constant PER_DIGEST = 64;
 
-    /// @dev The lowest digit of each of a word's sixteen groups of four digits.
+    /// @dev A mask that selects the lowest hexadecimal digit of each of a word's sixteen 16-bit groups.
     uint256 private constant DIGITS = 0x000f000f000f000f000f000f000f000f000f000f000f000f000f000f000f000f;
     uint256 private constant HALVES_64 = 0xffffffffffffffff0000000000000000ffffffffffffffff;
     uint256 private constant HALVES_32 = 0xffffffff00000000ffffffff00000000ffffffff00000000ffffffff;
@@ -32,12 +32,12 @@ library GemmEntry {
         return n >= SIZE_MIN && n <= SIZE_MAX && n % PER_DIGEST == 0;
     }
 
-    /// @notice C[i,j] of the operands that `seed` gives.
+    /// @notice C[i,j] of the operands derived from `seed`.
     function ofSeed(bytes32 seed, uint256 n, uint32 i, uint32 j) internal view returns (int256) {
         return dot(packedRow(seed, MATRIX_A, i, n), packedRow(seed, MATRIX_B, j, n));
     }
 
-    /// @notice The packed row of a matrix that `seed` gives.
+    /// @notice The packed row of a matrix derived from `seed`.
     function packedRow(bytes32 seed, uint8 matrix, uint32 row, uint256 n) internal view returns (bytes memory packed) {
         if (!isSize(n)) revert WrongSize(n);
         bytes32 key = sha256(abi.encodePacked("assay/gemm/v1", matrix, seed, row));
@@ -57,11 +57,11 @@ library GemmEntry {
         if (!done) revert HashFailed();
     }
 
-    /// @notice The inner product of two packed rows of equal length, whole words.
-    /// @dev Digits are taken sixteen at a time, each in a lane of 16 bits. With b's lanes in reverse order the top lane
-    /// of the product a·b (mod 2^256) is Σ a_k·b_k, and no lane carries into the next: four products of sixteen digits
-    /// stay below 4·16·15² = 14,400. Digits are 8 too large: Σ(a−8)(b−8) = Σab − 8·Σa − 8·Σb + 64·n. A lane of the sums
-    /// grows by at most 60 a word, so 1,024 words fit.
+    /// @dev Returns the dot product of two packed rows. Processes sixteen digits at a time, each in a 16-bit lane. With
+    /// b's lanes reversed, the top lane of a·b (mod 2^256) is Σ a_k·b_k. No lane carries into the next, because four
+    /// products of sixteen digits total at most 4·16·15² = 14,400. Each digit is its operand plus 8, so the result is
+    /// Σ(a−8)(b−8) = Σab − 8·Σa − 8·Σb + 64·n. A lane of the digit sums grows by at most 60 per word, so 1,024 words
+    /// cannot overflow it.
     function dot(bytes memory a, bytes memory b) internal pure returns (int256) {
         uint256 length = a.length;
         if (b.length != length) revert WrongRowBytes(b.length, length);

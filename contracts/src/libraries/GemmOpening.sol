@@ -6,17 +6,18 @@ import {EntryOpening, IDisputeCourt} from "../interfaces/IDisputeCourt.sol";
 import {GemmEntry} from "./GemmEntry.sol";
 import {Merkle} from "./Merkle.sol";
 
-/// @title From a device's WorkCommit down to one entry of its matrix work (docs/PROTOCOL.md, "Matrix work")
-/// @notice workRoot is the tree over the rounds' roots (leaf data: the root), a round's root the tree over its rows'
-/// roots (taken as they are), a row's root the tree over its chunks (leaf data: 64 entries, int32 each).
+/// @title Verifies one matrix entry against a device's WorkCommit (docs/PROTOCOL.md, "Matrix work")
+/// @notice The commitment has three levels of Merkle trees. workRoot covers the round roots, each hashed as leaf data.
+/// A round root covers its row roots, used directly as leaf hashes. A row root covers chunks of 64 int32 entries.
 library GemmOpening {
-    /// @dev In WorkCommit.seed: the operands are the consumer's, under operandRoot. One round then.
+    /// @dev Sentinel value of WorkCommit.seed: the consumer supplied the input matrices, and operandRoot commits to
+    /// them. Such a job has one round.
     bytes32 internal constant OPERANDS_GIVEN = keccak256("assay/gemm/operands/v1");
     uint256 internal constant GIVEN_SIZE_MAX = 8_192;
     uint256 internal constant CHUNK_ENTRIES = 64;
     uint256 internal constant CHUNK_BYTES = 256;
 
-    /// @notice Refuses what is no matrix work, or has no such entry.
+    /// @notice Reverts if the commitment is not matrix work, or if the round, row or column is out of range.
     function requireEntry(WorkCommit calldata commit, uint256 round, uint256 i, uint256 j) internal pure {
         uint256 n = commit.rows;
         bool given = commit.seed == OPERANDS_GIVEN;
@@ -29,14 +30,15 @@ library GemmOpening {
         if (j >= n) revert IDisputeCourt.EntryOutOfRange(j, n);
     }
 
-    /// @notice The seed of the round after the one with this root.
+    /// @notice Derives the next round's seed from the Merkle root of the current round.
     function nextSeed(bytes32 roundRoot) internal pure returns (bytes32) {
         return sha256(abi.encodePacked("assay/gemm/next/v1", roundRoot));
     }
 
-    /// @notice Follows the opening's paths, and computes the entry again.
-    /// @return got the entry that was committed
-    /// @return want the entry that is right
+    /// @notice Verifies the Merkle paths of the revealed data (`opening`) and recomputes entry (i, j). Reverts if the
+    /// revealed data is malformed or does not match the commitment.
+    /// @return got the committed entry
+    /// @return want the correct entry
     function check(WorkCommit calldata commit, uint32 round, uint32 i, uint32 j, EntryOpening calldata opening)
         internal
         view
@@ -71,7 +73,8 @@ library GemmOpening {
         return nextSeed(opening.previousRoot);
     }
 
-    /// @dev operandRoot: the n packed rows of A, then the n packed rows of Bᵀ.
+    /// @dev Recomputes the entry from operands that the consumer supplied. The leaves of operandRoot are the n packed
+    /// rows of A, followed by the n packed rows of Bᵀ.
     function _ofGiven(WorkCommit calldata commit, uint32 i, uint32 j, EntryOpening calldata opening)
         private
         pure

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-/// @title Inclusion in trees of RFC 9162's shape, with keccak256
-/// @notice Leaf H(0x00 ‖ data), node H(0x01 ‖ left ‖ right), split at the largest power of two below n. There is no
-/// empty tree.
+/// @title Merkle inclusion proofs for RFC 9162 trees, with keccak256 as the hash H
+/// @notice A leaf hash is H(0x00 ‖ data), and a node hash is H(0x01 ‖ left ‖ right). A tree of n leaves splits at the
+/// largest power of two below n. Empty trees are not supported.
 library Merkle {
     function leafHash(bytes memory data) internal pure returns (bytes32) {
         return keccak256(abi.encodePacked(bytes1(0x00), data));
@@ -14,7 +14,7 @@ library Merkle {
     }
 
     /// @notice Whether `leaf` (already hashed) is number `index` of the `size` leaves under `root` (RFC 9162, 2.1.3.2).
-    /// @param path siblings from the leaf upwards, exactly as many as there are
+    /// @param path siblings from the leaf upwards, with no extra elements
     function isIncluded(bytes32 root, bytes32 leaf, uint256 index, uint256 size, bytes32[] memory path)
         internal
         pure
@@ -28,7 +28,7 @@ library Merkle {
             if (sn == 0) return false; // path too long
             if (fn & 1 == 1 || fn == sn) {
                 hash = nodeHash(path[i], hash);
-                // A right border node without a sibling on this level: climb to where it has one.
+                // The last node of a level may have no sibling. Skip levels until the node is a right child.
                 while (fn & 1 == 0 && fn != 0) {
                     fn >>= 1;
                     sn >>= 1;

@@ -10,7 +10,7 @@ library PackedVerdicts {
         bytes32 resultHash;
     }
 
-    /// @notice The packed verdicts end before number `index`.
+    /// @notice The packed bytes are too short to contain the verdict at `index`.
     error NoSuchVerdict(uint256 index, uint256 bytesGiven);
 
     uint256 internal constant SIZE = 53;
@@ -23,7 +23,7 @@ library PackedVerdicts {
     uint8 internal constant CHECKPOINT = 6;
     uint8 internal constant INCONCLUSIVE = 7;
 
-    /// @notice Verdict number `index`. Reverts past the end of `packed`.
+    /// @notice Decodes the verdict at `index`. Reverts if `packed` is too short to contain it.
     function read(bytes calldata packed, uint256 index) internal pure returns (Verdict memory verdict) {
         if ((index + 1) * SIZE > packed.length) revert NoSuchVerdict(index, packed.length);
         uint256 front;
@@ -39,15 +39,15 @@ library PackedVerdicts {
         verdict.resultHash = resultHash;
     }
 
-    /// @notice The first 32 bytes of verdict number `index`, which the caller knows to be there: jobId, code, paid and 11
-    /// bytes of the result.
+    /// @notice The first 32 bytes of verdict `index`: jobId, code, paid and 11 bytes of resultHash. The caller must
+    /// check the bounds.
     function frontAt(bytes calldata packed, uint256 index) internal pure returns (uint256 front) {
         assembly ("memory-safe") {
             front := calldataload(add(packed.offset, mul(index, SIZE)))
         }
     }
 
-    /// @dev keccak256(packed) beyond the end of what memory is in use.
+    /// @dev Computes keccak256(packed) in free memory, without allocating it.
     function hash(bytes calldata packed) internal pure returns (bytes32 digest) {
         assembly ("memory-safe") {
             let free := mload(0x40)
@@ -60,12 +60,12 @@ library PackedVerdicts {
         return uint64(frontAt(packed, index) >> 192);
     }
 
-    /// @notice Whether a job with a fixed price may be given this code and pay. CHECKPOINT is for metered jobs.
+    /// @notice Whether `code` is valid for a fixed-price job. CHECKPOINT is only for metered jobs.
     function isKnownCode(uint8 code) internal pure returns (bool) {
         return code >= OK && code <= INCONCLUSIVE && code != CHECKPOINT;
     }
 
-    /// @notice OK pays the price, PARTIAL less, every other code nothing.
+    /// @notice Whether `paid` matches the code: the full price for OK, less for PARTIAL, and 0 for any other code.
     function isRightAmount(uint8 code, uint96 paid, uint96 price) internal pure returns (bool) {
         if (code == OK) return paid == price;
         if (code == PARTIAL) return paid < price;

@@ -3,9 +3,9 @@ pragma solidity 0.8.39;
 
 import {Offer, Order, Report} from "../interfaces/AssayTypes.sol";
 
-/// @title Fields of an Order as they lie in calldata, 32 bytes each
-/// @dev The compiler's own reading of a struct in calldata checks each field's width at each reading, for some 3,000 gas
-/// a job. Who reads whole words must bound them himself.
+/// @title Raw calldata access to an Order's fields, by 32-byte word index
+/// @dev The compiler checks a calldata field's width on every read, which costs about 3,000 gas per job. `word` skips
+/// that check, so the caller must bound each value.
 library OrderWords {
     uint256 internal constant CONSUMER = 0;
     uint256 internal constant OFFER_HASH = 2;
@@ -28,7 +28,7 @@ library OrderWords {
     }
 }
 
-/// @title Fields of an Offer as they lie in calldata
+/// @title Raw calldata access to an Offer's fields
 library OfferWords {
     uint256 internal constant UNIT = 2;
     uint256 internal constant PRICE = 3;
@@ -47,7 +47,7 @@ library OfferWords {
     }
 }
 
-/// @title Fields of a Report as they lie in calldata
+/// @title Raw calldata access to a Report's fields
 library ReportWords {
     uint256 internal constant OBSERVED_AT = 2;
     uint256 internal constant VALID_UNTIL = 3;

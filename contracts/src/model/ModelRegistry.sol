@@ -7,7 +7,7 @@ import {ITokenVault} from "../interfaces/ITokenVault.sol";
 /// @title ModelRegistry: documented on its interface, IModelRegistry
 contract ModelRegistry is IModelRegistry {
     uint256 private constant PROFILE_BYTES_MAX = 32;
-    /// @dev A tenth: a band that wide would accept other weights.
+    /// @dev The largest tolerance band, 10 %. A band that wide would accept the output of different weights.
     uint32 private constant BAND_PPB_MAX = 100_000_000;
 
     uint40 private constant FOUNDING_S = 1 days;

@@ -9,8 +9,8 @@ import {JobWord} from "../job/JobWord.sol";
 import {Bps} from "../libraries/Bps.sol";
 import {ChallengeWindow} from "../libraries/ChallengeWindow.sol";
 
-/// @title What all moves of a metered job share: parameters, storage, hashes, and reading a job
-/// @dev A job's word is a JobWord: its deadline is runUntil, its binding the card's.
+/// @title Parameters, storage and job lookup shared by all operations on a metered job
+/// @dev A job is stored as a JobWord. Its deadline field is runUntil, and its binding is the truncated card hash.
 abstract contract RateBook is IRateBook {
     using JobWord for uint256;
 
@@ -21,23 +21,24 @@ abstract contract RateBook is IRateBook {
         uint24 checkpoints;
     }
 
-    /// @dev Of RATE jobs only.
+    /// @dev A RATE job's locked stake and latest verdict. Sessions do not use this struct.
     struct Held {
         uint96 locked;
         uint40 until; // challengeUntil of the last verdict; resolveUntil while it is disputed
         uint120 shown; // low bits of the last verdict's hash
     }
 
-    /// @dev The bounds of a RATE job's offer, which its top-ups must keep.
+    /// @dev The limits from a RATE job's Offer, which top-ups must not exceed.
     struct Limits {
         uint96 volumeMax;
         uint32 durationMaxS;
     }
 
-    /// @dev Set when a RATE job is closed or a checkpoint is disputed; deleted with the last verdict or the release.
+    /// @dev How long a FRAUD verdict is still accepted. Set when a RATE job is closed or a checkpoint is disputed.
+    /// Deleted with the job's last verdict, or when its stake lock is released.
     struct Liability {
         uint40 until;
-        uint96 refunded; // by `close`: the price that a later FRAUD is about
+        uint96 refunded; // escrow refunded by `close`; used as the job's price if a FRAUD verdict arrives later
     }
 
     struct DeviceSlot {
@@ -51,8 +52,8 @@ abstract contract RateBook is IRateBook {
     uint256 internal constant SESSION = 1 << 240;
     uint256 internal constant STOPPING = 1 << 241;
     uint64 internal constant METERED = 1 << 63;
-    /// @dev Every verdict's part of the lock is rounded up by itself: this many base units more are locked, and so many
-    /// checkpoints are taken.
+    /// @dev The maximum number of checkpoints. Each verdict's share of the lock is rounded up separately, so a job also
+    /// locks this many extra base units.
     uint24 internal constant CHECKPOINTS_MAX = 1_000;
 
     address public immutable vault;
@@ -119,8 +120,8 @@ abstract contract RateBook is IRateBook {
         if (word.bindingOf() != _bindingOf(card)) revert WrongBinding(jobId);
     }
 
-    /// @dev JobWord.bindingOf of a card in calldata. Bits above a field's width are cut off here, and refused where the
-    /// field is read.
+    /// @dev JobWord.bindingOf for a card in calldata. Bits above a field's width are ignored here; Solidity rejects
+    /// them when the field is read.
     function _bindingOf(JobCard calldata card) internal pure returns (uint176) {
         uint256 hash;
         assembly ("memory-safe") {
@@ -135,7 +136,8 @@ abstract contract RateBook is IRateBook {
         return uint176(hash);
     }
 
-    /// @dev Not before the last checkpoint's challenge window is over, or closing would end it.
+    /// @dev Returns the time after which the job may be closed. It is never before the end of the last checkpoint's
+    /// challenge window, because closing would cut that window short.
     function _closesAt(uint64 jobId, uint256 word, uint96 funded) internal view returns (uint256 closesAt) {
         closesAt = uint256(word.deadlineOf())
             + ChallengeWindow.secondsFor(funded, CLOSE_WINDOW_S, CLOSE_WINDOW_MAX_S, CLOSE_VALUE);
@@ -160,7 +162,7 @@ abstract contract RateBook is IRateBook {
         return state == JobState.RUNNING || state == JobState.CHECKPOINTED;
     }
 
-    /// @dev As JobMarket's: Settlement computes a dispute's lock from the same number.
+    /// @dev Uses the JobMarket's formula, because Settlement computes a dispute's lock with the same rate.
     function _lockOf(uint96 amount) internal view returns (uint96) {
         return IJobMarket(market).lockOf(amount);
     }
@@ -169,7 +171,7 @@ abstract contract RateBook is IRateBook {
         _devices[deviceIndex].active -= 1;
     }
 
-    /// @dev Last in every caller.
+    /// @dev Callers must call this after their other effects.
     function _refund(uint64 jobId, address consumer, uint96 amount) internal {
         if (amount == 0) return;
         emit JobRefunded(jobId, consumer, amount);

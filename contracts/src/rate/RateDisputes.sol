@@ -11,14 +11,15 @@ import {Faults} from "../libraries/Faults.sol";
 import {PackedVerdicts} from "../libraries/PackedVerdicts.sol";
 import {RateEnding} from "./RateEnding.sol";
 
-/// @title What a fraud and a dispute do to a metered job: documented on ISettledMarket
-/// @notice Disputed is the last verdict, and what it moved: `price` is that, not the escrow. A CHECKPOINT is an OK of
-/// what it paid. Overturning one ends the job: what had not been moved goes back at once.
+/// @title Fraud and dispute handling for metered jobs: documented on ISettledMarket
+/// @notice Only the last verdict can be disputed. `price` is the amount that it moved, not the whole escrow. A
+/// CHECKPOINT counts as an OK for the amount that it paid. Overturning a CHECKPOINT ends the job and refunds the
+/// remaining escrow immediately.
 /// `shown` = abi.encode(uint64 jobId, JobCard card, RateOutcome outcome).
 abstract contract RateDisputes is RateEnding, IMeteredMarket {
     using JobWord for uint256;
 
-    /// @dev What `shown` decodes to; read where it lies.
+    /// @dev The layout of `shown`, which is read directly from calldata.
     struct Shown {
         uint64 jobId;
         JobCard card;
@@ -103,14 +104,14 @@ abstract contract RateDisputes is RateEnding, IMeteredMarket {
         return _describe(s, JobState.FINAL, word);
     }
 
-    /// @dev The outcome that is shown from here on is `ruled`, final at once, and the last.
+    /// @dev Replaces the stored outcome with `ruled`, which is final immediately and is the job's last verdict.
     function _overturn(Shown calldata s, uint256 word, DisputedJob memory ruled) private {
         uint64 jobId = s.jobId;
         if (
             !PackedVerdicts.isKnownCode(ruled.code)
                 || !PackedVerdicts.isRightAmount(ruled.code, ruled.paid, ruled.price)
         ) revert WrongRuling(ruled.code, ruled.paid);
-        // The consumer has had its refund, so an acquittal has nothing to pay with.
+        // `close` has already refunded the consumer, so no escrow is left to pay an acquitted provider.
         if (word.has(JobWord.LIABLE)) (ruled.code, ruled.paid) = (PackedVerdicts.FAILED, 0);
         uint96 locked = _held[jobId].locked;
         bytes32 resultHash = s.outcome.resultHash;
@@ -121,7 +122,7 @@ abstract contract RateDisputes is RateEnding, IMeteredMarket {
         );
         _jobs[jobId] = word.withState(JobState.REPORTED);
         if (s.outcome.last) {
-            // Settlement frees the verdict's own part of a fraud's lock with the pay.
+            // After an overturned FRAUD, Settlement unlocks the verdict's share with the pay. Unlock the rest.
             uint96 lock = _lockOf(ruled.price);
             if (locked > lock) IStakeManager(stake).unlock(s.card.provider, locked - lock);
             return;
@@ -176,14 +177,15 @@ abstract contract RateDisputes is RateEnding, IMeteredMarket {
         }
     }
 
-    /// @dev A PARTIAL that pays all that was left is an OK to the court, which knows `paid < price` only.
+    /// @dev Maps a paying verdict to OK if it pays its whole price, and otherwise to PARTIAL. The court accepts PARTIAL
+    /// only with `paid < price`.
     function _codeFor(RateOutcome calldata outcome) private pure returns (uint8) {
         uint8 code = outcome.code;
         if (!_pays(code) && code != PackedVerdicts.CHECKPOINT) return code;
         return outcome.paid == outcome.price ? PackedVerdicts.OK : PackedVerdicts.PARTIAL;
     }
 
-    /// @dev Never 0, so that a job without a verdict shows none.
+    /// @dev The truncated hash of an outcome. It is never 0, so no outcome matches a job without a verdict.
     function _shownOf(RateOutcome memory outcome) internal pure returns (uint120) {
         return uint120(uint256(keccak256(abi.encode(outcome)))) | 1;
     }

@@ -8,7 +8,7 @@ import {IStakeManager} from "../interfaces/IStakeManager.sol";
 import {JobWord} from "../job/JobWord.sol";
 import {RateBook} from "./RateBook.sol";
 
-/// @title Stopping, the end that nobody decided, and switches
+/// @title Stopping a job, closing it without a verdict, and pausing
 abstract contract RateEnding is RateBook, IRateExits {
     using JobWord for uint256;
 
@@ -39,7 +39,8 @@ abstract contract RateEnding is RateBook, IRateExits {
         uint256 word = _load(jobId, card);
         if (!_isRunning(word)) revert WrongState(jobId, word.stateOf());
         Funds memory funds = _funds[jobId];
-        // A session owes nobody anything but its acceptor; a RATE job may still be reported.
+        // A provider may close its session early, because only the provider can lose pay by that. A RATE job must wait,
+        // because it may still get a verdict.
         if (!word.has(SESSION) || msg.sender != card.provider) {
             uint256 until = _closesAt(jobId, word, funds.funded);
             if (block.timestamp <= until) revert DeadlineNotPassed(block.timestamp, until);
@@ -81,7 +82,7 @@ abstract contract RateEnding is RateBook, IRateExits {
         return _liableUntil(jobId, _jobs[jobId]);
     }
 
-    /// @dev What is left of the escrow goes back, and `locked` (the whole lock, or 0) is freed; the device is free.
+    /// @dev Refunds the remaining escrow, unlocks `locked` (the whole lock, or 0) and releases the device's job slot.
     function _endEscrow(uint64 jobId, JobCard calldata card, Funds memory funds, uint96 locked) internal {
         uint96 rest = funds.funded - funds.paid;
         if (rest > 0) _funds[jobId].funded = funds.paid;

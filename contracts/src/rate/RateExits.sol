@@ -11,8 +11,8 @@ import {PackedVerdicts} from "../libraries/PackedVerdicts.sol";
 import {RateBook} from "./RateBook.sol";
 import {RateDisputes} from "./RateDisputes.sol";
 
-/// @title The part of RateMarket that is called into by `delegatecall`: verdicts, disputes and ways out
-/// @notice Deployed by RateMarket's constructor; by itself it has no jobs and no rights.
+/// @title The part of RateMarket that runs by `delegatecall`: verdicts, disputes and exits
+/// @notice Deployed by RateMarket's constructor. Called directly, it has no jobs and no permissions.
 contract RateExits is RateDisputes {
     using JobWord for uint256;
 
@@ -57,7 +57,8 @@ contract RateExits is RateDisputes {
         _hold(verdict, moved, false, _held[verdict.jobId].locked - lock);
     }
 
-    /// @dev All that is left moves: pay, and the rest back. The lock goes with it, or stays for `slash`.
+    /// @dev Splits the remaining escrow into pay and refund. The lock is released with them, except after FRAUD, when
+    /// it is kept for the slash.
     function _end(PackedVerdicts.Verdict memory verdict, JobCard memory card) private returns (Moved memory moved) {
         Funds memory funds = _funds[verdict.jobId];
         bool closed = _jobs[verdict.jobId].has(JobWord.LIABLE);
@@ -68,7 +69,8 @@ contract RateExits is RateDisputes {
         moved = Moved(card.consumer, card.provider, pay, price - pay, fraud ? 0 : lock, price);
         uint96 locked = _held[verdict.jobId].locked;
         uint96 spare = locked - lock;
-        // Beyond the margin for rounding, the spare lock backs what vouchers paid. Redeeming them must not save it.
+        // After FRAUD, unlock only the rounding margin. The rest of the spare lock backs voucher payments and stays
+        // slashable, so that a provider cannot protect its stake by redeeming vouchers.
         if (fraud && spare > CHECKPOINTS_MAX) spare = CHECKPOINTS_MAX;
         funds.paid += pay;
         funds.funded = funds.paid;
@@ -76,7 +78,7 @@ contract RateExits is RateDisputes {
         _jobs[verdict.jobId] = _jobs[verdict.jobId].withState(JobState.REPORTED);
         delete _liabilities[verdict.jobId];
         _hold(verdict, moved, true, fraud ? locked - spare : 0);
-        if (closed) moved.refunded = 0; // `close` has refunded it, and released the device
+        if (closed) moved.refunded = 0; // `close` has already refunded the escrow and freed the device's job slot
         else _release(card.deviceIndex);
         if (spare > 0) IStakeManager(stake).unlock(card.provider, spare);
     }
@@ -115,7 +117,7 @@ contract RateExits is RateDisputes {
             return SkipReason.UNKNOWN_CODE;
         }
         if (word.bindingOf() != binding) return SkipReason.WRONG_CARD;
-        // The next checkpoint waits for the end of the last one's window: so each can be disputed for itself.
+        // A checkpoint must wait for the previous one's challenge window, so that each can be disputed separately.
         if (verdict.code == PackedVerdicts.CHECKPOINT) {
             if (word.stateOf() == JobState.CHECKPOINTED && block.timestamp <= _held[jobId].until) {
                 return SkipReason.NOT_REPORTABLE;
@@ -126,7 +128,9 @@ contract RateExits is RateDisputes {
         return SkipReason.NONE;
     }
 
-    /// @dev What pays, pays no more than there is, than the time that has passed is worth, and never takes back.
+    /// @dev Checks the verdict's cumulative pay. For OK, PARTIAL and CHECKPOINT, it must lie between the amount already
+    /// paid and the job's funds. If it increases, it must not exceed the price of the elapsed time. A CHECKPOINT must
+    /// increase it. All other verdicts must state 0.
     function _isRightAmount(PackedVerdicts.Verdict memory verdict, Funds memory funds, uint40 runUntil, uint96 price)
         private
         view
@@ -135,12 +139,12 @@ contract RateExits is RateDisputes {
         bool checkpoint = verdict.code == PackedVerdicts.CHECKPOINT;
         if (!checkpoint && !_pays(verdict.code)) return verdict.paid == 0;
         uint256 ran = (block.timestamp < runUntil ? block.timestamp : runUntil) - funds.startedAt;
-        // What the consumer's vouchers paid ahead of time is paid.
+        // An amount that vouchers paid in advance stays valid, even above the price of the elapsed time.
         if (verdict.paid > funds.funded || (verdict.paid > ran * price && verdict.paid > funds.paid)) return false;
         return checkpoint ? verdict.paid > funds.paid : verdict.paid >= funds.paid;
     }
 
-    /// @dev Without its terms, which nothing here reads.
+    /// @dev Decodes packed card `i`, except `terms`, which this contract does not read.
     function _cardAt(bytes calldata cards, uint256 i) private pure returns (JobCard memory card) {
         uint256 parties;
         uint256 provider;

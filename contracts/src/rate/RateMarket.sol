@@ -23,7 +23,7 @@ contract RateMarket is RateOpening {
         EXITS = address(new RateExits(wiring, params_));
     }
 
-    /// @dev Whatever is not here is there (IRateExits, IMeteredMarket); it never changes.
+    /// @dev Delegates all other calls (IRateExits, IMeteredMarket) to the immutable RateExits contract.
     fallback() external {
         Delegate.run(EXITS);
     }
@@ -34,7 +34,7 @@ contract RateMarket is RateOpening {
         _payOut(voucher.card.provider, pay, fee);
     }
 
-    /// @dev Payments of vouchers of one provider that follow each other are one.
+    /// @dev Consecutive vouchers of the same provider are paid in one vault call.
     function claimBatch(VoucherClaim[] calldata vouchers) external returns (uint256 paid) {
         address provider = address(0);
         uint256 pays = 0;
@@ -121,10 +121,10 @@ contract RateMarket is RateOpening {
         return (slot.nonceFloor, slot.active, slot.volume);
     }
 
-    /// @dev A consumer may sign more than there is: the escrow is the bound. While a checkpoint is disputed, time does
-    /// not run out.
-    /// @return pay what the provider gets; 0 where nothing of the voucher can be paid
-    /// @return fee what the fee receiver gets
+    /// @dev Records a voucher's payment, capped at the job's funds. The closing deadline does not apply while a
+    /// checkpoint is disputed.
+    /// @return pay the provider's share; 0 if the voucher pays nothing
+    /// @return fee the fee receiver's share
     function _book(VoucherClaim calldata voucher) private returns (uint96 pay, uint96 fee) {
         uint64 jobId = voucher.jobId;
         uint256 word = _jobs[jobId];

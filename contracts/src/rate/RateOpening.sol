@@ -15,11 +15,11 @@ import {RateSigning} from "./RateSigning.sol";
 import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 
-/// @title Money in: opening, topping up
+/// @title Opening and topping up metered jobs
 abstract contract RateOpening is RateSigning, IRateEntry {
     using JobWord for uint256;
 
-    /// @dev In lane EIP2612 the permit's signature comes before the Order's.
+    /// @dev The length of the permit signature, which precedes the Order or TopUp signature in an EIP2612 payment.
     uint256 private constant PERMIT_BYTES = 65;
 
     function open(
@@ -80,7 +80,7 @@ abstract contract RateOpening is RateSigning, IRateEntry {
         if (lock > 0) IStakeManager(stake).lock(card.provider, lock);
     }
 
-    /// @return lock of the provider's stake: of a session none
+    /// @return lock the provider's stake to lock; 0 for a session
     function _begin(uint64 jobId, Order calldata order, Offer calldata offer, JobCard memory card)
         private
         returns (uint96 lock)
@@ -100,7 +100,7 @@ abstract contract RateOpening is RateSigning, IRateEntry {
         _limits[jobId] = Limits(offer.volumeMax, offer.durationMaxS < WINDOW_MAX_S ? offer.durationMaxS : WINDOW_MAX_S);
     }
 
-    /// @dev A top-up locks the provider's stake without its signature, so it gets no more than `open` would have given.
+    /// @dev A top-up locks stake without the provider's signature, so it must stay within the limits of `open`.
     function _reserveTopUp(uint64 jobId, uint40 deviceIndex, uint96 amount, uint256 duration) private {
         Limits memory limits = _limits[jobId];
         _requireDuration(duration, WINDOW_MIN_S, limits.durationMaxS);
@@ -109,7 +109,7 @@ abstract contract RateOpening is RateSigning, IRateEntry {
         _devices[deviceIndex].volume = uint96(volume);
     }
 
-    /// @dev The last unit that is paid for ends the job.
+    /// @dev A RATE job ends after the last whole second that its funds pay for.
     function _runUntil(Funds memory funds, uint96 price) private pure returns (uint40) {
         return SafeCast.toUint40(uint256(funds.startedAt) + funds.funded / price);
     }
@@ -165,7 +165,8 @@ abstract contract RateOpening is RateSigning, IRateEntry {
         _devices[deviceIndex] = slot;
     }
 
-    /// @dev As JobMarket's: two lanes bind no message by themselves, and need the consumer's signature over it.
+    /// @dev As in JobMarket, lanes PRIOR_BALANCE and EIP2612 do not bind the payment to a message. They require the
+    /// consumer's signature over the message, unless the consumer is the caller.
     function _collect(address consumer, bytes32 structHash, uint96 amount, uint8 lane, Payment calldata payment)
         private
     {

@@ -15,7 +15,7 @@ abstract contract RateSigning is RateBook {
     uint256 private immutable CHAIN_ID = block.chainid;
     bytes32 private immutable DOMAIN = AssayHash.domainOf(address(this));
 
-    /// @dev After a fork of the chain its new id counts.
+    /// @dev Recomputes the domain separator if a fork has changed the chain id.
     function _digest(bytes32 structHash) internal view returns (bytes32) {
         bytes32 domain = block.chainid == CHAIN_ID ? DOMAIN : AssayHash.domainOf(address(this));
         return MessageHashUtils.toTypedDataHash(domain, structHash);
@@ -25,8 +25,8 @@ abstract contract RateSigning is RateBook {
         return keccak256(abi.encode(TOP_UP_TYPEHASH, jobId, funded, amount));
     }
 
-    /// @dev The account's key is tried first. Otherwise a consumer could be served, and then delegate its account
-    /// (EIP-7702) to code that rejects its own vouchers.
+    /// @dev Returns whether the consumer signed `digest`. ECDSA is tried before ERC-1271. Otherwise a consumer could be
+    /// served, and then delegate its account (EIP-7702) to code that rejects its own vouchers.
     function _isConsumers(address consumer, bytes32 digest, bytes calldata signature) internal view returns (bool) {
         (address signer, ECDSA.RecoverError failure,) = ECDSA.tryRecoverCalldata(digest, signature);
         if (failure == ECDSA.RecoverError.NoError && signer == consumer) return true;

@@ -27,7 +27,8 @@ contract NetworkReports is ReportCatalog, RewardRoots {
     uint32 public immutable slotS;
     uint32 public immutable hourS;
 
-    /// @dev Never 0, so that the first report does not pay for a new slot.
+    /// @dev The number of the next report. It starts at 1, so that the first report does not pay for a new storage
+    /// slot.
     uint32 private _nextRound = 1;
     mapping(uint256 round => Round) private _rounds;
 
@@ -68,7 +69,8 @@ contract NetworkReports is ReportCatalog, RewardRoots {
 
     function publishClass(ClassSpec calldata spec, uint64 fromHour) external {
         if (msg.sender != governor) revert NotGovernor(msg.sender, governor);
-        // Anyone executes a proposal, at any time after its delay, and an hour that has begun keeps its rules.
+        // A governance proposal may be executed late, after `fromHour` has begun. The class then applies from the next
+        // hour, because the rules of an hour that has begun must not change.
         _addClass(spec, uint64(Math.max(fromHour, _currentHour() + 1)));
     }
 

@@ -27,9 +27,10 @@ abstract contract ReportCatalog is INetworkReports {
     address private immutable FEED_CODE = address(new ReportFeed());
 
     StoredFeed[] internal _feeds;
-    /// @dev Each feed's latest round with a value, plus one. Eight share a slot, which is in use before any report.
+    /// @dev For each feed, 1 + the number of the latest round that has a value. Eight entries share a storage slot.
+    /// Adding 1 keeps the slot non-zero, so no report pays for a zero-to-non-zero write.
     uint32[FEEDS_MAX] internal _roundsAfterValue;
-    /// @dev The index plus one.
+    /// @dev A feed's index plus one; 0 for an unknown name.
     mapping(string name => uint256) private _feedNumbers;
     ClassVersion[] private _classes;
     mapping(string name => bool) public isClass;

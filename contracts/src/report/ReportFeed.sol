@@ -6,9 +6,10 @@ import {AggregatorFeed} from "./AggregatorFeed.sol";
 import {Clones} from "@openzeppelin/contracts/proxy/Clones.sol";
 
 /// @title One feed of NetworkReports
-/// @notice Each feed is a minimal proxy of this contract, with the feed's index appended to its code. A round is a
-/// report; `startedAt` and `updatedAt` are the start and the end of its hour.
+/// @notice Each feed is a minimal proxy of this contract, with the feed's index appended to its code. Each round is one
+/// hourly report. `startedAt` and `updatedAt` are the start and the end of the reported hour.
 contract ReportFeed is AggregatorFeed {
+    /// @notice The NetworkReports contract that deployed this feed and stores its values.
     INetworkReports public immutable reports = INetworkReports(msg.sender);
 
     function decimals() external view returns (uint8) {

@@ -13,7 +13,7 @@ import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 abstract contract RewardRoots is INetworkReports {
     struct Sent {
         RewardRoot root;
-        uint64 epoch; // the distributor's
+        uint64 epoch; // the distributor's epoch, which can lag behind the week
         uint40 claimableFrom;
     }
 
@@ -41,7 +41,8 @@ abstract contract RewardRoots is INetworkReports {
 
     function publishRoot(RewardRoot calldata root, Quorum calldata quorum) external {
         _verify(hashRoot(root), quorum);
-        // A root replaces all earlier ones, so a replaced committee may not even publish a week in which it sat.
+        // A root supersedes all earlier roots. So a replaced committee may not publish one, even for a week in which it
+        // was the current committee.
         if (quorum.epoch != IOracleCommittee(committee).currentEpoch()) revert CommitteeReplaced(quorum.epoch);
         IRewardDistributor distributor = IRewardDistributor(root.distributor);
         _requireNext(root);
@@ -57,7 +58,7 @@ abstract contract RewardRoots is INetworkReports {
         return (sent.root, sent.claimableFrom);
     }
 
-    /// @dev A veto takes the distributor's last epoch back to that of the root before.
+    /// @dev Detects a veto from the distributor's `lastEpoch`, which a veto resets to the epoch of the previous root.
     function weeksOf(address distributor) public view returns (uint64 latest, uint64 standing) {
         latest = _latestWeek[distributor];
         Sent storage sent = _sent[distributor][latest];

@@ -13,7 +13,7 @@ contract RewardDistributor is IRewardDistributor {
     struct Root {
         bytes32 root;
         uint256 total;
-        uint256 fees; // of all epochs up to this one
+        uint256 fees; // cumulative, up to and including `epoch`
         uint64 epoch;
         uint40 claimableFrom;
     }

@@ -6,7 +6,7 @@ import {ISettlement} from "../interfaces/ISettlement.sol";
 import {IStakeManager} from "../interfaces/IStakeManager.sol";
 import {Buckets} from "./Buckets.sol";
 
-/// @title What waits for finality, by account, and how it is claimed
+/// @title Each account's pending funds and locks, and how they are claimed
 abstract contract Accounts is ISettlement {
     using Buckets for Buckets.Account;
 

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-/// @title Money and locks that wait for finality, by account
-/// @notice Bucket `index` matures when now > index·bucketS. With c = ceil(now / bucketS) and windows of at most bucketS,
-/// a new entry's index ceil((now + window) / bucketS) is c or c + 1, and every immature entry's too. So two slots, by
-/// parity, are enough: where a slot holds another index than the new one, that index is at least two behind, hence
-/// mature, and moves to the matured sum.
+/// @title An account's funds and stake locks that await finality
+/// @notice Bucket `index` matures when now > index·bucketS. Let c = ceil(now / bucketS). No window exceeds bucketS, so
+/// a new entry's index, ceil((now + window) / bucketS), is c or c + 1, as is that of every immature entry. Two slots,
+/// selected by parity, are therefore enough. If a slot holds a different index, that index is at least two behind and
+/// thus mature, and the slot's content moves to the matured sum.
 ///
-/// A claim empties a slot but leaves its index: the next entry then changes a used slot, for 5,000 gas instead of
-/// 22,100; the matured sum keeps a mark for the same reason.
+/// A claim empties a slot but keeps its index, so the next entry writes to a nonzero slot for 5,000 gas instead of
+/// 22,100. The matured sum keeps its `used` flag for the same reason.
 library Buckets {
-    /// @dev A slot: index 40 | amount 108 | lock 108.
+    /// @dev Each `waiting` slot packs, from the highest bit: bucket index (40 bits), amount (108) and stake lock (108).
     struct Account {
-        uint256[2] waiting; // by parity of the index
+        uint256[2] waiting; // the two latest buckets; a bucket uses slot index % 2
         Matured ready; // matured, and not claimed
     }
 
@@ -33,7 +33,7 @@ library Buckets {
         }
     }
 
-    /// @return fits false where the bucket cannot hold as much; then nothing changed
+    /// @return fits false if the bucket would overflow; the caller must then revert
     function add(Account storage account, uint256 index, uint256 amount, uint256 lock) internal returns (bool fits) {
         unchecked {
             uint256 slot = account.waiting[index & 1];
@@ -49,8 +49,8 @@ library Buckets {
         }
     }
 
-    /// @notice Takes back what was added to a bucket that is not mature.
-    /// @return held false where the bucket does not hold as much; then nothing changed
+    /// @notice Removes an amount and a lock from a bucket that has not matured.
+    /// @return held false, with nothing changed, if the bucket holds less than `amount` or `lock`
     function remove(Account storage account, uint256 index, uint256 amount, uint256 lock) internal returns (bool held) {
         uint256 slot = account.waiting[index & 1];
         if (slot >> INDEX_SHIFT != index) return amount == 0 && lock == 0;
@@ -59,7 +59,7 @@ library Buckets {
         return true;
     }
 
-    /// @notice Empties what has matured.
+    /// @notice Removes and returns all matured funds and locks.
     function takeMatured(Account storage account, uint32 bucketS) internal returns (uint256 amount, uint256 lock) {
         (amount, lock) = matured(account, bucketS);
         for (uint256 i = 0; i < 2; ++i) {

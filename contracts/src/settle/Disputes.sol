@@ -14,7 +14,7 @@ import {Accounts} from "./Accounts.sol";
 import {Buckets} from "./Buckets.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 
-/// @title What a court and a fraud change: documented on IDisputable
+/// @title Applies disputes and slashes to pay and stake held until their challenge window ends (see IDisputable)
 abstract contract Disputes is Accounts, IDisputable {
     address public immutable feeReceiver;
     address public immutable meteredMarket;
@@ -35,7 +35,8 @@ abstract contract Disputes is Accounts, IDisputable {
 
     constructor(address stake_, address market_, address feeReceiver_, address meteredMarket_, address court_) {
         if (feeReceiver_ == address(0)) revert ZeroAddress();
-        // A later generation is no constant of the stake, but was announced there as its module.
+        // The StakeManager's immutables name only the first Settlement. A replacement is registered as a module
+        // instead, so it skips these two checks.
         (StakeRole role,,) = IStakeManager(stake_).moduleOf(address(this));
         if (role != StakeRole.SETTLEMENT) {
             _requireWiring("stake.settlement", IStakeManager(stake_).settlement(), address(this));
@@ -86,7 +87,7 @@ abstract contract Disputes is Accounts, IDisputable {
         bool upheld = job.code == before.code && job.paid == before.paid;
         _putBack(job);
         emit DisputeResolved(job.jobId, job.code, job.paid, upheld);
-        // The market has marked it as slashed.
+        // The market has already marked the job as slashed, so the slash must happen here.
         if (!upheld && job.code == PackedVerdicts.FRAUD) {
             return _slash(job.jobId, job.provider, job.consumer, job.price, ruling.challenger, ruling.rewardMax);
         }
@@ -107,7 +108,8 @@ abstract contract Disputes is Accounts, IDisputable {
         if (fee > 0) _add(feeReceiver, index, fee, 0);
     }
 
-    /// @dev What the verdict has in the buckets besides pay and fee. The lock of a FRAUD waits for the slash instead.
+    /// @dev Returns the refund and the stake lock that the verdict puts in buckets. For FRAUD the lock is 0, because
+    /// that stake is kept for the slash.
     function _refundAndLockOf(DisputedJob memory job) private view returns (uint256 refund, uint256 lock) {
         (uint96 escrow, uint96 locked) = _marketOfJob(job.jobId).collateralOf(job.jobId, job.price);
         return (escrow - job.paid, job.code == PackedVerdicts.FRAUD ? 0 : locked);
@@ -143,7 +145,7 @@ abstract contract Disputes is Accounts, IDisputable {
         return ChallengeWindow.secondsFor(price, CHALLENGE_WINDOW_S, CHALLENGE_WINDOW_MAX_S, CHALLENGE_VALUE);
     }
 
-    /// @dev By the job id, with which `shown` begins.
+    /// @dev Selects the market by the job id, which is the first word of `shown`.
     function _marketOf(bytes calldata shown) private view returns (ISettledMarket) {
         if (shown.length < 32) revert WrongShown(shown.length);
         return _marketOfJob(uint64(uint256(bytes32(shown[:32]))));

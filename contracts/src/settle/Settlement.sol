@@ -19,10 +19,10 @@ contract Settlement is Disputes, EIP712 {
 
     uint256 private constant VERDICTS_MAX = 256;
     uint256 private constant CARD_BYTES = 89;
-    uint256 private constant METERED_BIT = 1 << 255; // bit 63 of the jobId, in front of a verdict
+    uint256 private constant METERED_BIT = 1 << 255; // bit 63 of the jobId in a verdict's first word
 
-    /// @dev Pay of one provider in one bucket, kept while verdicts for it follow each other; and all fees, which go to
-    /// one of two buckets.
+    /// @dev Accumulates one provider's pay and lock for one bucket across consecutive verdicts. Also accumulates all
+    /// fees, each of which belongs to one of two buckets.
     struct Tally {
         address provider;
         uint256 index;
@@ -61,8 +61,9 @@ contract Settlement is Disputes, EIP712 {
         IOracleCommittee(committee).approveReport(epoch, seq, digest, bitmask, signatures);
         uint256 wrongCards;
         unchecked {
+            // Without cards, every verdict is marked as waiting for its card.
             wrongCards =
-                cards.length != 0 ? _apply(epoch, count, verdicts, cards) : type(uint256).max >> (VERDICTS_MAX - count); // none was shown
+                cards.length != 0 ? _apply(epoch, count, verdicts, cards) : type(uint256).max >> (VERDICTS_MAX - count);
         }
         if (wrongCards == 0) {
             emit ReportAccepted(epoch, seq, digest, report.evidenceRoot, uint16(count));
@@ -143,9 +144,9 @@ contract Settlement is Disputes, EIP712 {
         }
         uint256 paid = uint96(front >> 88);
         unchecked {
-            // As Bps.up, whose bounds Accept has checked.
+            // Computes the lock like Bps.up, without the overflow check, which passed when the job was accepted.
             uint256 lock = uint8(front >> 184) == PackedVerdicts.FRAUD ? 0 : (price * LOCK_BPS + Bps.ONE - 1) / Bps.ONE;
-            _count(tally, provider, consumer, paid, price - paid, lock, price); // the market let no more be paid
+            _count(tally, provider, consumer, paid, price - paid, lock, price); // the market checked paid ≤ price
         }
     }
 
@@ -184,15 +185,16 @@ contract Settlement is Disputes, EIP712 {
         if (tally.secondFees > 0) _add(feeReceiver, tally.firstIndex + 1, tally.secondFees, 0);
     }
 
-    /// @dev The committee's order is by job id, so metered ones come last; whoever breaks it gets skipped verdicts.
+    /// @dev Returns the index at which the trailing metered verdicts begin. The committee sorts verdicts by job id, so
+    /// metered jobs come last. A metered verdict that precedes a fixed-price one is skipped.
     function _meteredFrom(bytes calldata verdicts, uint256 count) private pure returns (uint256 split) {
         split = count;
         while (split > 0 && PackedVerdicts.frontAt(verdicts, split - 1) & METERED_BIT != 0) --split;
     }
 
-    /// @dev Reads whole words (ReportWords): what does not fit its field has a hash that no quorum signs, and epoch and
-    /// seq are read as what they are.
-    /// @return count of verdicts
+    /// @dev Reads whole calldata words (ReportWords) without range checks. A value that overflows its field gives a
+    /// hash that no quorum signs. `settle` reads epoch and seq with their declared types.
+    /// @return count the number of verdicts
     function _requireSound(Report calldata report, bytes calldata verdicts, bytes calldata cards)
         private
         view

@@ -7,7 +7,7 @@ import {SelfStake} from "./SelfStake.sol";
 import {SharePool} from "./SharePool.sol";
 import {UnbondingQueue} from "./UnbondingQueue.sol";
 
-/// @title Stake of others behind a provider, by shares
+/// @title Stake delegated to a provider, accounted in shares
 abstract contract Delegation is SelfStake {
     using SharePool for SharePool.Pool;
     using UnbondingQueue for UnbondingQueue.Queue;

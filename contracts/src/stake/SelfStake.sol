@@ -9,7 +9,7 @@ import {SharePool} from "./SharePool.sol";
 import {StakeBook} from "./StakeBook.sol";
 import {UnbondingQueue} from "./UnbondingQueue.sol";
 
-/// @title A provider's own stake: in, and out again
+/// @title Deposits and withdrawals of a provider's own stake
 abstract contract SelfStake is StakeBook {
     using SharePool for SharePool.Pool;
     using UnbondingQueue for UnbondingQueue.Queue;
@@ -42,7 +42,7 @@ abstract contract SelfStake is StakeBook {
         emit UnbondingRequested(msg.sender, amount, epoch * uint40(unbondingEpochS));
     }
 
-    /// @dev A new generation voids every entry of the queue.
+    /// @dev Emptying the pool starts a new pool generation, which voids all of the caller's queued unbonding requests.
     function cancelUnbonding() external {
         SharePool.Pool memory pool = _unbonding[msg.sender];
         uint96 amount = pool.tokens;
@@ -67,7 +67,7 @@ abstract contract SelfStake is StakeBook {
         uint96 amount = pool.burn(shares);
         Account memory account = _accounts[msg.sender];
         if (pool.shares == 0) {
-            amount += pool.tokens; // what rounding left is nobody else's
+            amount += pool.tokens; // the rounding remainder belongs to the provider, the pool's only holder
             pool.tokens = 0;
             account.unbonds = false;
             _accounts[msg.sender] = account;

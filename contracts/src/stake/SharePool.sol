@@ -4,16 +4,17 @@ pragma solidity 0.8.39;
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 
-/// @title Money held in common by shares, one storage slot a pool
-/// @notice shares = amount · (S + 1000) / (T + 1), tokens = shares · (T + 1) / (S + 1000), both rounded down, so that
-/// the shares of all holders are never worth more than T. The 1,000 virtual shares make it dear to raise a share's
-/// price before others come: who does so gives half of it away.
+/// @title Share accounting for pooled tokens, in one storage slot per pool
+/// @notice For a pool of S shares and T tokens, shares = amount · (S + 1000) / (T + 1) and tokens = shares · (T + 1) /
+/// (S + 1000). Both round down, so all shares together are never worth more than T. The 1,000 virtual shares make an
+/// inflation attack expensive: a first depositor that raises the share price loses half of the tokens spent on it.
 ///
-/// A pool that was emptied by a slash starts a new generation: shares of an older one are worth nothing.
+/// A pool that a slash empties starts a new generation. Shares of an older generation are worthless.
 library SharePool {
     uint256 private constant VIRTUAL_SHARES = 1_000;
 
-    /// @dev Below this part of what its shares once cost, the rest of a pool is dust.
+    /// @dev Above this number of shares per token, a pool's balance counts as dust. Its shares are then worth less than
+    /// 2^-24 of their initial price.
     uint256 private constant DUST_RATIO = VIRTUAL_SHARES << 24;
 
     struct Pool {
@@ -27,7 +28,8 @@ library SharePool {
         uint32 generation;
     }
 
-    /// @notice Puts `amount` in. 0 shares: too little for one.
+    /// @notice Adds `amount` tokens and returns the shares minted, which are 0 if the amount is too small for one
+    /// share.
     function mint(Pool memory pool, uint96 amount) internal pure returns (uint128 shares) {
         shares =
             SafeCast.toUint128(Math.mulDiv(amount, uint256(pool.shares) + VIRTUAL_SHARES, uint256(pool.tokens) + 1));
@@ -35,7 +37,7 @@ library SharePool {
         pool.shares += shares;
     }
 
-    /// @notice Takes `shares` out.
+    /// @notice Burns `shares` and returns the tokens removed from the pool.
     function burn(Pool memory pool, uint128 shares) internal pure returns (uint96 amount) {
         amount = worth(pool, shares);
         pool.tokens -= amount;
@@ -48,7 +50,8 @@ library SharePool {
         if (pool.tokens == 0 && pool.shares != 0) _renew(pool);
     }
 
-    /// @notice Where a slash left next to nothing, takes that too: shares could else outgrow their 128 bits.
+    /// @notice Empties the pool if a slash left only dust, and returns that dust. Otherwise later deposits could
+    /// overflow the 128-bit share count.
     function sweep(Pool memory pool) internal pure returns (uint96 dust) {
         if (pool.shares <= pool.tokens * DUST_RATIO) return 0;
         dust = pool.tokens;

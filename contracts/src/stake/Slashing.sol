@@ -6,11 +6,12 @@ import {SharePool} from "./SharePool.sol";
 import {StakeModules} from "./StakeModules.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 
-/// @title Locks, and the waterfall of what is taken
+/// @title Stake locks and the slashing waterfall
 abstract contract Slashing is StakeModules {
     using SharePool for SharePool.Pool;
 
-    /// @dev Taken and not yet burned or handed to insurance: one slot, so that a slash pays for one.
+    /// @dev Slashed tokens not yet burned or credited to insurance. Both totals share one storage slot, so a slash
+    /// updates them with one write.
     struct Slashed {
         uint128 toBurn;
         uint128 toInsurance;
@@ -90,11 +91,11 @@ abstract contract Slashing is StakeModules {
     struct Taken {
         uint96 fromSelf;
         uint96 fromDelegators;
-        uint96 staked; // own stake that is left, unbonding included
+        uint96 staked; // remaining own stake, including unbonding stake
     }
 
-    /// @dev What other jobs locked is theirs; everything else answers for this one: own stake first, of it unbonding
-    /// stake last; then delegators, those who are leaving in the same proportion.
+    /// @dev Releases the job's lock and takes up to `amount`, except stake that is locked for other jobs. Own stake is
+    /// taken first, and its unbonding part last. Active and unbonding delegations then pay the rest pro rata.
     function _take(address provider, uint96 locked, uint96 amount) private returns (Taken memory t) {
         Account memory account = _accounts[provider];
         _subtractLock(account, provider, locked);
@@ -112,7 +113,7 @@ abstract contract Slashing is StakeModules {
         t.staked = money.self + money.unbonding.tokens;
     }
 
-    /// @return taken `amount`, and what it left of either pool that is only dust
+    /// @return taken `amount` plus any dust swept from the two pools
     function _cutDelegators(address provider, Money memory money, uint96 amount) private returns (uint96 taken) {
         uint256 sum = uint256(money.delegated.tokens) + money.leaving.tokens;
         uint96 ofLeaving = uint96(uint256(amount) * money.leaving.tokens / sum);
@@ -125,7 +126,7 @@ abstract contract Slashing is StakeModules {
     }
 
     function _cutSelf(address provider, Account memory account, Money memory money, uint96 amount) private {
-        // What must stay bonded, so that other jobs' locks keep their cover.
+        // The own stake that must stay bonded to back the locks of other jobs.
         uint256 kept = Math.saturatingSub(account.locked, money.delegated.tokens);
         uint96 ofSelf = uint96(Math.min(amount, Math.saturatingSub(money.self, kept)));
         uint96 ofUnbonding = uint96(Math.min(amount - ofSelf, money.unbonding.tokens));
@@ -139,8 +140,8 @@ abstract contract Slashing is StakeModules {
         _saveSelf(provider, account, money.self);
     }
 
-    /// @dev Only own stake ever pays anybody, and never more than half of it the victim, who may be the provider's own
-    /// account. What delegators lose is burned: so nobody earns by having them slashed.
+    /// @dev Only the provider's own stake funds payouts. The victim gets at most half of the own stake taken, because
+    /// the provider may control that account. Delegators' losses are burned, so no party profits from slashing them.
     function _settle(
         address provider,
         Taken memory t,

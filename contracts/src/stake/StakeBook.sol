@@ -6,17 +6,18 @@ import {SharePool} from "./SharePool.sol";
 import {UnbondingQueue} from "./UnbondingQueue.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 
-/// @title What is kept of every provider, and reading it
+/// @title Storage and views of each provider's stake
 abstract contract StakeBook is IStakeManager {
     using SharePool for SharePool.Pool;
     using UnbondingQueue for UnbondingQueue.Queue;
 
-    /// @dev The one slot that a job touches. `bond` = self + min(delegated, self · DELEGATION_MULTIPLE).
+    /// @dev The provider's data that locking and unlocking need, packed into one storage slot. `bond` is the most that
+    /// can be locked: own stake + min(delegated stake, own stake · DELEGATION_MULTIPLE).
     struct Account {
         uint96 bond;
         uint96 locked;
-        bool hasDelegators; // ever: then Backing.self counts, else self = bond
-        bool unbonds; // own stake is in _unbonding
+        bool hasDelegators; // never reset; if true, own stake is in Backing.self, otherwise it equals `bond`
+        bool unbonds; // true if _unbonding holds some of the provider's own stake
     }
 
     struct Backing {
@@ -26,12 +27,12 @@ abstract contract StakeBook is IStakeManager {
         uint40 nextCommissionFrom;
     }
 
-    /// @dev All of a provider's money, in memory.
+    /// @dev An in-memory copy of all stake that backs a provider.
     struct Money {
         uint96 self;
-        SharePool.Pool unbonding; // his own
+        SharePool.Pool unbonding; // the provider's own unbonding stake
         SharePool.Pool delegated;
-        SharePool.Pool leaving; // unbonding of delegators
+        SharePool.Pool leaving; // the delegators' unbonding stake
     }
 
     uint256 public constant DELEGATION_MULTIPLE = 4;
@@ -127,7 +128,7 @@ abstract contract StakeBook is IStakeManager {
         return account.bond > account.locked ? account.bond - account.locked : 0;
     }
 
-    /// @dev Writes what a provider himself has at stake, and the bond that follows from it.
+    /// @dev Stores the account with the provider's own stake and the recomputed bond.
     function _saveSelf(address provider, Account memory account, uint96 self) internal {
         account.bond = self;
         if (account.hasDelegators) {

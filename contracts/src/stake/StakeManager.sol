@@ -34,7 +34,7 @@ contract StakeManager is Delegation, Slashing {
         unbondingDelayS = unbondingDelayMinS_;
         unbondingEpochS = (unbondingDelayMinS_ + 2) / 3;
         for (uint256 i = 0; i < markets.length; ++i) {
-            _addModule(markets[i], StakeRole.MARKET, uint40(block.timestamp)); // nobody has stake here yet
+            _addModule(markets[i], StakeRole.MARKET, uint40(block.timestamp)); // no delay: there is no stake yet
         }
     }
 }

@@ -4,7 +4,8 @@ pragma solidity 0.8.39;
 import {StakeRole} from "../interfaces/IStakeManager.sol";
 import {StakeBook} from "./StakeBook.sol";
 
-/// @title Who may lock, free and slash: the first market and settlement for ever, later ones by the governor
+/// @title Access control for locking, unlocking and slashing stake
+/// @dev The first market and settlement are authorised permanently. The governor adds later modules.
 abstract contract StakeModules is StakeBook {
     struct Module {
         StakeRole role;
@@ -20,7 +21,8 @@ abstract contract StakeModules is StakeBook {
     }
 
     function addModule(address module, StakeRole role) external onlyGovernor {
-        // Twice the delay, and so longer than any unbonding that is asked for today.
+        // Unbonding requested in this block matures within twice the delay, so stakers can exit before the module
+        // becomes active.
         _addModule(module, role, uint40(block.timestamp) + 2 * unbondingDelayS);
     }
 
@@ -65,7 +67,8 @@ abstract contract StakeModules is StakeBook {
         }
     }
 
-    /// @dev A retired module still frees and slashes what it locked.
+    /// @dev Returns whether the module has `role` and is active. Retirement is ignored, because a retired module must
+    /// still unlock and slash the stake that it locked.
     function _works(Module memory found, StakeRole role) private view returns (bool) {
         return found.role == role && block.timestamp >= found.activeFrom;
     }

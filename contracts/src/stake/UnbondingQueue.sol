@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-/// @title What one holder asked back, by the epoch in which it matures
-/// @notice Entries are shares of an unbonding pool, not amounts: a slash cuts the pool, and with it every entry of every
-/// holder, without looking at any. Epoch `e` matures when now ≥ e·epochS.
+/// @title One holder's unbonding requests, grouped by the epoch in which they mature
+/// @notice Entries are shares of an unbonding pool, not amounts. A slash of the pool therefore reduces every holder's
+/// entries without iterating over them. Epoch `e` matures when now ≥ e·epochS.
 ///
-/// Bounded: a request matures at ceil((now + delay) / epochS). As delay ≤ 6·epochS, any two immature epochs are less
-/// than 8 apart, so 8 slots used in turn are enough; what a reused slot held is mature and moves to `bank`.
+/// The queue is bounded. A request matures in epoch ceil((now + delay) / epochS). Since delay ≤ 6·epochS, any two
+/// immature epochs are less than 8 apart, so a ring buffer of 8 slots is enough. When a slot is reused, its old entry
+/// is mature and moves to `bank`, an extra entry that accumulates matured shares.
 library UnbondingQueue {
     uint256 internal constant SLOTS = 8;
 
     struct Entry {
         uint128 shares;
-        uint32 generation; // of the pool; an older one is void
+        uint32 generation; // the pool's generation; an entry of an older generation is void
         uint40 epoch;
     }
 
@@ -37,7 +38,7 @@ library UnbondingQueue {
         queue.waiting[epoch % SLOTS] = entry;
     }
 
-    /// @notice Takes out what has matured, of this generation.
+    /// @notice Clears all matured entries and returns the shares of those that belong to `generation`.
     function takeMatured(Queue storage queue, uint32 generation, uint32 epochS) internal returns (uint128 shares) {
         for (uint256 i = 0; i <= SLOTS; ++i) {
             Entry memory entry = _at(queue, i);
@@ -49,8 +50,8 @@ library UnbondingQueue {
         }
     }
 
-    /// @return shares of this generation, mature or not
-    /// @return availableAt when the first of them matures or did; 0 where there are none
+    /// @return shares the total shares of `generation`, mature or not
+    /// @return availableAt the earliest maturity time of those shares, possibly in the past; 0 if there are none
     function sum(Queue storage queue, uint32 generation, uint32 epochS)
         internal
         view
@@ -70,7 +71,7 @@ library UnbondingQueue {
         return i == SLOTS ? queue.bank : queue.waiting[i];
     }
 
-    /// @dev Generations only grow: the older of the two is void.
+    /// @dev Merges a matured entry into `bank`. If their generations differ, the older one is void and is dropped.
     function _bank(Queue storage queue, Entry memory entry) private {
         Entry memory bank = queue.bank;
         if (bank.shares == 0 || bank.generation < entry.generation) {

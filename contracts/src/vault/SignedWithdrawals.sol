@@ -44,7 +44,8 @@ contract SignedWithdrawals is ISignedWithdrawals {
         ITokenVault(vault).withdraw(recipient, amount);
     }
 
-    /// @dev A module's credit belongs to its users, and tokens that are sent to any of these contracts are lost.
+    /// @dev Rejects the token, the vault and its modules. A module's credit belongs to its users, and tokens that are
+    /// sent to any of these contracts are lost.
     function _requireOutsider(address party) private view {
         (ModuleState state,) = ITokenVault(vault).moduleOf(party);
         if (state != ModuleState.NONE || party == vault || party == ITokenVault(vault).token()) {
@@ -52,7 +53,8 @@ contract SignedWithdrawals is ISignedWithdrawals {
         }
     }
 
-    /// @dev The key of an EIP-7702 account counts whatever its delegate says, because it can call the vault itself.
+    /// @dev Accepts the key of an EIP-7702 account even if its delegate would reject the signature, because that key
+    /// can call the vault directly.
     function _requireSigned(address account, bytes32 structHash, bytes calldata signature) private view {
         bytes32 digest = MessageHashUtils.toTypedDataHash(AssayHash.domainOf(address(this)), structHash);
         (address signer, ECDSA.RecoverError fault,) = ECDSA.tryRecoverCalldata(digest, signature);

@@ -11,13 +11,14 @@ import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {IERC20Permit} from "@openzeppelin/contracts/token/ERC20/extensions/IERC20Permit.sol";
 import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol";
 
-/// @title How tokens come in: four ways, each bound to one message, and each measured by what arrived
+/// @title The four payment methods (lanes): each payment belongs to one message and is checked against the balance
+/// change
 abstract contract VaultLanes is VaultModules {
     using SafeERC20 for IERC20;
 
     uint256 private constant SIGNATURE_BYTES = 65;
 
-    /// @dev What Permit2 puts after its own members: the witness, its type, and TokenPermissions, sorted by name.
+    /// @dev The suffix of Permit2's type string: the witness member, then the Order and TokenPermissions types by name.
     string private constant ORDER_WITNESS = "Order witness)Order(address consumer,bytes32 specHash,bytes32 offerHash,address matcher,bytes32 deviceClass,"
         "uint32 regions,uint8 grade,uint8 lane,uint96 amount,uint96 priceMax,uint16 feeBpsMax,uint8 attemptsMax,"
         "uint40 orderDeadline,uint32 acceptWindowS,uint32 runWindowS,uint32 reportWindowS,bytes32 resultKey,"
@@ -56,13 +57,14 @@ abstract contract VaultLanes is VaultModules {
         _requireReceived(before, amount);
     }
 
-    /// @dev Exactly: so neither a fee on transfer nor money that enters on another way meanwhile is ever credited.
+    /// @dev Requires the exact amount, so neither a transfer fee nor tokens that arrive by another route during the
+    /// call are ever credited.
     function _requireReceived(uint256 before, uint256 amount) internal view {
         uint256 received = IERC20(token).balanceOf(address(this)) - before;
         if (received != amount) revert WrongAmountReceived(received, amount);
     }
 
-    /// @dev No try/catch, and no look at authorizationState: a used authorisation may just as well be a cancelled one.
+    /// @dev Does not catch failures or read authorizationState: a used nonce may mean a cancellation, not a payment.
     function _byAuthorisation(bytes32 nonce, address from, uint256 amount, Payment calldata payment) private {
         bytes calldata signature = payment.signature;
         if (signature.length != SIGNATURE_BYTES) {
@@ -102,8 +104,8 @@ abstract contract VaultLanes is VaultModules {
             );
     }
 
-    /// @dev Whoever hands the permit in first does no harm: the allowance is then there, and it is the message's
-    /// signature, which the module checked, that spends it.
+    /// @dev Front-running the permit is harmless, because the allowance then already exists. Spending is authorised by
+    /// the signature over the message, which the module has checked.
     function _byPermit(address from, uint256 amount, Payment calldata payment) private {
         bytes calldata signature = payment.signature;
         if (signature.length < SIGNATURE_BYTES) revert WrongSignatureLength(signature.length, SIGNATURE_BYTES);

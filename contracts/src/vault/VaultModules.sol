@@ -4,12 +4,12 @@ pragma solidity 0.8.39;
 import {ITokenVault, ModuleState} from "../interfaces/ITokenVault.sol";
 import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 
-/// @title Who is a module, and whose money is whose
+/// @title The vault's module registry, ledgers and credits
 abstract contract VaultModules is ITokenVault {
-    /// @dev One word: to know that the caller is a module costs nothing beside its ledger, which is needed anyway.
+    /// @dev Packed into one slot, so checking that the caller is a module needs no extra storage read.
     struct Ledger {
         uint192 amount;
-        uint40 activeFrom; // 0: no module
+        uint40 activeFrom; // 0 if the address is not a module
         bool retired;
     }
 
@@ -17,8 +17,9 @@ abstract contract VaultModules is ITokenVault {
     address public immutable governor;
     uint32 public immutable moduleDelayS;
 
-    /// @dev Credit plus one, or 0 for an account that never had any. An emptied slot stays in use, because filling a
-    /// new one costs about 110,000 gas under EIP-8037, and each payout after a withdrawal would pay that again.
+    /// @dev Stores each account's credit plus one, or 0 for an account that never had any. An emptied slot stays in
+    /// use, because filling a new one costs about 110,000 gas under EIP-8037, and each payout after a withdrawal would
+    /// pay that again.
     mapping(address account => uint256) private _credits;
     uint256 public burned;
     mapping(address module => Ledger) private _ledgers;
@@ -62,7 +63,7 @@ abstract contract VaultModules is ITokenVault {
         emit ModuleRetired(module);
     }
 
-    /// @dev The first generation, in the constructor, needs no delay: nobody has money here yet.
+    /// @dev The constructor registers the initial modules without a delay, because the vault holds no funds yet.
     function _register(address module, uint40 activeFrom) internal {
         if (module == address(0)) revert ZeroAddress();
         if (_ledgers[module].activeFrom != 0) revert ModuleKnown(module);
@@ -82,7 +83,8 @@ abstract contract VaultModules is ITokenVault {
         }
     }
 
-    /// @dev Money from outside: an ACTIVE module only. Its own credit is not from outside.
+    /// @dev Adds to the caller's ledger. Only an ACTIVE module may take another account's funds. A retired module may
+    /// still take its own credit.
     function _addFrom(address account, uint256 amount) internal {
         Ledger memory ledger = _ledgers[msg.sender];
         if (ledger.retired && account != msg.sender) revert ModuleIsRetired(msg.sender);
@@ -91,7 +93,7 @@ abstract contract VaultModules is ITokenVault {
         _ledgers[msg.sender] = ledger;
     }
 
-    /// @dev What a module has may always go on its way, also after it retired: jobs end on the modules they began with.
+    /// @dev A retired module may still spend its ledger, because jobs finish on the modules on which they started.
     function _subtractLedger(uint256 amount) internal {
         Ledger memory ledger = _ledgers[msg.sender];
         _requireStarted(msg.sender, ledger.activeFrom);
@@ -103,7 +105,7 @@ abstract contract VaultModules is ITokenVault {
     function _addFromModule(address to, uint256 amount) internal {
         Ledger memory ledger = _ledgers[to];
         _requireStarted(to, ledger.activeFrom);
-        ledger.amount += uint192(amount); // came from a ledger
+        ledger.amount += uint192(amount); // fits, because it came from another ledger
         _ledgers[to] = ledger;
     }
 

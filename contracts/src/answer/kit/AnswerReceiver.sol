@@ -6,7 +6,7 @@ import {Answer, IAnswerRouter, Question} from "./IAnswerRouter.sol";
 import {IAnswerRouterV2} from "./IAnswerRouterV2.sol";
 import {IReceiver} from "./IReceiver.sol";
 
-/// @dev The part of ERC-20 that an asker and the mock need, so that these files import nothing else.
+/// @dev The part of ERC-20 that AnswerReceiver and MockAnswerRouter need, so that these files import nothing else.
 interface IFeeToken {
     function approve(address spender, uint256 amount) external returns (bool);
     function transfer(address to, uint256 amount) external returns (bool);
@@ -15,23 +15,26 @@ interface IFeeToken {
 
 /// @title A contract that pays for its questions, and accepts only the answers to them
 abstract contract AnswerReceiver is IReceiver {
-    /// @notice Only the router delivers answers.
+    /// @notice The caller is not the router.
     error NotAnswerRouter(address got, address want);
-    /// @notice Somebody else asked this question, and named this contract as its receiver.
+    /// @notice Another account asked this question, and named this contract as its receiver.
     error ForeignQuestion(address asker);
     /// @notice The token refused to approve or to transfer a fee.
     error FeeRefused();
-    /// @notice This question needs the address that the address book calls AnswerRouterV2.
+    /// @notice The configured router is not an AnswerRouterV2, which this question requires.
     error NeedsSecondRouter(address got);
 
     bytes4 private constant ERC165_ID = 0x01ffc9a7;
 
+    /// @notice The router that receives this contract's questions and delivers the answers.
     IAnswerRouter public immutable router;
 
     constructor(IAnswerRouter router_) {
         router = router_;
     }
 
+    /// @notice Passes an answer to `_onAnswer`. Only the router may call it. Reverts if this contract did not ask the
+    /// question, or if `_onAnswer` reverts.
     function onReport(bytes calldata, bytes calldata report) external {
         if (msg.sender != address(router)) revert NotAnswerRouter(msg.sender, address(router));
         Answer memory answer = abi.decode(report, (Answer));
@@ -39,19 +42,20 @@ abstract contract AnswerReceiver is IReceiver {
         _onAnswer(answer);
     }
 
+    /// @notice Returns true for the ERC-165 ids of IReceiver and of ERC-165 itself.
     function supportsInterface(bytes4 id) public view virtual returns (bool) {
         return id == type(IReceiver).interfaceId || id == ERC165_ID;
     }
 
-    /// @dev Pays from this contract's balance of the router's token.
-    /// @param callbackGas what `onReport` may use, with `_onAnswer`
+    /// @dev Asks a question, and pays the fee from this contract's balance of the router's token.
+    /// @param callbackGas the gas limit of `onReport`, including `_onAnswer`
     function _ask(Question memory question, uint32 callbackGas) internal returns (bytes32 id) {
         _approveQuestion(question, callbackGas);
         return router.ask(question);
     }
 
-    /// @dev As `_ask`, but the answer is sure not to depend on the order of the choices, because this reverts with the
-    /// first router.
+    /// @dev Like `_ask`, but reverts unless the router is an AnswerRouterV2, which decides a choice only if the two or
+    /// three evaluated orderings of the choices agree.
     /// @param minLead see `IAnswerRouterV2.askWithLead`; 0 for none
     function _askWithLead(Question memory question, uint32 callbackGas, uint16 minLead) internal returns (bytes32 id) {
         IAnswerRouterV2 second = IAnswerRouterV2(address(router));
@@ -63,18 +67,20 @@ abstract contract AnswerReceiver is IReceiver {
         }
     }
 
-    /// @dev Whether asking this model would revert. Check it before you ask from `_onAnswer`, or take on an obligation.
+    /// @dev Returns whether the router refuses this model, so that asking would revert. Check this before asking from
+    /// `_onAnswer`, and before accepting an obligation that needs an answer.
     function _isRefused(bytes32 model) internal view returns (bool) {
         try IAnswerRouterV2(address(router)).isRefused(model) returns (bool isRefused) {
             return isRefused;
         } catch {
-            // The first router refuses no model.
+            // The original AnswerRouter has no `isRefused` and accepts every model.
             return false;
         }
     }
 
-    /// @dev Succeeds at most once for each question. Check `answer.status` before you use the value: the second router
-    /// also reports a refund here. A repeated callback can come long after those of later questions.
+    /// @dev Handles an answer. It succeeds at most once for each question. Check `answer.status` before you use the
+    /// value: AnswerRouterV2 also reports a refund here. A repeated callback can come long after those of later
+    /// questions.
     function _onAnswer(Answer memory answer) internal virtual;
 
     function _approveQuestion(Question memory question, uint32 callbackGas) private {

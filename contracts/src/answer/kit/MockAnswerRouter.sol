@@ -7,7 +7,7 @@ import {Answer, AnswerStatus, IAnswerRouter, Question} from "./IAnswerRouter.sol
 import {Questions} from "./Questions.sol";
 
 /// @title A router for tests, which lets anyone give any answer that oracles could
-/// @notice It checks questions and answers, takes a fee and limits the callback's gas as the first router does.
+/// @notice It checks questions and answers, takes a fee and limits the callback's gas as AnswerRouter does.
 contract MockAnswerRouter is IAnswerRouter {
     struct Pending {
         address receiver;
@@ -19,6 +19,7 @@ contract MockAnswerRouter is IAnswerRouter {
     uint40 private constant TIMEOUT_S = 600;
 
     address public immutable token;
+    /// @notice The flat fee for each question, in token base units.
     uint256 public immutable fee;
 
     /// @notice The id of the latest question.
@@ -44,6 +45,8 @@ contract MockAnswerRouter is IAnswerRouter {
         if (!IFeeToken(token).transferFrom(msg.sender, address(this), fee)) revert AnswerReceiver.FeeRefused();
     }
 
+    /// @notice Answers a question and calls its receiver. Anyone may call it. Reverts if the question is not open or
+    /// has expired, or if the answer is out of bounds.
     /// @return accepted false if the callback reverted or ran out of gas
     function answer(bytes32 id, AnswerStatus status, int256 number, string calldata text)
         external
@@ -88,7 +91,7 @@ contract MockAnswerRouter is IAnswerRouter {
         Questions.check(question);
     }
 
-    /// @dev The status whose rules an answer must follow.
+    /// @dev Maps an answer's status to the status used for the bounds check. The V2 mock maps CUT to STEERABLE.
     function _checkedAs(AnswerStatus status) internal pure virtual returns (AnswerStatus) {
         return status;
     }

@@ -7,7 +7,7 @@ import {IAnswerRouterV2} from "./IAnswerRouterV2.sol";
 import {MockAnswerRouter} from "./MockAnswerRouter.sol";
 import {Questions} from "./Questions.sol";
 
-/// @title The second router for tests, which lets anyone give any answer that oracles could
+/// @title An AnswerRouterV2 for tests, which lets anyone give any answer that oracles could
 contract MockAnswerRouterV2 is MockAnswerRouter, IAnswerRouterV2 {
     mapping(bytes32 id => bool) public isCallbackDue;
     mapping(bytes32 model => bool) public isRefused;
@@ -15,7 +15,7 @@ contract MockAnswerRouterV2 is MockAnswerRouter, IAnswerRouterV2 {
     /// @param token_ any ERC-20
     constructor(address token_, uint256 fee_) MockAnswerRouter(token_, fee_) {}
 
-    /// @notice Acts as if too many oracles had declined the model.
+    /// @notice Sets whether the mock acts as if too many oracles had declined the model. Anyone may call it.
     function setRefused(bytes32 model, bool refused) external {
         isRefused[model] = refused;
     }

@@ -12,7 +12,7 @@ library Questions {
     struct Bounds {
         AnswerKind kind;
         int256 min;
-        /// @dev The greatest integer, the last choice's index, or the most bytes of a text.
+        /// @dev The maximum integer, the last choice's index, or a text's maximum length in bytes.
         int256 max;
     }
 
@@ -22,7 +22,7 @@ library Questions {
     int256 internal constant INTEGER_MAX = 999_999_999_999_999;
     int256 internal constant TEXT_BYTES_MAX = 256;
     uint256 internal constant CALLBACK_GAS_MAX = 2_000_000;
-    /// @dev In thousandths of a logit.
+    /// @dev The largest `minLead`, in thousandths of a logit.
     uint256 internal constant LEAD_MAX = 10_000;
 
     function choice(bytes32 model, string memory prompt, string[] memory choices)
@@ -33,7 +33,7 @@ library Questions {
         return Question(model, prompt, AnswerKind.CHOICE, choices, 0, 0, address(0), 0);
     }
 
-    /// @notice The answer's number is 1 for yes, and 0 for no.
+    /// @notice Builds a yes-or-no question. The answer's number is 1 for yes, and 0 for no.
     function yesOrNo(bytes32 model, string memory prompt) internal pure returns (Question memory) {
         string[] memory choices = new string[](2);
         (choices[0], choices[1]) = ("no", "yes");
@@ -63,8 +63,8 @@ library Questions {
         return size + _checkChoices(question);
     }
 
-    /// @notice The second router's further rules: choices differ, and have no control characters, which the model
-    /// would read as escapes of six bytes.
+    /// @notice Checks AnswerRouterV2's additional rules: choices must be distinct and must have no control characters.
+    /// The model would read each control character as a six-byte escape sequence.
     /// @return size the bytes of the choices
     function checkPlainChoices(Question calldata question) internal pure returns (uint256 size) {
         bytes32[] memory hashes = new bytes32[](question.choices.length);
@@ -84,13 +84,13 @@ library Questions {
         if (minLead > max) revert IAnswerRouterV2.WrongLead(minLead, max);
     }
 
-    /// @return the number of orders in which oracles read the choices for the second router
+    /// @return the number of orderings of the choices that oracles evaluate for AnswerRouterV2; 1 without choices
     function orders(Question calldata question) internal pure returns (uint256) {
         if (question.kind != AnswerKind.CHOICE) return 1;
         return question.choices.length == 2 ? 2 : 3;
     }
 
-    /// @return the `max` of the question's `Bounds`
+    /// @return the answer's upper bound: the last choice's index, the maximum integer, or the maximum text length
     function greatest(Question calldata question) internal pure returns (int256) {
         return question.kind == AnswerKind.CHOICE ? int256(question.choices.length) - 1 : question.max;
     }
@@ -116,7 +116,7 @@ library Questions {
         }
     }
 
-    /// @return the call that a receiver gets
+    /// @return the calldata of the receiver's `onReport` call
     function report(Answer memory answer) internal pure returns (bytes memory) {
         bytes memory metadata = abi.encodePacked(answer.id, bytes10("assay"), answer.asker, bytes2(0));
         return abi.encodeCall(IReceiver.onReport, (metadata, abi.encode(answer)));
