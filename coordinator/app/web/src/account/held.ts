@@ -1,4 +1,5 @@
 // What the contracts hold besides running purchases: refunds, stake, deposits and rewards.
+import type { WalletCall } from "../deposit";
 import { withdraw } from "../credit";
 import { one, say } from "../dom";
 import { type Action, brief, button, dollars, onChain, review, transact, utc } from "./actions";
@@ -27,10 +28,10 @@ const WORDS: Record<string, [name: string, note: string]> = {
 
 const isSame = (a: Holding, b: Holding): boolean => a.kind === b.kind && a.id === b.id && a.amount === b.amount && a.release?.data === b.release?.data;
 
-function collect(holding: Holding): Action {
+function collect(holding: Holding, release: WalletCall): Action {
   const action: Action = async (where, connection) => {
     const isGone = async (): Promise<boolean> => !(await readBalance(connection.account)).holdings.some((each) => isSame(each, holding));
-    await transact(where, connection, "Collect the amount that is due.", holding.release!, isGone);
+    await transact(where, connection, "Collect the amount that is due.", release, isGone);
     say(where, "good", "It is collected.", "Withdraw any credit that it gave you.");
   };
   const waiting = holding.kind === "UNBONDING" ? "None for the part that is due. What you unbonded later stays until its own time." : "None.";
@@ -43,7 +44,7 @@ function row(holding: Holding, nowS: number, where: HTMLElement): (Node | string
   const first = [`${name} ${holding.kind === "DELEGATION" ? holding.id : brief(holding.id)}`.trim(), dollars(holding.amount)];
   if (holding.kind === "CREDIT") return [...first, note, button("Withdraw", where, onChain(withdraw))];
   if (holding.release && returnsAtS !== undefined && returnsAtS <= nowS) {
-    return [...first, holding.kind === "CLAIMABLE" ? note : "Due now.", button("Collect", where, collect(holding))];
+    return [...first, holding.kind === "CLAIMABLE" ? note : "Due now.", button("Collect", where, collect(holding, holding.release))];
   }
   return [...first, returnsAtS ? `Due at ${utc(returnsAtS)}. ${note}` : note, ""];
 }

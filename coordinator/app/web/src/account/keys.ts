@@ -49,7 +49,7 @@ export const forget = (deposit: Deposit): void => localStorage.removeItem(PREFIX
 
 function deposits(): Deposit[] {
   const all = keysKept().filter((name) => name.startsWith(PREFIX));
-  return all.map((name) => JSON.parse(recall("localStorage", name)!) as Deposit).sort((a, b) => b.atMs - a.atMs);
+  return all.map((name) => JSON.parse(recall("localStorage", name) ?? "null") as Deposit | null).filter((deposit) => deposit !== null).sort((a, b) => b.atMs - a.atMs);
 }
 
 /** A key contains its session's id. */
@@ -64,7 +64,7 @@ function firstRequest({ account, model, amount }: Pick<Deposit, "account" | "mod
 async function priceOf(wanted: Pick<Deposit, "account" | "model" | "amount">): Promise<Price> {
   const response = await firstRequest(wanted);
   if (response.status !== 402) await accepted(response);
-  const [price] = JSON.parse(atob(response.headers.get("PAYMENT-REQUIRED")!)).accepts as [Price];
+  const [price] = JSON.parse(atob(response.headers.get("PAYMENT-REQUIRED") ?? "")).accepts as [Price];
   if (price.amount !== wanted.amount) throw new Error(`The smallest deposit for this model is ${dollars(price.amount)}.`);
   return price;
 }
@@ -102,7 +102,7 @@ const create: Action = onChain(async (where, connection) => {
   const models = one<HTMLSelectElement>("#key-model");
   const amount = baseUnits(one<HTMLInputElement>("#deposit").value);
   if (amount === 0n) throw new Error("The deposit must be more than 0.");
-  const deposit = await signDeposit(connection, models.value, models.selectedOptions[0]!.text, String(amount));
+  const deposit = await signDeposit(connection, models.value, models.selectedOptions[0]?.text ?? models.value, String(amount));
   if (!save(deposit)) throw new Error("This browser does not let the page store the key. Nothing was paid.");
   await fetchKey(where, deposit);
 });

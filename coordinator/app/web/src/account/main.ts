@@ -29,7 +29,7 @@ function offerWallets(): void {
   const test = storedTestWallet();
   if (test) {
     buttons.push(make("button", { class: "button wallet", type: "button" }, "Use this browser's test wallet"));
-    buttons.at(-1)!.addEventListener("click", () => connect(test));
+    buttons.at(-1)?.addEventListener("click", () => connect(test));
   }
   if (buttons.length > 0) one("#wallets").replaceChildren(...buttons);
   else say(one("#wallets"), "wait", "This browser has no wallet.", "Install one that you trust, and reload this page.", walletAppLinks());

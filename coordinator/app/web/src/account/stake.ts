@@ -96,9 +96,14 @@ async function rebond(change: Change): Promise<Review> {
   };
 }
 
+function delegationIn({ delegation }: Change["stake"]): NonNullable<Change["stake"]["delegation"]> {
+  if (!delegation) throw new Error("The coordinator did not describe this provider's stake.");
+  return delegation;
+}
+
 async function delegate(change: Change): Promise<Review> {
   const { provider, account, stake } = change;
-  const { room, providerStake, commissionBps } = stake.delegation!;
+  const { room, providerStake, commissionBps } = delegationIn(stake);
   if (provider === account) throw new Error("An account cannot delegate to itself. Stake instead.");
   const amount = atMost(BigInt(room), await affordable(change), `This provider can take only ${dollars(room)} more, because its own stake is ${dollars(providerStake)}.`);
   const title = `Delegate ${dollars(amount)} to ${provider}.`;
@@ -112,7 +117,7 @@ async function delegate(change: Change): Promise<Review> {
 }
 
 async function undelegate(change: Change): Promise<Review> {
-  const held = change.stake.delegation!;
+  const held = delegationIn(change.stake);
   const amount = atMost(BigInt(held.amount), change.amount, `You have delegated ${dollars(held.amount)} to this provider.`);
   const shares = (BigInt(held.shares) * amount) / BigInt(held.amount);
   const title = `Undelegate ${dollars(amount)} from ${change.provider}.`;

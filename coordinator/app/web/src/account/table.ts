@@ -5,8 +5,8 @@ import { make, one } from "../dom";
 export function showRows(section: string, rows: (Node | string)[][]): void {
   const columns = [...one(section).querySelectorAll("thead th")];
   const cell = (content: Node | string, index: number): HTMLElement => {
-    if (index === 0) return make("th", { scope: "row" }, content);
-    const column = columns[index]!;
+    const column = columns[index];
+    if (index === 0 || !column) return make("th", { scope: "row" }, content);
     return make("td", column.querySelector(".unseen") ? {} : { class: column.className, "data-label": column.textContent ?? "" }, content);
   };
   const body = make("tbody", {}, ...rows.map((row) => make("tr", {}, ...row.map(cell))));

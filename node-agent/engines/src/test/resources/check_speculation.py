@@ -16,10 +16,10 @@ import vllm.triton_utils
 # Without a GPU, vLLM would use placeholders for Triton.
 vllm.triton_utils.triton, vllm.triton_utils.tl = triton, triton.language
 
-from prometheus_client import generate_latest
-from vllm.plugins import load_general_plugins
-from vllm.v1.worker.gpu.sample.gumbel import gumbel_sample
-from vllm.v1.worker.gpu.spec_decode import rejection_sampler
+from prometheus_client import generate_latest  # noqa: E402
+from vllm.plugins import load_general_plugins  # noqa: E402
+from vllm.v1.worker.gpu.sample.gumbel import gumbel_sample  # noqa: E402
+from vllm.v1.worker.gpu.spec_decode import rejection_sampler  # noqa: E402
 
 VOCABULARY, STEPS, POSITIONS, PROMPT = 1500, 3, 125, 17
 TEMPERATURES = torch.tensor([1.0, 0.0, 0.7, 1.0, 1.3, 1.0, 0.7, 2.0])
@@ -41,7 +41,7 @@ def ordinary():
         pos = torch.full((len(SEEDS),), PROMPT + position)
         index = torch.arange(len(SEEDS), dtype=torch.int32)
         tokens = gumbel_sample(logits, index, TEMPERATURES, SEEDS, pos, apply_temperature=False, is_drafting=False)
-        for answer, token in zip(answers, tokens.tolist()):
+        for answer, token in zip(answers, tokens.tolist(), strict=True):
             answer.append(token)
     return answers
 
@@ -94,13 +94,14 @@ def speculative(expected, positions):
                 owners.append(request)
                 local.append(step)
             ends.append(len(logits))
-        inputs, ends, index, owners, local = (torch.tensor(each, dtype=torch.int32) for each in (inputs, ends, batch, owners, local))
+        lists = (inputs, ends, batch, owners, local)
+        inputs, ends, index, owners, local = (torch.tensor(each, dtype=torch.int32) for each in lists)
         _, sampled, counts = verifier()._verify(
             torch.stack(logits), None, inputs, torch.tensor(pos), ends, index, numpy.array(batch), owners, local, None
         )
         assert (sampled.dtype, sampled.shape, counts.dtype) == (torch.int64, (len(batch), STEPS + 1), torch.int32)
         passes += len(batch)
-        for request, tokens, count in zip(batch, sampled.tolist(), counts.tolist()):
+        for request, tokens, count in zip(batch, sampled.tolist(), counts.tolist(), strict=True):
             answers[request] += tokens[:count]
     return [answer[:positions] for answer in answers], passes
 

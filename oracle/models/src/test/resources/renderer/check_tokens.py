@@ -1,4 +1,4 @@
-"""check_tokens.py SEED MODEL...: compares cached with whole tokens on awkward texts, for real and made-up tokenizers."""
+"""check_tokens.py SEED MODEL...: compares cached with whole tokens, for real and made-up tokenizers."""
 
 import random
 import sys
@@ -12,7 +12,8 @@ from vllm.tokenizers.hf import get_cached_tokenizer, maybe_make_thread_pool
 SEED = int(sys.argv[1])
 TEXTS = 2000
 MADE_UP = 1500
-AWKWARD = [" ", "  ", "\n", "\r\n", "\t", "'s", "123", "e", "\u0301", "語", "😀", "<", "|", ">", "\0", "_", "\u00a0", "A"]
+AWKWARD = [" ", "  ", "\n", "\r\n", "\t", "'s", "123", "e", "\u0301", "語", "😀"]
+AWKWARD += ["<", "|", ">", "\0", "_", "\u00a0", "A"]
 # Every mark is a cut, which the usual pieces of 256 characters would make rare.
 assay_tokens.PIECE_CHARS_MIN = 1
 
@@ -24,7 +25,8 @@ def differences(tokenizer, marks, rng, count):
     cache = TokenCache(tokenizer, marks, 50_000)
     texts = ["".join(rng.choices(atoms, k=20)) for _ in range(count)]
     whole = tokenizer(texts, add_special_tokens=False)["input_ids"]
-    differing = [text for text, ids in zip(texts, whole) if not cache.encode("a", text) == cache.encode("a", text) == ids]
+    pairs = zip(texts, whole, strict=True)
+    differing = [text for text, ids in pairs if not cache.encode("a", text) == cache.encode("a", text) == ids]
     assert cache.bytes_used <= 50_000
     return differing
 
