@@ -29,8 +29,8 @@ final class Launcher {
     Path script = folder.resolve("assay");
     Files.writeString(
         script,
-        "#!/bin/sh\ncase $1 in\n%sesac\nexec '%s' '@%s' -Dassay.launcher=\"$0\" \"$main\" \"$@\"\n"
-            .formatted(routes, java.getFirst(), arguments));
+        "#!/bin/sh\ncase $1 in\n%s  *) exec '%s' \"$@\" ;;\nesac\nexec '%s' '@%s' -Dassay.launcher=\"$0\" \"$main\" \"$@\"\n"
+            .formatted(routes, AssayHome.find().resolve("assay"), java.getFirst(), arguments));
     return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
   }
 }
