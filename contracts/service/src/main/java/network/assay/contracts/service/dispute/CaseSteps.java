@@ -42,16 +42,16 @@ public final class CaseSteps {
   }
 
   /** Returns the transaction that the case needs at chain time {@code nowS}, if any. */
-  public Optional<Step> due(Shown shown, Case last, long nowS) {
-    if (!last.isOpen()) {
+  public Optional<Step> due(Shown shown, Case lastCase, long nowS) {
+    if (!lastCase.isOpen()) {
       return Optional.empty();
     }
     PanelCalls panel = contracts.panel();
-    String name = JobIds.text(shown.jobId()) + "/" + last.number();
-    if (nowS > panel.deadlineS(last)) {
+    String name = JobIds.text(shown.jobId()) + "/" + lastCase.number();
+    if (nowS > panel.deadlineS(lastCase)) {
       return Optional.of(new Step("close-case/" + name, id -> panel.closeCase(id, shown)));
     }
-    if (last.panel() != Panel.AWAITED) {
+    if (lastCase.panel() != Panel.AWAITED) {
       return Optional.empty();
     }
     return panel

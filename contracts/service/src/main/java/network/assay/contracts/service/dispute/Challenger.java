@@ -23,7 +23,7 @@ import network.assay.contracts.protocol.JobIds;
  * restarts.
  */
 public final class Challenger {
-  private static final List<String> STEPS =
+  private static final List<String> MIGRATIONS =
       List.of(
           """
           CREATE TABLE dispute_bond(
@@ -67,7 +67,7 @@ public final class Challenger {
    */
   private record Bond(
       long jobId, long challengeUntil, long number, BigInteger amount, State state) {
-    Bond in(State next) {
+    Bond withState(State next) {
       return new Bond(jobId, challengeUntil, number, amount, next);
     }
 
@@ -90,7 +90,7 @@ public final class Challenger {
     this.steps = new CaseSteps(contracts);
     this.budget = budget;
     this.note = note.getBytes(StandardCharsets.UTF_8);
-    store.migrate("dispute-bonds", STEPS);
+    store.migrate("dispute-bonds", MIGRATIONS);
   }
 
   /** The jobs whose challenge has not ended. */
@@ -114,17 +114,17 @@ public final class Challenger {
   /**
    * Reserves a challenge's bond from the budget. {@link #advance} then sends the challenge.
    *
-   * @param last the job's last case, which must be closed
+   * @param lastCase the job's last case, which must be closed
    */
-  public synchronized void reserve(Shown shown, Case last) {
+  public synchronized void reserve(Shown shown, Case lastCase) {
     BigInteger amount = contracts.panel().bond(shown.jobId(), shown.price());
-    BigInteger left = budget.subtract(spent()).max(BigInteger.ZERO);
-    if (amount.compareTo(left) > 0) {
+    BigInteger remaining = budget.subtract(spent()).max(BigInteger.ZERO);
+    if (amount.compareTo(remaining) > 0) {
       throw new Refused(
           "The bond is "
               + Units.dollars(amount)
               + ", but the budget has "
-              + Units.dollars(left)
+              + Units.dollars(remaining)
               + " left.");
     }
     BigInteger funds =
@@ -149,7 +149,7 @@ public final class Challenger {
         new Bond(
             shown.jobId(),
             shown.outcome().challengeUntil(),
-            last.number() + 1,
+            lastCase.number() + 1,
             amount,
             State.SENDING));
   }
@@ -167,12 +167,12 @@ public final class Challenger {
     boolean isPending =
         sender.isPending(
             purpose(bond)); // Read before the case: the challenge may be mined meanwhile.
-    Case last = contracts.panel().caseOf(shown.jobId());
+    Case lastCase = contracts.panel().caseOf(shown.jobId());
     State next;
-    if (last.number() < bond.number()) {
+    if (lastCase.number() < bond.number()) {
       next = isPending || nowS <= bond.challengeUntil() ? send(shown, bond) : State.TOO_LATE;
-    } else if (last.isOpen()) {
-      steps.due(shown, last, nowS).ifPresent(step -> sender.send(step.purpose(), step.intent()));
+    } else if (lastCase.isOpen()) {
+      steps.due(shown, lastCase, nowS).ifPresent(step -> sender.send(step.purpose(), step.intent()));
       next = State.OPEN;
     } else {
       next =
@@ -181,7 +181,7 @@ public final class Challenger {
               : State.NOT_OVERTURNED;
     }
     if (next != bond.state()) {
-      save(bond.in(next));
+      save(bond.withState(next));
     }
     return next;
   }

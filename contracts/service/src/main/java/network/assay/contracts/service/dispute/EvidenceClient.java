@@ -86,7 +86,7 @@ public final class EvidenceClient implements AutoCloseable {
       throws StatusException {
     int member = caller.committee().indexOf(source.oracle());
     Bytes32 pin =
-        member >= 0 ? caller.committee().pins().get(member) : signedPin(source, caller.domain());
+        member >= 0 ? caller.committee().pins().get(member) : fetchSignedPin(source, caller.domain());
     EvidenceAccess access =
         new EvidenceAccess(caller.jobId(), source.oracle(), caller.nowS() + EvidenceAccess.VALID_S);
     SignedStruct signed = SignedStructs.sign(access, caller.domain(), caller.key());
@@ -98,7 +98,7 @@ public final class EvidenceClient implements AutoCloseable {
    * Fetches and verifies the oracle's signed TLS pin. This connection trusts any TLS key, so it
    * carries no job data.
    */
-  private static Bytes32 signedPin(Source source, Eip712Domain domain) throws StatusException {
+  private static Bytes32 fetchSignedPin(Source source, Eip712Domain domain) throws StatusException {
     ManagedChannel channel = channel(source, _ -> true);
     try {
       SignedStruct signed =
@@ -117,9 +117,9 @@ public final class EvidenceClient implements AutoCloseable {
     }
   }
 
-  private static ManagedChannel channel(Source source, Predicate<Bytes32> pins) {
+  private static ManagedChannel channel(Source source, Predicate<Bytes32> isTrustedPin) {
     return NettyChannelBuilder.forAddress(source.host(), source.port())
-        .sslContext(Tls.anonymousClientTo(pins))
+        .sslContext(Tls.anonymousClientTo(isTrustedPin))
         .maxInboundMessageSize(2 * EvidenceFiles.PART_BYTES)
         .build();
   }

@@ -25,11 +25,11 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
  */
 public final class JobRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JobRounds.class);
-  private static final int JOBS_AT_ONCE = 16;
+  private static final int CONCURRENT_JOBS_MAX = 16;
 
   private final ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final Semaphore places = new Semaphore(JOBS_AT_ONCE, true);
+  private final Semaphore permits = new Semaphore(CONCURRENT_JOBS_MAX, true);
   private final Set<Long> running = ConcurrentHashMap.newKeySet();
   private final Map<Long, String> failures = new ConcurrentHashMap<>();
 
@@ -55,7 +55,7 @@ public final class JobRounds implements AutoCloseable {
   }
 
   private void run(long jobId, LongConsumer step) {
-    places.acquireUninterruptibly();
+    permits.acquireUninterruptibly();
     try {
       if (!threads.isShutdown()) {
         step.accept(jobId);
@@ -67,7 +67,7 @@ public final class JobRounds implements AutoCloseable {
         LOG.warn("Dispute of job {}: {}", JobIds.text(jobId), reason);
       }
     } finally {
-      places.release();
+      permits.release();
       running.remove(jobId);
     }
   }

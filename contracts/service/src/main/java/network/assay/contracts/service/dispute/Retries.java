@@ -66,7 +66,7 @@ public final class Retries {
   private String currentAttempt(String purpose) {
     for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
       String id = purpose + "/" + attempt;
-      boolean isOver =
+      boolean isFinished =
           sender
               .status(id)
               .map(status ->
@@ -75,7 +75,7 @@ public final class Retries {
                     case MINED, FINAL, REFUSED, DISPLACED -> true;
                   })
               .orElse(false);
-      if (!isOver) {
+      if (!isFinished) {
         return id;
       }
     }

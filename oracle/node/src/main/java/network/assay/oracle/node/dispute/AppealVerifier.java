@@ -43,9 +43,9 @@ public final class AppealVerifier {
    */
   public Ruling judge(Appeal appeal, Shown shown, byte[] file, Judge judge) {
     ChainJob job = JobOnChain.judged(contracts, rpc, shown.jobId());
-    AppealEvidence.Judged found;
+    AppealEvidence.Judged review;
     try {
-      found =
+      review =
           AppealEvidence.read(file)
               .judge(
                   judge,
@@ -55,15 +55,15 @@ public final class AppealVerifier {
     } catch (ProtocolException e) {
       throw byHand(shown, "this is not the job's evidence: " + e.getMessage());
     }
-    String why = lines(found.assessment());
-    if (!(found.assessment() instanceof Assessment.Judged judged)) {
-      throw byHand(shown, "the evidence is not validly signed: " + why);
+    String reason = describeChecks(review.assessment());
+    if (!(review.assessment() instanceof Assessment.Judged judged)) {
+      throw byHand(shown, "the evidence is not validly signed: " + reason);
     }
     return switch (judged.verdict().code()) {
-      case FRAUD -> Ruling.unpaid(appeal, shown, VerdictCode.FRAUD, why);
-      case OK, PARTIAL -> done(appeal, shown, judged.verdict(), found, why);
+      case FRAUD -> Ruling.unpaid(appeal, shown, VerdictCode.FRAUD, reason);
+      case OK, PARTIAL -> ruleOnCorrectWork(appeal, shown, judged.verdict(), review, reason);
       case FAILED, NO_EVIDENCE, CHECKPOINT, INCONCLUSIVE ->
-          throw byHand(shown, "the evidence is inconclusive: " + why);
+          throw byHand(shown, "the evidence is inconclusive: " + reason);
     };
   }
 
@@ -72,31 +72,31 @@ public final class AppealVerifier {
    * correct, so such a file never overturns a FRAUD verdict. The file must also contain the
    * provider's data for the required number of oracles' samples.
    */
-  private Ruling done(
-      Appeal appeal, Shown shown, PackedVerdict verdict, AppealEvidence.Judged found, String why) {
+  private Ruling ruleOnCorrectWork(
+      Appeal appeal, Shown shown, PackedVerdict verdict, AppealEvidence.Judged review, String reason) {
     if (shown.verdict() == VerdictCode.FRAUD) {
       throw byHand(
           shown,
           "nothing here shows the fraud that the committee found, and it may have been left out");
     }
-    if (found.draws() < found.wanted()) {
+    if (review.draws() < review.wanted()) {
       throw byHand(
           shown,
           ("the device opened the samples of %s oracles, but %s are required (another"
                   + " oracle may have more)")
-              .formatted(found.draws(), found.wanted()));
+              .formatted(review.draws(), review.wanted()));
     }
     BigInteger paid = Votes.paid(contracts, shown, verdict.cumulativePaid());
-    return new Ruling(appeal, shown, Votes.paying(shown, paid), paid, why);
+    return new Ruling(appeal, shown, Votes.paying(shown, paid), paid, reason);
   }
 
   /** Describes the failed checks, or all checks if none failed. */
-  private static String lines(Assessment assessment) {
-    List<Checked> wrong =
-        assessment.findings().stream().filter(made -> !made.finding().holds()).toList();
-    return (wrong.isEmpty() ? assessment.findings() : wrong)
+  private static String describeChecks(Assessment assessment) {
+    List<Checked> failed =
+        assessment.findings().stream().filter(checked -> !checked.finding().holds()).toList();
+    return (failed.isEmpty() ? assessment.findings() : failed)
         .stream()
-            .map(made -> made.check() + ": " + made.finding())
+            .map(checked -> checked.check() + ": " + checked.finding())
             .collect(Collectors.joining("; "));
   }
 
@@ -104,7 +104,7 @@ public final class AppealVerifier {
    * Builds the error that asks the operator to vote manually. It states which party must produce
    * evidence (docs/PROTOCOL.md §10).
    */
-  public static OracleProblem byHand(Shown shown, String why) {
+  public static OracleProblem byHand(Shown shown, String reason) {
     String job = JobIds.text(shown.jobId());
     String rule =
         switch (shown.verdict()) {
@@ -116,7 +116,7 @@ public final class AppealVerifier {
               "without better evidence, the first verdict is upheld";
         };
     return new OracleProblem(
-        why
+        reason
             + ". No vote was sent. The first verdict is "
             + shown.verdict()
             + "; "

@@ -52,7 +52,7 @@ final class CaseKeeper {
   boolean advance(DisputeStore.Watched job) {
     Optional<ReportedVerdict> found = ReportedVerdict.of(tools.chain(), job.jobId());
     if (found.isEmpty()) {
-      release(job.jobId());
+      forgetCase(job.jobId());
       return true; // A chain reorganisation removed the verdict.
     }
     ReportedVerdict verdict = found.get();
@@ -61,13 +61,13 @@ final class CaseKeeper {
             .store()
             .inTransaction(tx -> DisputeStore.overturned(tx, job.jobId(), verdict.place().block()));
     if (ruling.isPresent()) {
-      release(job.jobId());
-      return !hasOpenDemands(overturned(verdict.shown(), ruling.get()), true);
+      forgetCase(job.jobId());
+      return !advanceDemands(withRuling(verdict.shown(), ruling.get()), true);
     }
     long nowS = tools.chain().head().timestampS();
     if (job.disputed()) {
-      boolean hasOpenDemands = hasOpenDemands(verdict.shown(), false);
-      if (hasOpenCase(job, verdict) || hasOpenDemands) {
+      boolean hasOpenDemands = advanceDemands(verdict.shown(), false);
+      if (advanceCase(job, verdict) || hasOpenDemands) {
         return false;
       }
     }
@@ -80,19 +80,19 @@ final class CaseKeeper {
     return false;
   }
 
-  private boolean hasOpenCase(DisputeStore.Watched job, ReportedVerdict verdict) {
+  private boolean advanceCase(DisputeStore.Watched job, ReportedVerdict verdict) {
     long jobId = job.jobId();
-    Case last = contracts.panel().caseOf(jobId);
-    if (!last.isOpen()) {
-      release(jobId);
-      return last.number() < job.caseNumber(); // True if the RPC node lags behind the events.
+    Case lastCase = contracts.panel().caseOf(jobId);
+    if (!lastCase.isOpen()) {
+      forgetCase(jobId);
+      return lastCase.number() < job.caseNumber(); // True if the RPC node lags behind the events.
     }
-    List<Address> members = contracts.panel().members(jobId, last);
+    List<Address> members = contracts.panel().members(jobId, lastCase);
     policy.opened(jobId, members);
     Optional<CaseSteps.Step> step =
-        steps.due(verdict.shown(), last, tools.chain().head().timestampS());
+        steps.due(verdict.shown(), lastCase, tools.chain().head().timestampS());
     step.ifPresentOrElse(
-        next -> due.offer(jobId, next, GRACE_ROUNDS), () -> member.hear(verdict, last, members));
+        next -> due.offer(jobId, next, GRACE_ROUNDS), () -> member.hear(verdict, lastCase, members));
     return true;
   }
 
@@ -101,7 +101,7 @@ final class CaseKeeper {
    * demand is open. A demand requires the provider to reveal part of its work on chain. Only
    * fixed-price jobs have demands.
    */
-  private boolean hasOpenDemands(Shown shown, boolean isOverturned) {
+  private boolean advanceDemands(Shown shown, boolean isOverturned) {
     long jobId = shown.jobId();
     DisputeCalls court = contracts.disputes();
     List<Demand> open =
@@ -147,14 +147,14 @@ final class CaseKeeper {
    * Returns the job's record after a ruling overturned its verdict. The market stores the new
    * verdict with a challenge window that ended one second before the ruling.
    */
-  private static Shown overturned(Shown shown, DisputeStore.Overturned ruling) {
+  private static Shown withRuling(Shown shown, DisputeStore.Overturned ruling) {
     JobOutcome outcome =
         new JobOutcome(
             ruling.code(), ruling.paid(), shown.outcome().resultHash(), ruling.atS() - 1);
     return new Shown(shown.jobId(), shown.card(), outcome, shown.price());
   }
 
-  private void release(long jobId) {
+  private void forgetCase(long jobId) {
     policy.closed(jobId);
     member.forget(jobId);
   }

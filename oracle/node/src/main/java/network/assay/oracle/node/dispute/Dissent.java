@@ -94,7 +94,7 @@ final class Dissent implements ChainObserver {
     DissentRule rule =
         new DissentRule(evidenceWindowS, verdict.place().atS(), verdict.challengeUntil());
     return nowS >= rule.reviewAtS()
-        && ownReview(verdict).map(own -> isDone(verdict, rule, own)).orElse(true);
+        && reviewOwnEvidence(verdict).map(own -> isDone(verdict, rule, own)).orElse(true);
   }
 
   private boolean isDone(ReportedVerdict verdict, DissentRule rule, FileReview own) {
@@ -109,7 +109,7 @@ final class Dissent implements ChainObserver {
     if (mayDissent.isEmpty()) {
       // The court does not support dissent. Its panels do not require the provider to open a
       // sample that the verdict did not use, so only proven fraud is challenged.
-      return own.kind() != FileReview.Kind.FRAUD || !reserve(verdict, reason.get());
+      return own.kind() != FileReview.Kind.FRAUD || !tryReserveBond(verdict, reason.get());
     }
     if (mayDissent.get()) {
       dissent(verdict, reason.get());
@@ -142,7 +142,7 @@ final class Dissent implements ChainObserver {
   }
 
   /** Reviews this node's own evidence for the job, as a panel member would. */
-  private Optional<FileReview> ownReview(ReportedVerdict verdict) {
+  private Optional<FileReview> reviewOwnEvidence(ReportedVerdict verdict) {
     return tools
         .store()
         .inTransaction(tx -> AppealEvidence.of(tx, verdict.jobId()))
@@ -153,7 +153,7 @@ final class Dissent implements ChainObserver {
    * Reserves a challenge bond, and returns whether it did. No bond is reserved if the job has
    * already been appealed, because every appeal panel requests evidence from all committee members.
    */
-  private boolean reserve(ReportedVerdict verdict, String reason) {
+  private boolean tryReserveBond(ReportedVerdict verdict, String reason) {
     PanelCalls.Case last = contracts.panel().caseOf(verdict.jobId());
     if (last.number() > 0) {
       return false;

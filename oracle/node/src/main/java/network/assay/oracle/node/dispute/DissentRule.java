@@ -40,9 +40,9 @@ public record DissentRule(long evidenceWindowS, long reportedS, long challengeUn
     if (own.kind() == FileReview.Kind.FRAUD) {
       return Optional.of(own.reason());
     }
-    boolean wasDue =
+    boolean wasOpeningDue =
         revealedAtS <= reportedS + CLOCK_SKEW_S && reviewAtS() - reportedS >= LATE_OPENING_S;
-    return wasDue
+    return wasOpeningDue
             && own.isSampled()
             && own.kind() != FileReview.Kind.UNVERIFIABLE
             && !own.opened().contains(member)

@@ -19,19 +19,19 @@ import org.slf4j.LoggerFactory;
  */
 final class DueTransactions {
   private static final Logger LOG = LoggerFactory.getLogger(DueTransactions.class);
-  private static final int TURNS = 8;
+  private static final int NON_MEMBER_DELAY_SPREAD = 8;
 
   private final Retries sender;
-  private final GasAllowance purse;
+  private final GasAllowance gasAllowance;
   private final Chain chain;
   private final Address self;
-  private final Map<Long, Map<String, Integer>> waited = new ConcurrentHashMap<>();
+  private final Map<Long, Map<String, Integer>> roundsWaited = new ConcurrentHashMap<>();
 
-  DueTransactions(Retries sender, GasAllowance purse, Chain chain, Address self) {
+  DueTransactions(Retries sender, GasAllowance gasAllowance, Chain chain, Address self) {
     this.chain = chain;
     this.self = self;
     this.sender = sender;
-    this.purse = purse;
+    this.gasAllowance = gasAllowance;
   }
 
   /**
@@ -39,10 +39,10 @@ final class DueTransactions {
    * if the gas allowance permits. Call this method once per round while the step is due.
    */
   void offer(long jobId, CaseSteps.Step step, int graceRounds) {
-    int turn = turn(step.purpose());
+    int extraRounds = extraRounds(step.purpose());
     int rounds =
-        waited.computeIfAbsent(jobId, _ -> new HashMap<>()).merge(step.purpose(), 1, Integer::sum);
-    if (rounds > graceRounds + turn && purse.closed().isEmpty()) {
+        roundsWaited.computeIfAbsent(jobId, _ -> new HashMap<>()).merge(step.purpose(), 1, Integer::sum);
+    if (rounds > graceRounds + extraRounds && gasAllowance.closed().isEmpty()) {
       sender.send(step.purpose(), step.intent());
       LOG.info("Sent {}.", step.purpose());
     }
@@ -52,15 +52,15 @@ final class DueTransactions {
    * Returns the number of extra rounds that this node waits. Each committee member gets a different
    * number, and nodes outside the committee wait longer than all members.
    */
-  private int turn(String purpose) {
+  private int extraRounds(String purpose) {
     Committee committee = chain.committee(chain.currentEpoch());
     int index = committee.indexOf(self);
     return index < 0
-        ? committee.n() + Math.floorMod((self + purpose).hashCode(), TURNS)
+        ? committee.n() + Math.floorMod((self + purpose).hashCode(), NON_MEMBER_DELAY_SPREAD)
         : Math.floorMod(purpose.hashCode() + (long) index, committee.n());
   }
 
   void forget(long jobId) {
-    waited.remove(jobId);
+    roundsWaited.remove(jobId);
   }
 }

@@ -43,7 +43,7 @@ final class Equivocations {
   private final RpcEndpoints rpc;
   private final Chain chain;
   private final Address self;
-  private final SequencedMap<CommitteeStore.Height, QuorumReport> own = new LinkedHashMap<>();
+  private final SequencedMap<CommitteeStore.Height, QuorumReport> ownReports = new LinkedHashMap<>();
 
   Equivocations(AssayContracts contracts, RpcEndpoints rpc, Chain chain, Address self) {
     this.contracts = contracts;
@@ -53,9 +53,9 @@ final class Equivocations {
   }
 
   synchronized void remember(QuorumReport report) {
-    own.put(new CommitteeStore.Height(report.report().epoch(), report.seq()), report);
-    if (own.size() > OWN_REPORTS_MAX) {
-      own.pollFirstEntry();
+    ownReports.put(new CommitteeStore.Height(report.report().epoch(), report.seq()), report);
+    if (ownReports.size() > OWN_REPORTS_MAX) {
+      ownReports.pollFirstEntry();
     }
   }
 
@@ -65,7 +65,7 @@ final class Equivocations {
    */
   synchronized Optional<DisputeStore.Conflict> conflict(
       AssayEvent.ReportAccepted accepted, String transaction) {
-    return Optional.ofNullable(own.get(new CommitteeStore.Height(accepted.epoch(), accepted.seq())))
+    return Optional.ofNullable(ownReports.get(new CommitteeStore.Height(accepted.epoch(), accepted.seq())))
         .filter(
             mine -> !mine.report().digest(chain.domains().ofSettlement()).equals(accepted.digest()))
         .map(mine ->
@@ -89,11 +89,11 @@ final class Equivocations {
       Optional<Settled> first =
           conflict.ownCall().isEmpty()
               ? ReportedVerdict.of(chain, conflict.jobId())
-                  .flatMap(verdict -> read(verdict.place().transaction()))
+                  .flatMap(verdict -> fetchReport(verdict.place().transaction()))
               : Optional.of(SettlementCalls.parse(conflict.ownCall()));
       return first
           .flatMap(one ->
-              read(conflict.transaction()).map(other -> proofs(conflict.jobId(), one, other)))
+              fetchReport(conflict.transaction()).map(other -> proofs(conflict.jobId(), one, other)))
           .orElse(List.of());
     } catch (ProtocolException e) {
       return List.of(); // The report came through another contract, so its call is unreadable.
@@ -171,7 +171,7 @@ final class Equivocations {
     return signers;
   }
 
-  private Optional<Settled> read(String transaction) {
+  private Optional<Settled> fetchReport(String transaction) {
     if (transaction.isEmpty()) {
       return Optional.empty();
     }

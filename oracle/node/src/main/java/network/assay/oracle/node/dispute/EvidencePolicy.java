@@ -62,8 +62,8 @@ final class EvidencePolicy {
    */
   Address caller(SignedStruct signed) {
     EvidenceAccess access = EvidenceAccess.fromWords(Wire.words(signed).words());
-    long leftS = access.validUntil() - chain.head().timestampS();
-    if (!access.oracle().equals(self) || leftS < 0 || leftS > 2 * EvidenceAccess.VALID_S) {
+    long remainingS = access.validUntil() - chain.head().timestampS();
+    if (!access.oracle().equals(self) || remainingS < 0 || remainingS > 2 * EvidenceAccess.VALID_S) {
       throw Refusal.invalid("WRONG_ACCESS", "The request is for another oracle or another time.");
     }
     return SignedStructs.signer(access, signed, domain).orElseThrow(EvidencePolicy::denied);
@@ -85,11 +85,11 @@ final class EvidencePolicy {
     List<Address> panel = panels.get(access.jobId());
     boolean isDevice = caller.equals(verdict.job().device());
     // The evidence reveals the result, so a consumer that was refunded does not get it.
-    boolean hasPaid =
+    boolean isPayingConsumer =
         actsFor(verdict.shown().card().consumer(), caller, grant)
             && Findings.pays(verdict.shown().verdict());
     if (watchers.contains(caller)
-        || hasPaid
+        || isPayingConsumer
         || (panel != null && (isDevice || panel.contains(caller)))) {
       return new Allowed(verdict, isDevice && panel != null);
     }

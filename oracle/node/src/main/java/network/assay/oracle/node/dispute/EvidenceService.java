@@ -41,7 +41,7 @@ final class EvidenceService extends OracleDisputesGrpc.OracleDisputesImplBase {
   private final Inquiry.Tools tools;
   private final EvidencePolicy policy;
   private final Supplier<SignedStruct> tlsKey;
-  private final Semaphore copying = new Semaphore(2, true);
+  private final Semaphore copyPermits = new Semaphore(2, true);
 
   EvidenceService(Inquiry.Tools tools, EvidencePolicy policy, Bytes32 pin) {
     this.tools = tools;
@@ -66,11 +66,11 @@ final class EvidenceService extends OracleDisputesGrpc.OracleDisputesImplBase {
                 query.getDrawRevealsList()));
   }
 
-  private EvidenceList list(ReportedVerdict verdict, List<SignedStruct> given) {
+  private EvidenceList list(ReportedVerdict verdict, List<SignedStruct> callerReveals) {
     long jobId = verdict.jobId();
     Committee committee = tools.chain().committee(verdict.job().epoch());
     Eip712Domain domain = tools.chain().domains().ofCommittee();
-    Map<Address, SignedStruct> reveals = Reveals.byMember(given, jobId, committee, domain);
+    Map<Address, SignedStruct> reveals = Reveals.byMember(callerReveals, jobId, committee, domain);
     reveals.putAll(Reveals.byMember(copyOwnEvidence(jobId), jobId, committee, domain));
     return tools
         .store()
@@ -89,14 +89,14 @@ final class EvidenceService extends OracleDisputesGrpc.OracleDisputesImplBase {
 
   /** Stores this oracle's evidence as a file, and returns the signed sample seeds in that file. */
   private List<SignedStruct> copyOwnEvidence(long jobId) {
-    copying.acquireUninterruptibly();
+    copyPermits.acquireUninterruptibly();
     try {
       Optional<AppealEvidence> own =
           tools.store().inTransaction(tx -> AppealEvidence.of(tx, jobId));
       own.ifPresent(evidence -> store(jobId, EvidenceFiles.parts(evidence.toBytes())));
       return own.map(AppealEvidence::signedReveals).orElse(List.of());
     } finally {
-      copying.release();
+      copyPermits.release();
     }
   }
 

@@ -33,7 +33,7 @@ import network.assay.oracle.verify.work.RevealedDraw;
 
 /** Verifies one evidence file with the same decision rule and verifier that the committee uses. */
 public final class FileReviewer {
-  private static final Set<Check> LOCAL_SETUP = Set.of(Check.GRADE, Check.MODEL, Check.ATTESTATION);
+  private static final Set<Check> LOCAL_SETUP_CHECKS = Set.of(Check.GRADE, Check.MODEL, Check.ATTESTATION);
 
   private final Judge judge;
   private final ChainJob job;
@@ -65,24 +65,24 @@ public final class FileReviewer {
     EvidenceBundle bundle = EvidenceBundle.parse(file.bundle());
     Optional<Checked> unverifiable =
         intake.findings().stream()
-            .filter(made -> LOCAL_SETUP.contains(made.check()) && !made.finding().holds())
+            .filter(checked -> LOCAL_SETUP_CHECKS.contains(checked.check()) && !checked.finding().holds())
             .findFirst()
             .or(() -> unknownFormat(intake, bundle));
     if (intake instanceof Assessment.Judged judged) {
       Optional<String> fraud =
           judged.verdict().code() == VerdictCode.FRAUD
               ? Optional.of(reason(judged))
-              : wrongResult(bundle);
+              : provenComplaint(bundle);
       if (fraud.isPresent()) {
         return Optional.of(
-            found(bundle, FileReview.Kind.FRAUD, fraud.get(), List.of(), BigInteger.ZERO));
+            toReview(bundle, FileReview.Kind.FRAUD, fraud.get(), List.of(), BigInteger.ZERO));
       }
       if (unverifiable.isEmpty()) {
-        return Optional.of(sampled(file, bundle, draws(reveals)));
+        return Optional.of(reviewSamples(file, bundle, draws(reveals)));
       }
     }
-    return unverifiable.map(made ->
-        found(bundle, FileReview.Kind.UNVERIFIABLE, line(made), List.of(), BigInteger.ZERO));
+    return unverifiable.map(checked ->
+        toReview(bundle, FileReview.Kind.UNVERIFIABLE, describe(checked), List.of(), BigInteger.ZERO));
   }
 
   /**
@@ -91,10 +91,10 @@ public final class FileReviewer {
    * be too old.
    */
   private static Optional<Checked> unknownFormat(Assessment intake, EvidenceBundle bundle) {
-    boolean isOrdered =
+    boolean matchesOrder =
         intake.findings().stream()
-            .anyMatch(made -> made.check() == Check.SPECIFICATION && made.finding().holds());
-    return isOrdered && spec(bundle).isEmpty()
+            .anyMatch(checked -> checked.check() == Check.SPECIFICATION && checked.finding().holds());
+    return matchesOrder && spec(bundle).isEmpty()
         ? Optional.of(intake.findings().getLast())
         : Optional.empty();
   }
@@ -111,7 +111,7 @@ public final class FileReviewer {
    * Returns the reason if a complaint proves the result fraudulent. The bundle contains the
    * encrypted result, so the check needs no data from the coordinator.
    */
-  private Optional<String> wrongResult(EvidenceBundle bundle) {
+  private Optional<String> provenComplaint(EvidenceBundle bundle) {
     JobSpec spec = JobSpec.parse(bundle.spec());
     return complaints.stream()
         .map(complaint ->
@@ -122,21 +122,21 @@ public final class FileReviewer {
         .findFirst();
   }
 
-  private FileReview sampled(AppealEvidence file, EvidenceBundle bundle, List<RevealedDraw> draws) {
+  private FileReview reviewSamples(AppealEvidence file, EvidenceBundle bundle, List<RevealedDraw> draws) {
     EvidenceCase evidence = file.toCase(job, committee, domains, draws);
     return switch (CaseRule.decide(evidence, Long.MAX_VALUE, judge::assess)) {
       case Ruling.Decided(Assessment assessment) ->
-          decided(bundle, (Assessment.Judged) assessment, draws);
+          toDecidedReview(bundle, (Assessment.Judged) assessment, draws);
       // Retry without the samples that the provider did not answer, as the rest may be enough.
       // The caller decides which samples were required.
       case Ruling.Waiting(var _, var unopened) when !unopened.isEmpty() ->
-          sampled(file, bundle, draws.stream().filter(draw -> !unopened.contains(draw)).toList());
+          reviewSamples(file, bundle, draws.stream().filter(draw -> !unopened.contains(draw)).toList());
       case Ruling.Waiting(var reason, var _) ->
-          found(bundle, FileReview.Kind.INCOMPLETE, reason, draws, BigInteger.ZERO);
+          toReview(bundle, FileReview.Kind.INCOMPLETE, reason, draws, BigInteger.ZERO);
     };
   }
 
-  private static FileReview decided(
+  private static FileReview toDecidedReview(
       EvidenceBundle bundle, Assessment.Judged judged, List<RevealedDraw> draws) {
     FileReview.Kind kind =
         switch (judged.verdict().code()) {
@@ -144,10 +144,10 @@ public final class FileReviewer {
           case OK, PARTIAL, CHECKPOINT -> FileReview.Kind.CORRECT;
           case FAILED, NO_EVIDENCE, INCONCLUSIVE -> FileReview.Kind.INCONCLUSIVE;
         };
-    return found(bundle, kind, reason(judged), draws, judged.verdict().cumulativePaid());
+    return toReview(bundle, kind, reason(judged), draws, judged.verdict().cumulativePaid());
   }
 
-  private static FileReview found(
+  private static FileReview toReview(
       EvidenceBundle bundle,
       FileReview.Kind kind,
       String reason,
@@ -177,13 +177,13 @@ public final class FileReviewer {
   private static String reason(Assessment assessment) {
     String failed =
         assessment.findings().stream()
-            .filter(made -> made.check().isDecisive() && !made.finding().holds())
-            .map(FileReviewer::line)
+            .filter(checked -> checked.check().isDecisive() && !checked.finding().holds())
+            .map(FileReviewer::describe)
             .collect(Collectors.joining("; "));
     return failed.isEmpty() ? "Every opened sample is correct." : failed;
   }
 
-  private static String line(Checked made) {
-    return made.check() + ": " + made.finding().describe();
+  private static String describe(Checked checked) {
+    return checked.check() + ": " + checked.finding().describe();
   }
 }

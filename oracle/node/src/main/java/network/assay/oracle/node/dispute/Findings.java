@@ -56,9 +56,9 @@ public record Findings(
     return first(FileReview.Kind.FRAUD)
         .<Conclusion>map(proof -> new Conclusion.Fraud(proof.reason()))
         .or(() ->
-            answer(verdict, resultHash, sampledSinceS.keySet()).map(file -> from(verdict, file)))
+            completeFile(verdict, resultHash, sampledSinceS.keySet()).map(file -> concludeFrom(verdict, file)))
         .orElseGet(
-            () -> new Conclusion.Undecided(missing(verdict, resultHash, sampledSinceS.keySet())));
+            () -> new Conclusion.Undecided(describeMissing(verdict, resultHash, sampledSinceS.keySet())));
   }
 
   /**
@@ -67,20 +67,20 @@ public record Findings(
    * have delayed one to frame the provider.
    */
   public Conclusion afterDeadline(VerdictCode verdict, Bytes32 resultHash, long samplesUntilS) {
-    Set<Address> due = due(samplesUntilS);
-    Optional<FileReview> answer = answer(verdict, resultHash, due);
-    if (first(FileReview.Kind.FRAUD).isEmpty() && answer.isPresent()) {
-      return from(verdict, answer.get());
+    Set<Address> required = requiredSamples(samplesUntilS);
+    Optional<FileReview> complete = completeFile(verdict, resultHash, required);
+    if (first(FileReview.Kind.FRAUD).isEmpty() && complete.isPresent()) {
+      return concludeFrom(verdict, complete.get());
     }
     if (first(FileReview.Kind.FRAUD).or(() -> first(FileReview.Kind.UNVERIFIABLE)).isPresent()) {
       return fromShown(verdict, resultHash);
     }
     boolean withholds =
         files.stream().anyMatch(FileReview::isSampled)
-            && files.stream().noneMatch(file -> file.opened().containsAll(due));
+            && files.stream().noneMatch(file -> file.opened().containsAll(required));
     if (pays(verdict) || withholds) {
       return new Conclusion.Fraud(
-          "The provider withheld evidence. " + missing(verdict, resultHash, due));
+          "The provider withheld evidence. " + describeMissing(verdict, resultHash, required));
     }
     return verdict == VerdictCode.FRAUD
         ? new Conclusion.Refuted("The committee showed neither a wrong nor an unopened sample.")
@@ -90,14 +90,14 @@ public record Findings(
   /** Whether the provider still owes evidence. False if this node is unable to verify the job. */
   public boolean isIncomplete(VerdictCode verdict, Bytes32 resultHash) {
     return first(FileReview.Kind.UNVERIFIABLE).isEmpty()
-        && answer(verdict, resultHash, sampledSinceS.keySet()).isEmpty();
+        && completeFile(verdict, resultHash, sampledSinceS.keySet()).isEmpty();
   }
 
   public static boolean pays(VerdictCode verdict) {
     return verdict == VerdictCode.OK || verdict == VerdictCode.PARTIAL;
   }
 
-  private Set<Address> due(long samplesUntilS) {
+  private Set<Address> requiredSamples(long samplesUntilS) {
     return sampledSinceS.entrySet().stream()
         .filter(sample -> sample.getValue() <= samplesUntilS)
         .map(Map.Entry::getKey)
@@ -108,7 +108,7 @@ public record Findings(
    * Finds a complete evidence file that opens all given samples, if the work is sampled. If the
    * verdict pays the provider, the file must also match {@code resultHash}.
    */
-  private Optional<FileReview> answer(
+  private Optional<FileReview> completeFile(
       VerdictCode verdict, Bytes32 resultHash, Set<Address> samples) {
     return files.stream()
         .filter(FileReview::isComplete)
@@ -121,7 +121,7 @@ public record Findings(
    * Concludes from a complete file. Refuting a FRAUD verdict never pays the provider: the panel's
    * ruling is final, so the consumer would have no chance to dispute the result.
    */
-  private static Conclusion from(VerdictCode verdict, FileReview file) {
+  private static Conclusion concludeFrom(VerdictCode verdict, FileReview file) {
     if (verdict == VerdictCode.FRAUD) {
       return new Conclusion.Refuted("Every sample is opened, and none proves fraud.");
     }
@@ -131,7 +131,7 @@ public record Findings(
     return new Conclusion.Undecided("The evidence is complete but inconclusive. " + file.reason());
   }
 
-  private String missing(VerdictCode verdict, Bytes32 resultHash, Set<Address> samples) {
+  private String describeMissing(VerdictCode verdict, Bytes32 resultHash, Set<Address> samples) {
     Optional<FileReview> unverifiable = first(FileReview.Kind.UNVERIFIABLE);
     if (unverifiable.isPresent()) {
       return "This node cannot verify the job. " + unverifiable.get().reason();

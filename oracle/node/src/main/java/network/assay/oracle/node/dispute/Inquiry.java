@@ -115,23 +115,23 @@ public final class Inquiry {
                 Gatherers.mapConcurrent(
                     SOURCES_AT_ONCE,
                     source ->
-                        ask(source, grant).map(problem -> Map.entry(source.oracle(), problem))))
+                        querySource(source, grant).map(problem -> Map.entry(source.oracle(), problem))))
             .flatMap(Optional::stream)
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     long nowS = tools.chain().head().timestampS();
-    checked(knownReveals()).keySet().forEach(member -> sampledSinceS.putIfAbsent(member, nowS));
+    validReveals(knownReveals()).keySet().forEach(member -> sampledSinceS.putIfAbsent(member, nowS));
     return new Findings(
         reviews.values().stream().flatMap(Optional::stream).toList(), sampledSinceS, unanswered);
   }
 
   /** Fetches and reviews one source's evidence. Returns the first failure, if any. */
-  private Optional<String> ask(EvidenceClient.Source source, Optional<SignedStruct> grant) {
+  private Optional<String> querySource(EvidenceClient.Source source, Optional<SignedStruct> grant) {
     long nowS = tools.chain().head().timestampS();
     EvidenceClient.Caller caller =
         new EvidenceClient.Caller(tools.key(), tools.domain(), verdict.jobId(), committee, nowS);
     try (EvidenceClient client = EvidenceClient.connect(source, caller, grant)) {
       EvidenceList list = client.list(knownReveals());
-      keep(checked(list.getDrawRevealsList()));
+      storeReveals(validReveals(list.getDrawRevealsList()));
       return IntStream.range(0, list.getFileHashesCount())
           .mapToObj(
               slot -> download(client, new Slot(source.oracle(), slot), list.getFileHashes(slot)))
@@ -149,7 +149,7 @@ public final class Inquiry {
    * an honest oracle.
    */
   private Optional<String> download(EvidenceClient client, Slot slot, ByteString hash) {
-    if (hash.isEmpty() || reviews.containsKey(hash) || hasProof()) {
+    if (hash.isEmpty() || reviews.containsKey(hash) || hasFraudProof()) {
       return Optional.empty();
     }
     if (downloads.getOrDefault(slot, 0) > 2 * committee.n()) {
@@ -191,7 +191,7 @@ public final class Inquiry {
     }
   }
 
-  private boolean hasProof() {
+  private boolean hasFraudProof() {
     return reviews.values().stream()
         .flatMap(Optional::stream)
         .anyMatch(file -> file.kind() == FileReview.Kind.FRAUD);
@@ -209,7 +209,7 @@ public final class Inquiry {
     tools.reviewing().acquireUninterruptibly();
     try {
       if (!reviews.containsKey(hash)) {
-        reviews.put(hash, reviewed(bytes));
+        reviews.put(hash, reviewUncached(bytes));
       }
       return reviews.getOrDefault(hash, Optional.empty());
     } finally {
@@ -217,14 +217,14 @@ public final class Inquiry {
     }
   }
 
-  private Optional<FileReview> reviewed(byte[] bytes) {
+  private Optional<FileReview> reviewUncached(byte[] bytes) {
     try {
       AppealEvidence file = AppealEvidence.read(bytes);
-      Map<Address, SignedStruct> reveals = checked(file.signedReveals());
+      Map<Address, SignedStruct> reveals = validReveals(file.signedReveals());
       Optional<FileReview> review = reviewer.review(file, reveals);
-      keep(reveals);
+      storeReveals(reveals);
       if (review.filter(found -> found.kind() == FileReview.Kind.FRAUD).isPresent()) {
-        share(bytes);
+        storeFraudProof(bytes);
       }
       return review;
     } catch (ProtocolException e) {
@@ -238,7 +238,7 @@ public final class Inquiry {
    * Stores a proof of fraud for other panel members to download. Otherwise a source could split the
    * vote by serving the proof to only some members.
    */
-  private void share(byte[] proof) {
+  private void storeFraudProof(byte[] proof) {
     tools
         .store()
         .inTransaction(tx -> {
@@ -250,7 +250,7 @@ public final class Inquiry {
         });
   }
 
-  private void keep(Map<Address, SignedStruct> reveals) {
+  private void storeReveals(Map<Address, SignedStruct> reveals) {
     tools
         .store()
         .inTransaction(tx -> {
@@ -267,7 +267,7 @@ public final class Inquiry {
     return tools.store().inTransaction(tx -> DisputeFiles.reveals(tx, verdict.jobId()));
   }
 
-  private Map<Address, SignedStruct> checked(List<SignedStruct> reveals) {
+  private Map<Address, SignedStruct> validReveals(List<SignedStruct> reveals) {
     return Reveals.byMember(
         reveals, verdict.jobId(), committee, tools.chain().domains().ofCommittee());
   }

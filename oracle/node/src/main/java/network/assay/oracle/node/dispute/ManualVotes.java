@@ -90,7 +90,7 @@ public final class ManualVotes {
    */
   public Ruling judge(Appeal appeal, ResultComplaint complaint, byte[] receipt, byte[] sealed) {
     Shown shown = shown(appeal);
-    RevealedResult found = RevealedResult.of(checked(receipt, shown), sealed, complaint.secret());
+    RevealedResult found = RevealedResult.of(verifiedReceipt(receipt, shown), sealed, complaint.secret());
     if (found.says() == RevealedResult.Says.OTHER_CIPHERTEXT) {
       throw new OracleProblem(
           found.why() + ": no vote without the bytes that the device committed to");
@@ -100,7 +100,7 @@ public final class ManualVotes {
         : Ruling.upheld(appeal, shown, found.why());
   }
 
-  private Receipt checked(byte[] json, Shown shown) {
+  private Receipt verifiedReceipt(byte[] json, Shown shown) {
     try {
       Receipt receipt = Receipt.parse(json);
       Bytes32 committee = contracts.committee().epochDigest(contracts.epochOf(shown.jobId()));

@@ -41,10 +41,10 @@ final class PanelMember {
    * The in-memory state of one case. After a restart, the member requests the evidence again and
    * gives the parties a full new evidence window.
    *
-   * @param unknown the committee members whose network address this node does not have
+   * @param missingAddresses the committee members whose network address this node does not have
    */
   private record Hearing(
-      long number, Inquiry inquiry, long sinceS, boolean isJoined, List<Address> unknown) {}
+      long number, Inquiry inquiry, long sinceS, boolean hasSeveralChallenges, List<Address> missingAddresses) {}
 
   PanelMember(
       Inquiry.Tools tools,
@@ -63,58 +63,58 @@ final class PanelMember {
    * Collects evidence for an open appeal case once, and votes if a decision is due. Drops the case
    * if this key is not on the panel, is excluded from it, or has already voted.
    */
-  void hear(ReportedVerdict verdict, Case open, List<Address> members) {
+  void hear(ReportedVerdict verdict, Case openCase, List<Address> members) {
     int index = members.indexOf(tools.key().address());
-    if (index < 0 || ((open.excluded() | open.voted()) >> index & 1) != 0) {
+    if (index < 0 || ((openCase.excluded() | openCase.voted()) >> index & 1) != 0) {
       forget(verdict.jobId());
       return;
     }
     Committee committee = tools.chain().committee(verdict.job().epoch());
-    Hearing hearing = hearing(verdict, open, committee);
+    Hearing hearing = hearing(verdict, openCase, committee);
     Findings findings =
-        withCommitteeSilence(hearing.inquiry().gather(sources(committee, members)), committee);
+        ignoreSilentNonMembers(hearing.inquiry().gather(sources(committee, members)), committee);
     long nowS = tools.chain().head().timestampS();
-    if (hearing.isJoined() && nowS <= verdict.challengeUntil()) {
+    if (hearing.hasSeveralChallenges() && nowS <= verdict.challengeUntil()) {
       return; // Wait for the challenge window to end: a further challenge would discard the vote.
     }
     Shown shown = verdict.shown();
     // A committee that runs an earlier release cannot serve evidence, which is no party's fault.
     boolean canAsk =
-        hearing.unknown().isEmpty()
+        hearing.missingAddresses().isEmpty()
             && findings.unanswered().values().stream().filter(EvidenceClient::isUnsupported).count()
                 < committee.n();
     PanelRule.Situation now =
-        new PanelRule.Situation(nowS, open.voteUntil(), hearing.sinceS(), canAsk);
+        new PanelRule.Situation(nowS, openCase.voteUntil(), hearing.sinceS(), canAsk);
     rule.decide(shown.verdict(), shown.outcome().resultHash(), findings, now)
-        .ifPresent(conclusion -> vote(shown, open, index, conclusion));
+        .ifPresent(conclusion -> vote(shown, openCase, index, conclusion));
   }
 
   void forget(long jobId) {
     hearings.remove(jobId);
   }
 
-  private Hearing hearing(ReportedVerdict verdict, Case open, Committee committee) {
+  private Hearing hearing(ReportedVerdict verdict, Case openCase, Committee committee) {
     Hearing known = hearings.get(verdict.jobId());
-    List<Address> unknown = withoutAddress(committee);
+    List<Address> missingAddresses = withoutAddress(committee);
     // Learning a committee member's network address restarts the evidence window, so that the
     // member has the full time to respond.
-    if (known != null && known.number() == open.number() && known.unknown().equals(unknown)) {
+    if (known != null && known.number() == openCase.number() && known.missingAddresses().equals(missingAddresses)) {
       return known;
     }
     List<AssayEvent.VerdictChallenged> challenges = contracts.panel().challenges(verdict.jobId());
-    if (challenges.isEmpty() || challenges.getLast().number() != open.number()) {
-      throw new ChainException("The notes of case " + open.number() + " cannot be read yet.");
+    if (challenges.isEmpty() || challenges.getLast().number() != openCase.number()) {
+      throw new ChainException("The notes of case " + openCase.number() + " cannot be read yet.");
     }
     List<ResultComplaint> complaints =
         challenges.stream().flatMap(each -> each.complaint().stream()).distinct().toList();
     Inquiry inquiry = new Inquiry(tools, verdict, complaints);
     Hearing fresh =
         new Hearing(
-            open.number(),
+            openCase.number(),
             inquiry,
             tools.chain().head().timestampS(),
             challenges.size() > 1,
-            unknown);
+            missingAddresses);
     hearings.put(verdict.jobId(), fresh);
     return fresh;
   }
@@ -138,13 +138,13 @@ final class PanelMember {
    * Removes oracles outside the job's committee from the sources that have not responded. Other
    * panel members only relay evidence, so the vote does not wait for them.
    */
-  private static Findings withCommitteeSilence(Findings findings, Committee committee) {
+  private static Findings ignoreSilentNonMembers(Findings findings, Committee committee) {
     Map<Address, String> silent = new HashMap<>(findings.unanswered());
     silent.keySet().retainAll(committee.keys());
     return new Findings(findings.files(), findings.sampledSinceS(), silent);
   }
 
-  private void vote(Shown shown, Case open, int index, Findings.Conclusion conclusion) {
+  private void vote(Shown shown, Case openCase, int index, Findings.Conclusion conclusion) {
     BigInteger paid =
         conclusion instanceof Findings.Conclusion.Correct correct
             ? Votes.paid(contracts, shown, correct.paid())
@@ -161,12 +161,12 @@ final class PanelMember {
     PanelVote vote =
         new PanelVote(
             shown.jobId(),
-            open.number(),
+            openCase.number(),
             code.map(VerdictCode::code).orElse(PanelCalls.ABSTAIN),
             paid,
             Keccak.hashUtf8(conclusion.reason()));
     sender.send(
-        "vote/" + job + "/" + open.number(),
+        "vote/" + job + "/" + openCase.number(),
         id -> Votes.intent(id, contracts, shown, vote, index, tools.key()));
     LOG.info(
         "Voted {} on job {}: {}",
@@ -177,12 +177,12 @@ final class PanelMember {
 
   HealthReading health() {
     return hearings.entrySet().stream()
-        .filter(each -> !each.getValue().unknown().isEmpty())
+        .filter(each -> !each.getValue().missingAddresses().isEmpty())
         .findFirst()
         .map(each ->
             HealthReading.degraded(
                 "This key is on the panel of job %s, but disputes.oracles has no address for %s. Add them and restart, or ask the team to add them to the network's description."
-                    .formatted(JobIds.text(each.getKey()), each.getValue().unknown())))
+                    .formatted(JobIds.text(each.getKey()), each.getValue().missingAddresses())))
         .orElse(HealthReading.up("Appeals are judged automatically."));
   }
 }

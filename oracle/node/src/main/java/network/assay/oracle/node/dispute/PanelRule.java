@@ -29,11 +29,11 @@ public record PanelRule(long voteWindowS, long evidenceWindowS, boolean requires
    */
   public Optional<Findings.Conclusion> decide(
       VerdictCode verdict, Bytes32 resultHash, Findings findings, Situation now) {
-    Findings.Conclusion shown = findings.fromShown(verdict, resultHash);
-    boolean heardAll = now.canAskCommittee() && findings.unanswered().isEmpty();
-    if (shown instanceof Findings.Conclusion.Fraud
-        || (heardAll && !(shown instanceof Findings.Conclusion.Undecided))) {
-      return Optional.of(shown);
+    Findings.Conclusion conclusion = findings.fromShown(verdict, resultHash);
+    boolean allResponded = now.canAskCommittee() && findings.unanswered().isEmpty();
+    if (conclusion instanceof Findings.Conclusion.Fraud
+        || (allResponded && !(conclusion instanceof Findings.Conclusion.Undecided))) {
+      return Optional.of(conclusion);
     }
     if (now.nowS() < now.voteUntil() - voteWindowS / 4) {
       return Optional.empty();

@@ -20,7 +20,7 @@ import network.assay.oracle.verify.ChainJob;
 final class ProgramFileAccess implements FileAccess {
   private final Inquiry.Tools tools;
   private final EvidencePolicy policy;
-  private final Map<Long, ChainJob> certified = Collections.synchronizedMap(BoundedMap.lru(1_024));
+  private final Map<Long, ChainJob> certifiedJobs = Collections.synchronizedMap(BoundedMap.lru(1_024));
 
   ProgramFileAccess(Inquiry.Tools tools, EvidencePolicy policy) {
     this.tools = tools;
@@ -39,8 +39,8 @@ final class ProgramFileAccess implements FileAccess {
     if (!job.device().equals(caller)) {
       throw EvidencePolicy.denied();
     }
-    if (certified.containsKey(jobId) || isCertifiedProgram(jobId)) {
-      certified.put(jobId, job);
+    if (certifiedJobs.containsKey(jobId) || isCertifiedProgram(jobId)) {
+      certifiedJobs.put(jobId, job);
     } else if (!policy.isOpen(jobId)) {
       throw Refusal.notNow("NOT_DRAWN", "Send this oracle the certificate first.");
     }
@@ -48,7 +48,7 @@ final class ProgramFileAccess implements FileAccess {
   }
 
   private Optional<ChainJob> find(long jobId) {
-    return Optional.ofNullable(certified.get(jobId))
+    return Optional.ofNullable(certifiedJobs.get(jobId))
         .or(() -> ReportedVerdict.of(tools.chain(), jobId).map(ReportedVerdict::job))
         .or(() -> tools.chain().job(jobId).map(JobOnChain::job));
   }

@@ -23,22 +23,22 @@ public record ReportedVerdict(
   public static Optional<ReportedVerdict> of(ChainRecord chain, long jobId) {
     List<Said> events = chain.said(jobId);
     JobCardFold cards = new JobCardFold();
-    int verdict = -1;
+    int verdictIndex = -1;
     boolean isSlashed = false;
     for (int i = 0; i < events.size(); i++) {
       AssayEvent.OfJob event = (AssayEvent.OfJob) events.get(i).event();
       cards.take(event);
       if (event instanceof AssayEvent.JobReported || event instanceof AssayEvent.RateVerdict) {
-        verdict = i;
+        verdictIndex = i;
       }
       isSlashed |= event instanceof AssayEvent.JobSlashed;
     }
-    if (verdict < 0) {
+    if (verdictIndex < 0) {
       return Optional.empty();
     }
     Shown shown = Shown.of(jobId, cards).orElseThrow();
-    ChainJob job = JobOnChain.after(jobId, events.subList(0, verdict));
-    return Optional.of(new ReportedVerdict(shown, job, events.get(verdict).place(), isSlashed));
+    ChainJob job = JobOnChain.after(jobId, events.subList(0, verdictIndex));
+    return Optional.of(new ReportedVerdict(shown, job, events.get(verdictIndex).place(), isSlashed));
   }
 
   public long jobId() {
