@@ -86,9 +86,9 @@ contract AnswerRouter is IAnswerDelivery {
     }
 
     function deliver(Outcome calldata outcome, uint256 bitmask, bytes calldata signatures) external {
-        Stored storage stored = _open(outcome.id);
+        Stored storage stored = _requireOpen(outcome.id);
         if (block.timestamp > stored.deadline) revert QuestionExpired(outcome.id, stored.deadline);
-        if (!_fits(outcome, stored)) revert AnswerOutOfBounds(outcome.id);
+        if (!_isInBounds(outcome, stored)) revert AnswerOutOfBounds(outcome.id);
         uint64 epoch = IOracleCommittee(committee).currentEpoch();
         IOracleCommittee(committee).verify(epoch, digestOf(outcome), bitmask, signatures);
         stored.status = outcome.status;
@@ -108,7 +108,7 @@ contract AnswerRouter is IAnswerDelivery {
     }
 
     function refund(bytes32 id) public virtual {
-        Stored storage stored = _open(id);
+        Stored storage stored = _requireOpen(id);
         if (block.timestamp <= stored.deadline) revert QuestionNotExpired(id, stored.deadline);
         stored.status = AnswerStatus.REFUNDED;
         uint256 fee = uint256(stored.committeeFee) + stored.providerFee;
@@ -118,14 +118,14 @@ contract AnswerRouter is IAnswerDelivery {
 
     function payOracles(uint64 epoch) external {
         (,, address[] memory keys,) = IOracleCommittee(committee).committeeOf(epoch);
-        uint96 seated = 0;
+        uint96 payeeCount = 0;
         for (uint256 i = 0; i < keys.length; ++i) {
-            if (!IOracleCommittee(committee).isRemoved(keys[i])) keys[seated++] = keys[i];
+            if (!IOracleCommittee(committee).isRemoved(keys[i])) keys[payeeCount++] = keys[i];
         }
-        if (seated == 0 || oracleFeesOf[epoch] < seated) revert NoOracleFees(epoch);
-        uint96 share = oracleFeesOf[epoch] / seated;
-        oracleFeesOf[epoch] %= seated;
-        for (uint256 i = 0; i < seated; ++i) {
+        if (payeeCount == 0 || oracleFeesOf[epoch] < payeeCount) revert NoOracleFees(epoch);
+        uint96 share = oracleFeesOf[epoch] / payeeCount;
+        oracleFeesOf[epoch] %= payeeCount;
+        for (uint256 i = 0; i < payeeCount; ++i) {
             _payOracle(epoch, keys[i], share);
         }
     }
@@ -209,16 +209,16 @@ contract AnswerRouter is IAnswerDelivery {
         uint256 gas = DELIVERY_GAS + question.callbackGas;
         if (question.kind == AnswerKind.TEXT) gas += TEXT_BYTE_GAS * uint256(question.max);
         Terms memory current = _terms;
-        uint256 reading = passes * (current.oracleFee + size * current.byteFee);
-        return (uint56(reading + gas * current.gasFee / 1e6), current.providerFee);
+        uint256 inferenceFee = passes * (current.oracleFee + size * current.byteFee);
+        return (uint56(inferenceFee + gas * current.gasFee / 1e6), current.providerFee);
     }
 
-    function _open(bytes32 id) private view returns (Stored storage stored) {
+    function _requireOpen(bytes32 id) private view returns (Stored storage stored) {
         stored = _questions[id];
         if (stored.status != AnswerStatus.OPEN) revert QuestionNotOpen(id, stored.status);
     }
 
-    function _fits(Outcome calldata outcome, Stored storage stored) private view returns (bool) {
+    function _isInBounds(Outcome calldata outcome, Stored storage stored) private view returns (bool) {
         Questions.Bounds memory bounds = Questions.Bounds(stored.kind, stored.min, stored.max);
         return Questions.allows(bounds, _checkedAs(outcome.status), outcome.number, outcome.text.length);
     }

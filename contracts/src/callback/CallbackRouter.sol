@@ -32,7 +32,7 @@ contract CallbackRouter is ICallbackRouter, ReentrancyGuardTransient {
             IAssayCallback.onAssayResult, (jobId, orderHash, shown.outcome, shown.ciphertextRoot, shown.plaintextRoot)
         );
         bytes memory reason;
-        (delivered, reason) = _callExactly(order.callback, order.callbackGas, message);
+        (delivered, reason) = _callWithExactGas(order.callback, order.callbackGas, message);
         // nonReentrant prevents a second delivery during the call. The delivery can therefore be recorded after the
         // call, and a failed delivery needs no rollback.
         if (delivered) {
@@ -48,9 +48,9 @@ contract CallbackRouter is ICallbackRouter, ReentrancyGuardTransient {
         jobId = IReportedJobs(market).jobIdOf(orderHash, shown.attempt);
         JobState state = IReportedJobs(market).job(jobId);
         if (state != JobState.FINAL) revert NotFinal(jobId, state);
-        bool isRight = shown.card.terms == keccak256(abi.encode(orderHash, shown.offerHash))
+        bool matchesJob = shown.card.terms == keccak256(abi.encode(orderHash, shown.offerHash))
             && IReportedJobs(market).isReportedAs(jobId, shown.card, shown.outcome);
-        if (!isRight) revert WrongJob(jobId);
+        if (!matchesJob) revert WrongJob(jobId);
         bytes32 roots = shown.ciphertextRoot == 0 && shown.plaintextRoot == 0
             ? bytes32(0)
             : keccak256(abi.encode(shown.ciphertextRoot, shown.plaintextRoot));
@@ -59,16 +59,16 @@ contract CallbackRouter is ICallbackRouter, ReentrancyGuardTransient {
 
     /// @dev EIP-150 silently caps a call at 63/64 of the remaining gas. This function therefore reverts before the call
     /// unless the callee can receive all of `gasGiven`.
-    function _callExactly(address callee, uint256 gasGiven, bytes memory message)
+    function _callWithExactGas(address callee, uint256 gasGiven, bytes memory message)
         private
-        returns (bool done, bytes memory reason)
+        returns (bool success, bytes memory reason)
     {
         uint256 want = gasGiven + gasGiven / 63 + 1 + RESERVE_GAS;
         if (gasleft() < want) revert NotEnoughGas(gasleft(), want);
         uint256 max = REASON_BYTES_MAX;
         assembly ("memory-safe") {
-            done := call(gasGiven, callee, 0, add(message, 32), mload(message), 0, 0)
-            if iszero(done) {
+            success := call(gasGiven, callee, 0, add(message, 32), mload(message), 0, 0)
+            if iszero(success) {
                 let size := returndatasize()
                 if gt(size, max) { size := max }
                 reason := mload(0x40)

@@ -13,31 +13,31 @@ contract ContractFactory is IContractFactory {
     bytes32 private constant PROXY_HASH = keccak256(PROXY);
 
     function deploy(bytes32 salt, bytes calldata initCode) external returns (address made) {
-        bytes32 ownSalt = _ownSalt(msg.sender, salt);
-        made = _addressOf(ownSalt);
+        bytes32 deployerSalt = _deployerSalt(msg.sender, salt);
+        made = _addressOf(deployerSalt);
         if (made.code.length != 0) revert AlreadyDeployed(made);
-        address proxy = _proxy(ownSalt);
-        if (proxy.code.length == 0) _createProxy(ownSalt);
+        address proxy = _proxy(deployerSalt);
+        if (proxy.code.length == 0) _createProxy(deployerSalt);
         // solhint-disable-next-line avoid-low-level-calls
-        (bool done,) = proxy.call(initCode);
-        if (!done || made.code.length == 0) _fail(salt, initCode);
+        (bool success,) = proxy.call(initCode);
+        if (!success || made.code.length == 0) _revertWithReason(salt, initCode);
         emit ContractDeployed(msg.sender, salt, made);
     }
 
     function addressOf(address deployer, bytes32 salt) external view returns (address) {
-        return _addressOf(_ownSalt(deployer, salt));
+        return _addressOf(_deployerSalt(deployer, salt));
     }
 
-    function _createProxy(bytes32 ownSalt) private {
+    function _createProxy(bytes32 deployerSalt) private {
         bytes memory code = PROXY;
         assembly ("memory-safe") {
-            pop(create2(0, add(code, 32), mload(code), ownSalt))
+            pop(create2(0, add(code, 32), mload(code), deployerSalt))
         }
     }
 
     /// @dev The proxy discards the revert reason of its CREATE, and a second CREATE from it would use another address.
     /// This function repeats the creation directly to obtain the reason, and always reverts.
-    function _fail(bytes32 salt, bytes calldata initCode) private {
+    function _revertWithReason(bytes32 salt, bytes calldata initCode) private {
         bytes memory code = initCode;
         assembly ("memory-safe") {
             if iszero(create(0, add(code, 32), mload(code))) {
@@ -48,16 +48,16 @@ contract ContractFactory is IContractFactory {
         revert CreationFailed(salt);
     }
 
-    function _addressOf(bytes32 ownSalt) private view returns (address) {
+    function _addressOf(bytes32 deployerSalt) private view returns (address) {
         // The proxy's first CREATE has nonce 1 (EIP-161): rlp([proxy, 1]).
-        return address(uint160(uint256(keccak256(abi.encodePacked(hex"d694", _proxy(ownSalt), hex"01")))));
+        return address(uint160(uint256(keccak256(abi.encodePacked(hex"d694", _proxy(deployerSalt), hex"01")))));
     }
 
-    function _proxy(bytes32 ownSalt) private view returns (address) {
-        return address(uint160(uint256(keccak256(abi.encodePacked(hex"ff", address(this), ownSalt, PROXY_HASH)))));
+    function _proxy(bytes32 deployerSalt) private view returns (address) {
+        return address(uint160(uint256(keccak256(abi.encodePacked(hex"ff", address(this), deployerSalt, PROXY_HASH)))));
     }
 
-    function _ownSalt(address deployer, bytes32 salt) private pure returns (bytes32) {
+    function _deployerSalt(address deployer, bytes32 salt) private pure returns (bytes32) {
         return keccak256(abi.encode(deployer, salt));
     }
 }

@@ -25,12 +25,12 @@ contract DepositFactory is IDepositFactory {
     function take(bytes32 orderHash, address payer, uint40 refundableAt, uint256 amount) external {
         if (msg.sender != vault) revert NotVault(msg.sender, vault);
         address token = ITokenVault(vault).token();
-        address deposit = _deployed(orderHash, payer, refundableAt);
-        uint256 waiting = IERC20(token).balanceOf(deposit);
-        if (waiting < amount) revert DepositTooSmall(deposit, waiting, amount);
+        address deposit = _ensureDeployed(orderHash, payer, refundableAt);
+        uint256 deposited = IERC20(token).balanceOf(deposit);
+        if (deposited < amount) revert DepositTooSmall(deposit, deposited, amount);
         emit DepositTaken(orderHash, payer, deposit, amount);
         DepositAddress(deposit).send(token, vault, amount);
-        if (waiting > amount) _sendHome(orderHash, payer, deposit, token, waiting - amount);
+        if (deposited > amount) _refundExcess(orderHash, payer, deposit, token, deposited - amount);
     }
 
     function refund(bytes32 orderHash, address payer, uint40 refundableAt, address token)
@@ -40,7 +40,7 @@ contract DepositFactory is IDepositFactory {
         if (msg.sender != payer && block.timestamp < refundableAt && token == ITokenVault(vault).token()) {
             revert RefundTooEarly(block.timestamp, refundableAt);
         }
-        address deposit = _deployed(orderHash, payer, refundableAt);
+        address deposit = _ensureDeployed(orderHash, payer, refundableAt);
         amount = token == address(0) ? deposit.balance : IERC20(token).balanceOf(deposit);
         if (amount == 0) revert NothingToRefund(deposit, token);
         emit DepositRefunded(orderHash, payer, deposit, token, amount);
@@ -49,13 +49,13 @@ contract DepositFactory is IDepositFactory {
 
     /// @dev Returns the excess to the payer. If the token rejects the transfer, the Order is still funded and the
     /// excess stays available to `refund`.
-    function _sendHome(bytes32 orderHash, address payer, address deposit, address token, uint256 change) private {
-        try DepositAddress(deposit).send(token, payer, change) {
-            emit DepositRefunded(orderHash, payer, deposit, token, change);
+    function _refundExcess(bytes32 orderHash, address payer, address deposit, address token, uint256 excess) private {
+        try DepositAddress(deposit).send(token, payer, excess) {
+            emit DepositRefunded(orderHash, payer, deposit, token, excess);
         } catch {}
     }
 
-    function _deployed(bytes32 orderHash, address payer, uint40 refundableAt) private returns (address deposit) {
+    function _ensureDeployed(bytes32 orderHash, address payer, uint40 refundableAt) private returns (address deposit) {
         deposit = addressOf(orderHash, payer, refundableAt);
         if (deposit.code.length == 0) Clones.cloneDeterministic(_code, _salt(orderHash, payer, refundableAt));
     }

@@ -43,18 +43,18 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
 
     function challenge(bytes calldata shown, bytes calldata note) external returns (uint32 number) {
         if (note.length > NOTE_BYTES_MAX) revert NoteTooLong(note.length, NOTE_BYTES_MAX);
-        DisputedJob memory found = _enter(shown);
-        return _challenge(shown, found, msg.sender, _challengeBond(found.price), note);
+        DisputedJob memory job = _enterDispute(shown);
+        return _challenge(shown, job, msg.sender, _challengeBond(job.price), note);
     }
 
     function dissent(bytes calldata shown, bytes calldata signature) external {
-        DisputedJob memory found = _enter(shown);
-        if (!_pays(found.code)) revert VerdictPaysNothing(found.jobId, found.code);
-        if (!mayDissent(found.jobId)) revert AlreadyChallenged(found.jobId);
-        address member = ECDSA.recoverCalldata(hashVote(found.jobId, 0, PackedVerdicts.FRAUD, 0, 0), signature);
+        DisputedJob memory job = _enterDispute(shown);
+        if (!_paysProvider(job.code)) revert VerdictPaysNothing(job.jobId, job.code);
+        if (!mayDissent(job.jobId)) revert AlreadyChallenged(job.jobId);
+        address member = ECDSA.recoverCalldata(hashVote(job.jobId, 0, PackedVerdicts.FRAUD, 0, 0), signature);
         IOracleCommittee oracles = IOracleCommittee(committee);
-        if (!oracles.isSeated(found.epoch, member) || oracles.isRemoved(member)) revert NotInCommittee(member);
-        _challenge(shown, found, member, 0, signature[:0]);
+        if (!oracles.isSeated(job.epoch, member) || oracles.isRemoved(member)) revert NotInCommittee(member);
+        _challenge(shown, job, member, 0, signature[:0]);
     }
 
     function mayDissent(uint64 jobId) public view returns (bool) {
@@ -62,16 +62,16 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
     }
 
     function drawPanel(bytes calldata shown, bytes calldata header) external {
-        DisputedJob memory found = IDisputable(SETTLEMENT).disputedJob(shown);
-        Case storage open = _openCase(found);
-        uint40 until = _drawUntil(open);
-        if (block.timestamp > until) revert DeadlinePassed(block.timestamp, until);
-        open.panel = IPanelDraw(panelDraw).draw(shown, header);
-        if (open.panel != Panel.NAMED) return;
-        (uint256 eligible, uint256 quorum) = _sitNamed(open, found.epoch);
+        DisputedJob memory job = IDisputable(SETTLEMENT).disputedJob(shown);
+        Case storage appeal = _requireOpenCase(job);
+        uint40 deadline = _drawDeadline(appeal);
+        if (block.timestamp > deadline) revert DeadlinePassed(block.timestamp, deadline);
+        appeal.panel = IPanelDraw(panelDraw).draw(shown, header);
+        if (appeal.panel != Panel.NAMED) return;
+        (uint256 eligible, uint256 quorum) = _useNamedPanel(appeal, job.epoch);
         // No quorum is possible, so the case can be closed at once. Panel generation 0 is empty, so no member is
         // penalised.
-        if (eligible < quorum) (open.generation, open.voteUntil) = (0, uint40(block.timestamp) - 1);
+        if (eligible < quorum) (appeal.generation, appeal.voteUntil) = (0, uint40(block.timestamp) - 1);
     }
 
     function vote(
@@ -82,91 +82,91 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
         uint256 bitmask,
         bytes calldata signatures
     ) external {
-        DisputedJob memory found = IDisputable(SETTLEMENT).disputedJob(shown);
-        Case storage open = _openCase(found);
-        if (block.timestamp > open.voteUntil) revert DeadlinePassed(block.timestamp, open.voteUntil);
-        _requireAllowed(found, code, paid);
-        address[] memory members = _membersOf(found.jobId, open);
-        _recordVoters(found.jobId, open, members, code, paid, reasonHash, bitmask, signatures);
-        if (code != ABSTAIN) _tally(shown, found, code, paid, uint32(bitmask), _quorumOf(members.length));
+        DisputedJob memory job = IDisputable(SETTLEMENT).disputedJob(shown);
+        Case storage appeal = _requireOpenCase(job);
+        if (block.timestamp > appeal.voteUntil) revert DeadlinePassed(block.timestamp, appeal.voteUntil);
+        _requireAllowed(job, code, paid);
+        address[] memory members = _membersOf(job.jobId, appeal);
+        _recordVoters(job.jobId, appeal, members, code, paid, reasonHash, bitmask, signatures);
+        if (code != ABSTAIN) _tally(shown, job, code, paid, uint32(bitmask), _quorumOf(members.length));
     }
 
     function closeCase(bytes calldata shown) external {
-        DisputedJob memory found = IDisputable(SETTLEMENT).disputedJob(shown);
-        Case storage open = _cases[found.jobId];
-        if (!open.open) revert NoCaseOpen(found.jobId);
-        bool awaited = open.panel == Panel.AWAITED;
-        uint40 until = awaited ? _drawUntil(open) : open.voteUntil;
-        if (block.timestamp <= until) revert DeadlineNotPassed(block.timestamp, until);
-        emit PanelSilent(found.jobId, open.number);
-        address[] memory members = awaited ? new address[](0) : _membersOf(found.jobId, open);
-        _endCase(found.jobId, _outcomeWithoutRuling(_disputes[found.jobId], members.length));
-        _penaliseSilent(found.jobId, open, members);
+        DisputedJob memory job = IDisputable(SETTLEMENT).disputedJob(shown);
+        Case storage appeal = _cases[job.jobId];
+        if (!appeal.open) revert NoCaseOpen(job.jobId);
+        bool awaitsDraw = appeal.panel == Panel.AWAITED;
+        uint40 deadline = awaitsDraw ? _drawDeadline(appeal) : appeal.voteUntil;
+        if (block.timestamp <= deadline) revert DeadlineNotPassed(block.timestamp, deadline);
+        emit PanelSilent(job.jobId, appeal.number);
+        address[] memory members = awaitsDraw ? new address[](0) : _membersOf(job.jobId, appeal);
+        _endCase(job.jobId, _outcomeWithoutRuling(_disputes[job.jobId], members.length));
+        _penaliseNonVoters(job.jobId, appeal, members);
         // If `expireDispute` has already ended the dispute, there is nothing to resolve at the settlement.
-        if (found.state == JobState.DISPUTED) _leaveIfUndoubted(shown, found);
+        if (job.state == JobState.DISPUTED) _upholdIfNothingOpen(shown, job);
     }
 
     function settleBond(uint64 jobId, uint32 number) external {
-        Challenge storage made = _challenges[jobId][number];
-        if (made.bond == 0) revert NoBondToSettle(jobId, number);
-        BondOutcome outcome = _challenges[jobId][made.first].outcome;
+        Challenge storage stored = _challenges[jobId][number];
+        if (stored.bond == 0) revert NoBondToSettle(jobId, number);
+        BondOutcome outcome = _challenges[jobId][stored.first].outcome;
         if (outcome == BondOutcome.PENDING) revert StillDisputed(jobId);
-        _settleBond(jobId, made, outcome);
+        _settleBond(jobId, stored, outcome);
     }
 
     function _challenge(
-        bytes calldata shown,
-        DisputedJob memory found,
+        bytes calldata jobRecord,
+        DisputedJob memory job,
         address challenger,
         uint96 bond,
         bytes calldata note
     ) private returns (uint32 number) {
-        Case storage open = _cases[found.jobId];
-        number = open.number + 1;
-        uint32 first = open.open ? _join(found, open) : _begin(shown, found, open, challenger);
+        Case storage appeal = _cases[job.jobId];
+        number = appeal.number + 1;
+        uint32 first = appeal.open ? _joinCase(job, appeal) : _startCase(jobRecord, job, appeal, challenger);
         uint40 voteUntil = uint40(block.timestamp) + _params.voteWindowS;
-        (open.challenger, open.bond, open.voteUntil, open.number) = (challenger, bond, voteUntil, number);
-        address favoured = _pays(found.code) ? found.provider : found.consumer;
-        _challenges[found.jobId][number] = Challenge(challenger, bond, favoured, first, BondOutcome.PENDING);
-        emit VerdictChallenged(found.jobId, number, challenger, bond, open.generation, voteUntil, note);
+        (appeal.challenger, appeal.bond, appeal.voteUntil, appeal.number) = (challenger, bond, voteUntil, number);
+        address favoured = _paysProvider(job.code) ? job.provider : job.consumer;
+        _challenges[job.jobId][number] = Challenge(challenger, bond, favoured, first, BondOutcome.PENDING);
+        emit VerdictChallenged(job.jobId, number, challenger, bond, appeal.generation, voteUntil, note);
         if (bond != 0) _takeBond(challenger, bond);
-        if (open.panel == Panel.NAMED) {
-            (uint256 eligible, uint256 quorum) = _sitNamed(open, found.epoch);
+        if (appeal.panel == Panel.NAMED) {
+            (uint256 eligible, uint256 quorum) = _useNamedPanel(appeal, job.epoch);
             if (eligible < quorum) revert NoPanel(eligible, quorum);
         }
     }
 
     /// @return first the number of the challenge that opens the case
-    function _begin(bytes calldata shown, DisputedJob memory found, Case storage open, address challenger)
+    function _startCase(bytes calldata jobRecord, DisputedJob memory job, Case storage appeal, address challenger)
         private
         returns (uint32 first)
     {
-        Dispute storage dispute = _disputes[found.jobId];
-        (dispute.challengeUntil, dispute.confirming, dispute.opposing) = (found.challengeUntil, 0, 0);
-        (open.generation, open.excluded, open.voted, open.open) = (generation, 0, 0, true);
-        open.panel = panelDraw == address(0) ? Panel.NAMED : IPanelDraw(panelDraw).summon(shown, challenger);
-        return open.number + 1;
+        Dispute storage dispute = _disputes[job.jobId];
+        (dispute.challengeUntil, dispute.confirming, dispute.opposing) = (job.challengeUntil, 0, 0);
+        (appeal.generation, appeal.excluded, appeal.voted, appeal.open) = (generation, 0, 0, true);
+        appeal.panel = panelDraw == address(0) ? Panel.NAMED : IPanelDraw(panelDraw).summon(jobRecord, challenger);
+        return appeal.number + 1;
     }
 
     /// @dev Adds a challenge to the open case. Votes for the verdict are discarded, because they were cast without the
     /// new challenger's note. Votes against the verdict are kept. Otherwise the party that the verdict favours could
     /// erase them by challenging.
     /// @return first the number of the challenge that opened the case
-    function _join(DisputedJob memory found, Case storage open) private returns (uint32 first) {
-        Dispute storage dispute = _disputes[found.jobId];
-        if (dispute.challengeUntil != found.challengeUntil) revert CaseOpen(found.jobId);
+    function _joinCase(DisputedJob memory job, Case storage appeal) private returns (uint32 first) {
+        Dispute storage dispute = _disputes[job.jobId];
+        if (dispute.challengeUntil != job.challengeUntil) revert CaseOpen(job.jobId);
         dispute.confirming = 0;
-        open.voted = dispute.opposing;
-        return _challenges[found.jobId][open.number].first;
+        appeal.voted = dispute.opposing;
+        return _challenges[job.jobId][appeal.number].first;
     }
 
-    function _sitNamed(Case storage open, uint64 epoch) private returns (uint256 eligible, uint256 quorum) {
-        (open.excluded, eligible, quorum) = _panelFor(open.generation, epoch);
+    function _useNamedPanel(Case storage appeal, uint64 epoch) private returns (uint256 eligible, uint256 quorum) {
+        (appeal.excluded, eligible, quorum) = _panelFor(appeal.generation, epoch);
     }
 
     function _recordVoters(
         uint64 jobId,
-        Case storage open,
+        Case storage appeal,
         address[] memory members,
         uint8 code,
         uint96 paid,
@@ -174,47 +174,47 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
         uint256 bitmask,
         bytes calldata signatures
     ) private {
-        uint32 number = open.number;
+        uint32 number = appeal.number;
         bytes32 digest = hashVote(jobId, number, code, paid, reasonHash);
         if (bitmask >> members.length != 0) revert NotMember(bitmask, members.length);
-        uint256 used = 0;
+        uint256 offset = 0;
         for (uint256 k = 0; k < members.length; ++k) {
             if ((bitmask >> k) & 1 == 0) continue;
             address member = members[k];
-            if ((open.excluded >> k) & 1 != 0) revert MemberOfTheCommittee(member);
-            if ((open.voted >> k) & 1 != 0) revert AlreadyVoted(member);
-            _requireSeated(member, open.panel);
-            uint256 from = used;
+            if ((appeal.excluded >> k) & 1 != 0) revert MemberOfTheCommittee(member);
+            if ((appeal.voted >> k) & 1 != 0) revert AlreadyVoted(member);
+            _requireMayVote(member, appeal.panel);
+            uint256 from = offset;
             unchecked {
-                used += SIGNATURE_BYTES; // cannot overflow: a panel has at most 31 members
+                offset += SIGNATURE_BYTES; // cannot overflow: a panel has at most 31 members
             }
-            if (used > signatures.length) revert WrongSignatureLength(signatures.length, used);
-            address signer = ECDSA.recoverCalldata(digest, signatures[from:used]);
+            if (offset > signatures.length) revert WrongSignatureLength(signatures.length, offset);
+            address signer = ECDSA.recoverCalldata(digest, signatures[from:offset]);
             if (signer != member) revert WrongSigner(k, signer, member);
             emit PanelVoted(jobId, number, member, code, paid, reasonHash);
         }
-        if (signatures.length != used) revert WrongSignatureLength(signatures.length, used);
-        open.voted |= uint32(bitmask);
+        if (signatures.length != offset) revert WrongSignatureLength(signatures.length, offset);
+        appeal.voted |= uint32(bitmask);
     }
 
     /// @dev Counts the votes, and upholds or overturns the verdict if they complete a quorum.
     function _tally(
-        bytes calldata shown,
-        DisputedJob memory found,
+        bytes calldata jobRecord,
+        DisputedJob memory job,
         uint8 code,
         uint96 paid,
         uint32 voters,
         uint256 quorum
     ) private {
-        uint64 jobId = found.jobId;
+        uint64 jobId = job.jobId;
         Dispute storage dispute = _disputes[jobId];
         uint32 number = _cases[jobId].number;
-        if (code == found.code && paid == found.paid) {
+        if (code == job.code && paid == job.paid) {
             dispute.confirming |= voters;
             if (_countBits(dispute.confirming) < quorum) return;
             emit VerdictUpheld(jobId, number);
             _endCase(jobId, BondOutcome.FORFEITED);
-            _leaveIfUndoubted(shown, found);
+            _upholdIfNothingOpen(jobRecord, job);
             return;
         }
         uint32 first = _challenges[jobId][number].first;
@@ -223,7 +223,7 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
         _votesFor[ruling] |= voters;
         if (_countBits(_votesFor[ruling]) < quorum) return;
         emit VerdictOverturned(jobId, number, code, paid);
-        _overturn(shown, found, code, paid, _challenges[jobId][first].challenger);
+        _overturn(jobRecord, job, code, paid, _challenges[jobId][first].challenger);
     }
 
     /// @dev Returns the outcome for the bonds of a case that reached no quorum. If the case has a panel, a full refund
@@ -233,29 +233,29 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
         return _countBits(dispute.confirming) > members / 2 ? BondOutcome.FORFEITED : BondOutcome.CHARGED;
     }
 
-    function _openCase(DisputedJob memory found) private view returns (Case storage open) {
-        open = _cases[found.jobId];
-        if (!open.open) revert NoCaseOpen(found.jobId);
-        if (found.state != JobState.DISPUTED) revert NotDisputable(found.jobId);
+    function _requireOpenCase(DisputedJob memory job) private view returns (Case storage appeal) {
+        appeal = _cases[job.jobId];
+        if (!appeal.open) revert NoCaseOpen(job.jobId);
+        if (job.state != JobState.DISPUTED) revert NotDisputable(job.jobId);
     }
 
     /// @dev Returns the deadline for selecting the random panel, which leaves that panel at least half of the voting
     /// window.
-    function _drawUntil(Case storage open) private view returns (uint40) {
-        return open.voteUntil - _params.voteWindowS / 2;
+    function _drawDeadline(Case storage appeal) private view returns (uint40) {
+        return appeal.voteUntil - _params.voteWindowS / 2;
     }
 
     /// @dev A party must not gain by withholding evidence. So a verdict that pays the provider cannot be changed to an
     /// unpaid, no-fault verdict (NO_EVIDENCE or INCONCLUSIVE), and FRAUD cannot be changed to INCONCLUSIVE.
-    function _requireAllowed(DisputedJob memory found, uint8 code, uint96 paid) private pure {
+    function _requireAllowed(DisputedJob memory job, uint8 code, uint96 paid) private pure {
         if (code == ABSTAIN && paid == 0) return;
-        bool allowed = PackedVerdicts.isKnownCode(code) && PackedVerdicts.isRightAmount(code, paid, found.price);
-        if (_pays(found.code)) {
+        bool allowed = PackedVerdicts.isKnownCode(code) && PackedVerdicts.isRightAmount(code, paid, job.price);
+        if (_paysProvider(job.code)) {
             allowed = allowed && code != PackedVerdicts.NO_EVIDENCE && code != PackedVerdicts.INCONCLUSIVE;
-        } else if (found.code == PackedVerdicts.FRAUD) {
+        } else if (job.code == PackedVerdicts.FRAUD) {
             allowed = allowed && code != PackedVerdicts.INCONCLUSIVE;
         }
-        if (!allowed) revert RulingNotAllowed(found.code, code, paid);
+        if (!allowed) revert RulingNotAllowed(job.code, code, paid);
     }
 
     function _countBits(uint256 bits) private pure returns (uint256 count) {

@@ -29,7 +29,7 @@ abstract contract CourtBook {
     /// remaining bonds are settled through `settleBond`.
     uint256 private constant BONDS_SETTLED_AT_ONCE = 8;
     /// @dev The share of a bond that is burned if the panel has no majority for or against the verdict.
-    uint32 private constant FEE_BPS = 1_000;
+    uint32 private constant NO_MAJORITY_FEE_BPS = 1_000;
 
     address internal immutable VAULT;
     address internal immutable SETTLEMENT;
@@ -56,34 +56,34 @@ abstract contract CourtBook {
     }
 
     /// @dev Reads the job from the settlement, checks that it can be challenged, and marks it DISPUTED if necessary.
-    function _enter(bytes calldata shown) internal returns (DisputedJob memory found) {
-        found = IDisputable(SETTLEMENT).disputedJob(shown);
-        if (_disputes[found.jobId].ended) revert IDisputeCourt.DisputeEnded(found.jobId);
-        if (block.timestamp > found.challengeUntil) {
-            revert IDisputeCourt.WindowClosed(block.timestamp, found.challengeUntil);
+    function _enterDispute(bytes calldata jobRecord) internal returns (DisputedJob memory job) {
+        job = IDisputable(SETTLEMENT).disputedJob(jobRecord);
+        if (_disputes[job.jobId].ended) revert IDisputeCourt.DisputeEnded(job.jobId);
+        if (block.timestamp > job.challengeUntil) {
+            revert IDisputeCourt.WindowClosed(block.timestamp, job.challengeUntil);
         }
-        if (found.state == JobState.REPORTED) {
+        if (job.state == JobState.REPORTED) {
             uint256 longest = Math.max(_params.answerWindowS, _params.voteWindowS);
             IDisputable(SETTLEMENT)
-                .openDispute(shown, SafeCast.toUint40(found.challengeUntil + longest + _params.graceS));
-        } else if (found.state != JobState.DISPUTED) {
-            revert IDisputeCourt.NotDisputable(found.jobId);
+                .openDispute(jobRecord, SafeCast.toUint40(job.challengeUntil + longest + _params.graceS));
+        } else if (job.state != JobState.DISPUTED) {
+            revert IDisputeCourt.NotDisputable(job.jobId);
         }
     }
 
     /// @dev Ends the dispute and upholds the verdict, unless an opening demand or an appeal case is still open.
-    function _leaveIfUndoubted(bytes calldata shown, DisputedJob memory found) internal {
-        if (_disputes[found.jobId].openDemands > 0 || _cases[found.jobId].open) return;
-        IDisputable(SETTLEMENT).resolveDispute(shown, Ruling(found.code, found.paid, address(0), 0));
+    function _upholdIfNothingOpen(bytes calldata jobRecord, DisputedJob memory job) internal {
+        if (_disputes[job.jobId].openDemands > 0 || _cases[job.jobId].open) return;
+        IDisputable(SETTLEMENT).resolveDispute(jobRecord, Ruling(job.code, job.paid, address(0), 0));
     }
 
     /// @dev A new verdict ends the whole dispute. The bonds of open demands are refunded through `returnBond`.
-    function _overturn(bytes calldata shown, DisputedJob memory found, uint8 code, uint96 paid, address challenger)
+    function _overturn(bytes calldata jobRecord, DisputedJob memory job, uint8 code, uint96 paid, address challenger)
         internal
     {
-        _disputes[found.jobId].ended = true;
-        if (_cases[found.jobId].open) _endCase(found.jobId, IDisputeCourt.BondOutcome.RETURNED);
-        IDisputable(SETTLEMENT).resolveDispute(shown, Ruling(code, paid, challenger, _params.rewardMax));
+        _disputes[job.jobId].ended = true;
+        if (_cases[job.jobId].open) _endCase(job.jobId, IDisputeCourt.BondOutcome.RETURNED);
+        IDisputable(SETTLEMENT).resolveDispute(jobRecord, Ruling(code, paid, challenger, _params.rewardMax));
     }
 
     function _endCase(uint64 jobId, IDisputeCourt.BondOutcome outcome) internal {
@@ -96,30 +96,30 @@ abstract contract CourtBook {
         }
     }
 
-    function _settleBond(uint64 jobId, IDisputeCourt.Challenge storage made, IDisputeCourt.BondOutcome outcome)
+    function _settleBond(uint64 jobId, IDisputeCourt.Challenge storage stored, IDisputeCourt.BondOutcome outcome)
         internal
     {
-        uint96 bond = made.bond;
+        uint96 bond = stored.bond;
         if (bond == 0) return; // already settled, or a committee member's challenge, which needs no bond
-        made.bond = 0;
+        stored.bond = 0;
         if (outcome == IDisputeCourt.BondOutcome.FORFEITED) {
-            _forfeit(jobId, made.challenger, bond, made.counterparty);
+            _forfeit(jobId, stored.challenger, bond, stored.counterparty);
             return;
         }
         if (outcome == IDisputeCourt.BondOutcome.CHARGED) {
-            uint96 fee = Bps.up(bond, FEE_BPS);
+            uint96 fee = Bps.up(bond, NO_MAJORITY_FEE_BPS);
             bond -= fee;
-            emit IDisputeCourt.BondForfeited(jobId, made.challenger, made.counterparty, 0, fee);
+            emit IDisputeCourt.BondForfeited(jobId, stored.challenger, stored.counterparty, 0, fee);
             ITokenVault(VAULT).burn(fee);
         }
-        if (bond > 0) _giveBack(jobId, made.challenger, bond);
+        if (bond > 0) _refundBond(jobId, stored.challenger, bond);
     }
 
     function _takeBond(address from, uint96 amount) internal {
         ITokenVault(VAULT).takeCredit(from, amount);
     }
 
-    function _giveBack(uint64 jobId, address challenger, uint96 amount) internal {
+    function _refundBond(uint64 jobId, address challenger, uint96 amount) internal {
         emit IDisputeCourt.BondReturned(jobId, challenger, amount);
         ITokenVault(VAULT).giveCredit(challenger, amount);
     }
@@ -127,16 +127,16 @@ abstract contract CourtBook {
     /// @dev Pays part of a lost bond to the counterparty and burns the rest. If the counterparty is the challenger
     /// itself, the whole bond is burned, so that it cannot recover part of its loss.
     function _forfeit(uint64 jobId, address challenger, uint96 amount, address counterparty) internal {
-        uint96 given = 0;
+        uint96 awarded = 0;
         if (counterparty != challenger) {
-            given = uint96(Math.min(Bps.down(amount, _params.forfeitBps), _params.forfeitMax));
+            awarded = uint96(Math.min(Bps.down(amount, _params.forfeitBps), _params.forfeitMax));
         }
-        emit IDisputeCourt.BondForfeited(jobId, challenger, counterparty, given, amount - given);
-        if (given > 0) ITokenVault(VAULT).giveCredit(counterparty, given);
-        ITokenVault(VAULT).burn(amount - given);
+        emit IDisputeCourt.BondForfeited(jobId, challenger, counterparty, awarded, amount - awarded);
+        if (awarded > 0) ITokenVault(VAULT).giveCredit(counterparty, awarded);
+        ITokenVault(VAULT).burn(amount - awarded);
     }
 
-    function _pays(uint8 code) internal pure returns (bool) {
+    function _paysProvider(uint8 code) internal pure returns (bool) {
         return code == PackedVerdicts.OK || code == PackedVerdicts.PARTIAL;
     }
 

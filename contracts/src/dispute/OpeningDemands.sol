@@ -32,16 +32,16 @@ contract OpeningDemands is CourtBook {
         uint32 i,
         uint32 j
     ) external returns (uint8 number) {
-        DisputedJob memory found = _enter(shown);
-        bytes32 commitHash = _requireWork(found, commit, deviceSignature, round, i, j);
-        uint96 bond = _nextBond(found);
-        number = _disputes[found.jobId].demands++;
-        _disputes[found.jobId].openDemands += 1;
+        DisputedJob memory job = _enterDispute(shown);
+        bytes32 commitHash = _requireWork(job, commit, deviceSignature, round, i, j);
+        uint96 bond = _nextBond(job);
+        number = _disputes[job.jobId].demands++;
+        _disputes[job.jobId].openDemands += 1;
         uint40 answerUntil = uint40(block.timestamp) + _params.answerWindowS;
-        _demands[found.jobId][number] = IDisputeCourt.Demand(
+        _demands[job.jobId][number] = IDisputeCourt.Demand(
             msg.sender, bond, commitHash, answerUntil, round, i, j, IDisputeCourt.DemandStatus.OPEN
         );
-        emit IDisputeCourt.OpeningDemanded(found.jobId, number, msg.sender, commitHash, round, i, j, bond, answerUntil);
+        emit IDisputeCourt.OpeningDemanded(job.jobId, number, msg.sender, commitHash, round, i, j, bond, answerUntil);
         _takeBond(msg.sender, bond);
     }
 
@@ -51,33 +51,33 @@ contract OpeningDemands is CourtBook {
         WorkCommit calldata commit,
         EntryOpening calldata opening
     ) external {
-        DisputedJob memory found = IDisputable(SETTLEMENT).disputedJob(shown);
-        IDisputeCourt.Demand storage demand = _openDemand(found, number);
+        DisputedJob memory job = IDisputable(SETTLEMENT).disputedJob(shown);
+        IDisputeCourt.Demand storage demand = _requireOpenDemand(job, number);
         if (block.timestamp > demand.answerUntil) {
             revert IDisputeCourt.DeadlinePassed(block.timestamp, demand.answerUntil);
         }
         bytes32 commitHash = _hashCommit(commit);
         if (commitHash != demand.commitHash) revert IDisputeCourt.WrongCommit(commitHash, demand.commitHash);
         (int256 got, int256 want) = GemmOpening.check(commit, demand.round, demand.i, demand.j, opening);
-        emit IDisputeCourt.OpeningAnswered(found.jobId, number, got, want);
+        emit IDisputeCourt.OpeningAnswered(job.jobId, number, got, want);
         if (got != want) {
-            _win(shown, found, demand);
+            _ruleForChallenger(shown, job, demand);
             return;
         }
         demand.status = IDisputeCourt.DemandStatus.ANSWERED;
-        _disputes[found.jobId].openDemands -= 1;
-        _forfeit(found.jobId, demand.challenger, demand.bond, found.provider);
-        _leaveIfUndoubted(shown, found);
+        _disputes[job.jobId].openDemands -= 1;
+        _forfeit(job.jobId, demand.challenger, demand.bond, job.provider);
+        _upholdIfNothingOpen(shown, job);
     }
 
     function closeSilent(bytes calldata shown, uint8 number) external {
-        DisputedJob memory found = IDisputable(SETTLEMENT).disputedJob(shown);
-        IDisputeCourt.Demand storage demand = _openDemand(found, number);
+        DisputedJob memory job = IDisputable(SETTLEMENT).disputedJob(shown);
+        IDisputeCourt.Demand storage demand = _requireOpenDemand(job, number);
         if (block.timestamp <= demand.answerUntil) {
             revert IDisputeCourt.DeadlineNotPassed(block.timestamp, demand.answerUntil);
         }
-        emit IDisputeCourt.OpeningWithheld(found.jobId, number);
-        _win(shown, found, demand);
+        emit IDisputeCourt.OpeningWithheld(job.jobId, number);
+        _ruleForChallenger(shown, job, demand);
     }
 
     function proveWrongEntry(
@@ -89,81 +89,81 @@ contract OpeningDemands is CourtBook {
         uint32 j,
         EntryOpening calldata opening
     ) external {
-        DisputedJob memory found = _enter(shown);
-        _requireWork(found, commit, deviceSignature, round, i, j);
+        DisputedJob memory job = _enterDispute(shown);
+        _requireWork(job, commit, deviceSignature, round, i, j);
         (int256 got, int256 want) = GemmOpening.check(commit, round, i, j, opening);
         if (got == want) revert IDisputeCourt.EntryIsRight(got);
-        emit IDisputeCourt.WrongEntryProven(found.jobId, msg.sender, round, i, j, got, want);
-        _overturn(shown, found, PackedVerdicts.FRAUD, 0, msg.sender);
+        emit IDisputeCourt.WrongEntryProven(job.jobId, msg.sender, round, i, j, got, want);
+        _overturn(shown, job, PackedVerdicts.FRAUD, 0, msg.sender);
     }
 
     function returnBond(bytes calldata shown, uint8 number) external {
-        DisputedJob memory found = IDisputable(SETTLEMENT).disputedJob(shown);
-        Dispute storage dispute = _disputes[found.jobId];
-        IDisputeCourt.Demand storage demand = _demands[found.jobId][number];
+        DisputedJob memory job = IDisputable(SETTLEMENT).disputedJob(shown);
+        Dispute storage dispute = _disputes[job.jobId];
+        IDisputeCourt.Demand storage demand = _demands[job.jobId][number];
         if (demand.status != IDisputeCourt.DemandStatus.OPEN) {
-            revert IDisputeCourt.WrongDemandStatus(found.jobId, number, demand.status);
+            revert IDisputeCourt.WrongDemandStatus(job.jobId, number, demand.status);
         }
         // The bond is refundable if a new verdict ended the dispute, or if the dispute expired at the settlement.
-        if (!dispute.ended && found.state == JobState.DISPUTED) revert IDisputeCourt.StillDisputed(found.jobId);
+        if (!dispute.ended && job.state == JobState.DISPUTED) revert IDisputeCourt.StillDisputed(job.jobId);
         demand.status = IDisputeCourt.DemandStatus.RETURNED;
         dispute.openDemands -= 1;
-        _giveBack(found.jobId, demand.challenger, demand.bond);
+        _refundBond(job.jobId, demand.challenger, demand.bond);
     }
 
     /// @dev Returns the bond for the caller's demand. The consumer's first demand is exempt from the demand limit and
     /// costs the initial bond, so an accomplice of the provider cannot block it or make it more expensive.
-    function _nextBond(DisputedJob memory found) private returns (uint96) {
-        Dispute storage dispute = _disputes[found.jobId];
-        if (msg.sender == found.consumer && !dispute.consumerDemanded) {
+    function _nextBond(DisputedJob memory job) private returns (uint96) {
+        Dispute storage dispute = _disputes[job.jobId];
+        if (msg.sender == job.consumer && !dispute.consumerDemanded) {
             dispute.consumerDemanded = true;
-            return _demandBond(0, found.price);
+            return _demandBond(0, job.price);
         }
         if (dispute.demands >= _params.demandsMax) {
-            revert IDisputeCourt.TooManyDemands(found.jobId, _params.demandsMax);
+            revert IDisputeCourt.TooManyDemands(job.jobId, _params.demandsMax);
         }
-        return _demandBond(dispute.demands, found.price);
+        return _demandBond(dispute.demands, job.price);
     }
 
-    function _win(bytes calldata shown, DisputedJob memory found, IDisputeCourt.Demand storage demand) private {
+    function _ruleForChallenger(bytes calldata jobRecord, DisputedJob memory job, IDisputeCourt.Demand storage demand) private {
         demand.status = IDisputeCourt.DemandStatus.WON;
-        _disputes[found.jobId].openDemands -= 1;
-        _giveBack(found.jobId, demand.challenger, demand.bond);
-        _overturn(shown, found, PackedVerdicts.FRAUD, 0, demand.challenger);
+        _disputes[job.jobId].openDemands -= 1;
+        _refundBond(job.jobId, demand.challenger, demand.bond);
+        _overturn(jobRecord, job, PackedVerdicts.FRAUD, 0, demand.challenger);
     }
 
-    function _openDemand(DisputedJob memory found, uint8 number)
+    function _requireOpenDemand(DisputedJob memory job, uint8 number)
         private
         view
         returns (IDisputeCourt.Demand storage demand)
     {
-        if (_disputes[found.jobId].ended) revert IDisputeCourt.DisputeEnded(found.jobId);
-        demand = _demands[found.jobId][number];
+        if (_disputes[job.jobId].ended) revert IDisputeCourt.DisputeEnded(job.jobId);
+        demand = _demands[job.jobId][number];
         if (demand.status != IDisputeCourt.DemandStatus.OPEN) {
-            revert IDisputeCourt.WrongDemandStatus(found.jobId, number, demand.status);
+            revert IDisputeCourt.WrongDemandStatus(job.jobId, number, demand.status);
         }
-        if (found.state != JobState.DISPUTED) revert IDisputeCourt.NotDisputable(found.jobId);
+        if (job.state != JobState.DISPUTED) revert IDisputeCourt.NotDisputable(job.jobId);
     }
 
     /// @dev Checks that the verdict pays the provider, that the entry exists, and that the job's device signed
     /// `commit`. Any commitment that the device signed for this job can be disputed.
     function _requireWork(
-        DisputedJob memory found,
+        DisputedJob memory job,
         WorkCommit calldata commit,
         bytes calldata deviceSignature,
         uint32 round,
         uint32 i,
         uint32 j
     ) private view returns (bytes32 commitHash) {
-        if (!_pays(found.code)) {
-            revert IDisputeCourt.VerdictPaysNothing(found.jobId, found.code);
+        if (!_paysProvider(job.code)) {
+            revert IDisputeCourt.VerdictPaysNothing(job.jobId, job.code);
         }
-        if (commit.jobId != found.jobId) revert IDisputeCourt.WrongJob(commit.jobId, found.jobId);
+        if (commit.jobId != job.jobId) revert IDisputeCourt.WrongJob(commit.jobId, job.jobId);
         GemmOpening.requireEntry(commit, round, i, j);
         commitHash = _hashCommit(commit);
         address signer = ECDSA.recoverCalldata(commitHash, deviceSignature);
         (, uint40 index,,) = IDeviceRegistry(DEVICES).deviceOf(signer);
-        if (index != found.deviceIndex) revert IDisputeCourt.WrongDevice(signer, index, found.deviceIndex);
+        if (index != job.deviceIndex) revert IDisputeCourt.WrongDevice(signer, index, job.deviceIndex);
     }
 
     function _hashCommit(WorkCommit calldata commit) private view returns (bytes32) {

@@ -62,8 +62,8 @@ contract PanelDraw is IPanelDraw {
     function summon(bytes calldata shown, address challenger) external onlyCourt returns (Panel) {
         DisputedJob memory job = IDisputable(settlement).disputedJob(shown);
         Draw storage last = _draws[job.jobId];
-        bool again = last.challengeUntil == job.challengeUntil;
-        if (again && (last.panel != Panel.AWAITED || isReachable(last.anchor))) return last.panel;
+        bool sameVerdict = last.challengeUntil == job.challengeUntil;
+        if (sameVerdict && (last.panel != Panel.AWAITED || isReachable(last.anchor))) return last.panel;
         if (IOracleStake(oracleStake).oracleCount() < SIZE) {
             if (last.panel == Panel.AWAITED) last.panel = Panel.NAMED; // may cancel an earlier verdict's draw
             return Panel.NAMED;
@@ -77,16 +77,16 @@ contract PanelDraw is IPanelDraw {
 
     function draw(bytes calldata shown, bytes calldata header) external onlyCourt returns (Panel panel) {
         DisputedJob memory job = IDisputable(settlement).disputedJob(shown);
-        Draw storage made = _draws[job.jobId];
-        if (made.panel != Panel.AWAITED) revert NothingToDraw(job.jobId);
-        if (!isReachable(made.anchor)) {
-            made.anchor = uint64(block.number) + DELAY_BLOCKS;
-            emit PanelAwaited(job.jobId, made.anchor, made.places);
+        Draw storage stored = _draws[job.jobId];
+        if (stored.panel != Panel.AWAITED) revert NothingToDraw(job.jobId);
+        if (!isReachable(stored.anchor)) {
+            stored.anchor = uint64(block.number) + DELAY_BLOCKS;
+            emit PanelAwaited(job.jobId, stored.anchor, stored.places);
             return Panel.AWAITED;
         }
-        address[] memory members = _foresee(job, header);
+        address[] memory members = _computePanel(job, header);
         panel = members.length == 0 ? Panel.NAMED : Panel.DRAWN;
-        made.panel = panel;
+        stored.panel = panel;
         _members[job.jobId] = members;
         emit PanelDrawn(job.jobId, members);
     }
@@ -106,9 +106,9 @@ contract PanelDraw is IPanelDraw {
     }
 
     function candidates(uint64 epoch) external view returns (uint256 count) {
-        address[PARTIES] memory nobody;
+        address[PARTIES] memory noParties;
         uint16 places = IOracleStake(oracleStake).places();
-        (, count) = _first(places, 0, epoch, uint40(block.timestamp), places, nobody);
+        (, count) = _sample(places, 0, epoch, uint40(block.timestamp), places, noParties);
     }
 
     function isReachable(uint64 anchor) public view returns (bool) {
@@ -116,29 +116,29 @@ contract PanelDraw is IPanelDraw {
     }
 
     function foresee(bytes calldata shown, bytes calldata header) external view returns (address[] memory) {
-        return _foresee(IDisputable(settlement).disputedJob(shown), header);
+        return _computePanel(IDisputable(settlement).disputedJob(shown), header);
     }
 
-    function _foresee(DisputedJob memory job, bytes calldata header) private view returns (address[] memory) {
-        Draw storage made = _draws[job.jobId];
-        bytes32 random = BlockRandomness.hashOf(made.anchor);
-        if (random == 0) revert BlockUnknown(made.anchor);
+    function _computePanel(DisputedJob memory job, bytes calldata header) private view returns (address[] memory) {
+        Draw storage stored = _draws[job.jobId];
+        bytes32 random = BlockRandomness.hashOf(stored.anchor);
+        if (random == 0) revert BlockUnknown(stored.anchor);
         if (RANDAO) random = BlockRandomness.mixOf(random, header);
-        bytes32 seed = keccak256(abi.encode(TAG, block.chainid, address(this), job.jobId, made.anchor, random));
-        address[PARTIES] memory parties = [job.consumer, job.provider, made.challenger];
-        (address[] memory members, uint256 count) = _first(SIZE, seed, job.epoch, made.openedAt, made.places, parties);
+        bytes32 seed = keccak256(abi.encode(TAG, block.chainid, address(this), job.jobId, stored.anchor, random));
+        address[PARTIES] memory parties = [job.consumer, job.provider, stored.challenger];
+        (address[] memory members, uint256 count) = _sample(SIZE, seed, job.epoch, stored.openedAt, stored.places, parties);
         if (count == SIZE - 1) {
             // The panel is one member short, so retry with the challenger eligible. Otherwise a candidate could prevent
             // a random panel by being the first challenger.
             parties[PARTIES - 1] = address(0);
-            (members, count) = _first(SIZE, seed, job.epoch, made.openedAt, made.places, parties);
+            (members, count) = _sample(SIZE, seed, job.epoch, stored.openedAt, stored.places, parties);
         }
         return count == SIZE ? members : new address[](0);
     }
 
     /// @dev Selects up to `wanted` candidates with a Fisher-Yates shuffle of the registry slots (`places`) that stops
     /// early. An ineligible key is skipped, which does not change the order of the others.
-    function _first(
+    function _sample(
         uint256 wanted,
         bytes32 seed,
         uint64 epoch,
@@ -146,7 +146,7 @@ contract PanelDraw is IPanelDraw {
         uint256 places,
         address[PARTIES] memory parties
     ) private view returns (address[] memory members, uint256 count) {
-        (address[] memory keys, address[] memory barred, uint256 bars) = _barred(epoch, wanted, parties);
+        (address[] memory keys, address[] memory barred, uint256 barredCount) = _exclusions(epoch, wanted, parties);
         members = new address[](wanted);
         uint256[] memory order = new uint256[](places); // shuffled slot index + 1; 0 if the slot has not moved
         for (uint256 k = 0; k < places && count < wanted; ++k) {
@@ -154,35 +154,35 @@ contract PanelDraw is IPanelDraw {
             uint256 place = order[other] == 0 ? other : order[other] - 1;
             order[other] = order[k] == 0 ? k + 1 : order[k];
             (address key, address operator) = IOracleStake(oracleStake).jurorAt(place, openedAt, AGE_S);
-            if (key == address(0) || _isAmong(key, keys, keys.length) || _isAmong(operator, barred, bars)) continue;
+            if (key == address(0) || _isAmong(key, keys, keys.length) || _isAmong(operator, barred, barredCount)) continue;
             if (IOracleCommittee(committee).isRemoved(key)) continue;
             members[count++] = key;
-            barred[bars++] = operator;
+            barred[barredCount++] = operator;
         }
     }
 
     /// @return keys the committee's keys
     /// @return barred the accounts whose keys cannot be drawn: `parties` and the committee's operators, with spare
     /// capacity for the drawn members' operators
-    function _barred(uint64 epoch, uint256 wanted, address[PARTIES] memory parties)
+    function _exclusions(uint64 epoch, uint256 wanted, address[PARTIES] memory parties)
         private
         view
-        returns (address[] memory keys, address[] memory barred, uint256 bars)
+        returns (address[] memory keys, address[] memory barred, uint256 barredCount)
     {
         (,, keys,) = IOracleCommittee(committee).committeeOf(epoch);
         barred = new address[](PARTIES + keys.length + wanted);
-        for (; bars < PARTIES; ++bars) {
-            barred[bars] = parties[bars];
+        for (; barredCount < PARTIES; ++barredCount) {
+            barred[barredCount] = parties[barredCount];
         }
         for (uint256 k = 0; k < keys.length; ++k) {
             (address operator,,,,) = IOracleStake(oracleStake).bondOf(keys[k]);
-            barred[bars++] = operator;
+            barred[barredCount++] = operator;
         }
     }
 
-    function _isAmong(address one, address[] memory all, uint256 count) private pure returns (bool) {
+    function _isAmong(address account, address[] memory accounts, uint256 count) private pure returns (bool) {
         for (uint256 k = 0; k < count; ++k) {
-            if (all[k] == one) return true;
+            if (accounts[k] == account) return true;
         }
         return false;
     }

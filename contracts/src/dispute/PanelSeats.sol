@@ -72,7 +72,7 @@ abstract contract PanelSeats is CourtBook, IDisputeCourt {
 
     function _namePanel(address[] memory members) internal {
         if (members.length > MEMBERS_MAX) revert WrongPanelSize(members.length, MEMBERS_MAX);
-        _dismiss();
+        _lockOutgoingDeposits();
         uint32 next = ++generation;
         for (uint256 k = 0; k < members.length; ++k) {
             Seat storage seat = _seats[members[k]];
@@ -86,18 +86,18 @@ abstract contract PanelSeats is CourtBook, IDisputeCourt {
     /// @dev Penalises the panel members that did not vote. A member that was already penalised since the case's voting
     /// window started is skipped. Otherwise a challenger could multiply the cost of one outage by challenging many
     /// jobs.
-    function _penaliseSilent(uint64 jobId, Case storage open, address[] memory members) internal {
+    function _penaliseNonVoters(uint64 jobId, Case storage appeal, address[] memory members) internal {
         if (members.length == 0) return;
-        uint40 openedAt = open.voteUntil - _params.voteWindowS;
-        uint256 spared = uint256(open.voted) | open.excluded;
+        uint40 openedAt = appeal.voteUntil - _params.voteWindowS;
+        uint256 exempt = uint256(appeal.voted) | appeal.excluded;
         for (uint256 k = 0; k < members.length; ++k) {
             Seat storage seat = _seats[members[k]];
-            if (seat.penalisedAt > openedAt) spared |= 1 << k;
-            if ((spared >> k) & 1 != 0) continue;
+            if (seat.penalisedAt > openedAt) exempt |= 1 << k;
+            if ((exempt >> k) & 1 != 0) continue;
             seat.penalisedAt = uint40(block.timestamp);
-            if (open.panel == Panel.NAMED) _burnFromDeposit(members[k]);
+            if (appeal.panel == Panel.NAMED) _burnFromDeposit(members[k]);
         }
-        if (open.panel == Panel.DRAWN) IPanelDraw(panelDraw).penalise(jobId, spared, _params.panelPenalty);
+        if (appeal.panel == Panel.DRAWN) IPanelDraw(panelDraw).penalise(jobId, exempt, _params.panelPenalty);
     }
 
     /// @dev Counts the appointed panel's eligible voters. Members of the job's committee are excluded, because they
@@ -111,21 +111,21 @@ abstract contract PanelSeats is CourtBook, IDisputeCourt {
         for (uint256 k = 0; k < members.length; ++k) {
             address member = members[k];
             if (IOracleCommittee(committee).isSeated(epoch, member)) excluded |= uint32(1 << k);
-            else if (_isSeated(member)) ++eligible;
+            else if (_hasPaidDeposit(member)) ++eligible;
         }
         quorum = _quorumOf(members.length);
     }
 
-    function _membersOf(uint64 jobId, Case storage open) internal view returns (address[] memory) {
-        if (open.panel == Panel.AWAITED) revert AwaitsPanel(jobId);
-        return open.panel == Panel.DRAWN ? IPanelDraw(panelDraw).membersOf(jobId) : _panels[open.generation];
+    function _membersOf(uint64 jobId, Case storage appeal) internal view returns (address[] memory) {
+        if (appeal.panel == Panel.AWAITED) revert AwaitsPanel(jobId);
+        return appeal.panel == Panel.DRAWN ? IPanelDraw(panelDraw).membersOf(jobId) : _panels[appeal.generation];
     }
 
     /// @dev Reverts if the member may not vote. An appointed member must have paid its deposit to the court. A randomly
     /// drawn member is backed by its oracle stake instead, and must not have been removed or punished.
-    function _requireSeated(address member, Panel panel) internal view {
+    function _requireMayVote(address member, Panel panel) internal view {
         if (panel == Panel.DRAWN) IPanelDraw(panelDraw).requireAble(member);
-        else if (!_isSeated(member)) revert NotSeated(member, _seats[member].deposit, _params.panelDeposit);
+        else if (!_hasPaidDeposit(member)) revert NotSeated(member, _seats[member].deposit, _params.panelDeposit);
     }
 
     /// @dev Returns the votes needed for a ruling: more than two thirds of all members, including those that may not
@@ -135,7 +135,7 @@ abstract contract PanelSeats is CourtBook, IDisputeCourt {
     }
 
     /// @dev Keeps the deposits of the outgoing panel's members locked for one voting window plus the grace period.
-    function _dismiss() private {
+    function _lockOutgoingDeposits() private {
         address[] storage members = _panels[generation];
         uint40 until = uint40(block.timestamp) + _params.voteWindowS + _params.graceS;
         for (uint256 k = 0; k < members.length; ++k) {
@@ -151,7 +151,7 @@ abstract contract PanelSeats is CourtBook, IDisputeCourt {
         ITokenVault(VAULT).burn(taken);
     }
 
-    function _isSeated(address member) private view returns (bool) {
+    function _hasPaidDeposit(address member) private view returns (bool) {
         return _seats[member].taken || _params.panelDeposit == 0;
     }
 }

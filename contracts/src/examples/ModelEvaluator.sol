@@ -77,7 +77,7 @@ contract ModelEvaluator is AnswerReceiver {
     function afterAction(uint256 jobId, bytes4 selector, bytes calldata data) external {
         if (msg.sender != address(escrow)) revert NotEscrow(msg.sender, address(escrow));
         if (selector != IJobEscrow.submit.selector) return;
-        (bytes32 deliverable, bytes memory work) = _submission(data);
+        (bytes32 deliverable, bytes memory work) = _decodeSubmission(data);
         if (bytes(criterionOf[jobId]).length == 0 || keccak256(work) != deliverable) revert NothingToEvaluate(jobId);
         _evaluate(jobId, work);
     }
@@ -116,7 +116,7 @@ contract ModelEvaluator is AnswerReceiver {
 
     /// @dev Decodes both layouts of the hook data. ERC-8183 specifies (deliverable, optParams), but its reference
     /// contract passes (caller, deliverable, optParams).
-    function _submission(bytes calldata data) private pure returns (bytes32 deliverable, bytes memory work) {
+    function _decodeSubmission(bytes calldata data) private pure returns (bytes32 deliverable, bytes memory work) {
         bool secondWordIsOffset = uint256(bytes32(data[32:64])) == 64;
         if (secondWordIsOffset) return abi.decode(data, (bytes32, bytes));
         (, deliverable, work) = abi.decode(data, (address, bytes32, bytes));

@@ -120,11 +120,11 @@ contract TopicGrant is IAssayCallback {
     {
         if (msg.sender != router) revert NotRouter(msg.sender, router);
         // If a device does not respond, the result comes from a later attempt, which has a different id.
-        uint64 first = market.jobIdOf(orderHash, 1);
-        if (applications[first].author == address(0)) revert UnknownApplication(jobId);
-        emit ResultArrived(first, outcome.code);
-        if (outcome.code == PackedVerdicts.OK) applications[first].plaintextRoot = plaintextRoot;
-        else applications[first].decided = true; // the job was refunded to the fund's credit
+        uint64 firstJobId = market.jobIdOf(orderHash, 1);
+        if (applications[firstJobId].author == address(0)) revert UnknownApplication(jobId);
+        emit ResultArrived(firstJobId, outcome.code);
+        if (outcome.code == PackedVerdicts.OK) applications[firstJobId].plaintextRoot = plaintextRoot;
+        else applications[firstJobId].decided = true; // the job was refunded to the fund's credit
     }
 
     /// @notice Verifies the text's embedding and pays the author if its score reaches the threshold. Anyone may call

@@ -63,9 +63,9 @@ contract FeeRouter is IFeeRouter {
         uint256 toInsurance = amount - toOracles - toTreasury;
         emit FeesRouted(epoch, toOracles, toInsurance, toTreasury);
         ITokenVault(vault).takeCredit(address(this), amount);
-        _give(oraclePay, toOracles);
-        _give(insurance, toInsurance);
-        _give(treasury, toTreasury);
+        _giveCredit(oraclePay, toOracles);
+        _giveCredit(insurance, toInsurance);
+        _giveCredit(treasury, toTreasury);
     }
 
     function setSplit(Split calldata split_) external {
@@ -86,7 +86,7 @@ contract FeeRouter is IFeeRouter {
         emit SplitSet(split_.oracleBps, split_.insuranceBps, split_.treasuryBps);
     }
 
-    function _give(address to, uint256 amount) private {
+    function _giveCredit(address to, uint256 amount) private {
         if (amount > 0) ITokenVault(vault).giveCredit(to, amount);
     }
 }

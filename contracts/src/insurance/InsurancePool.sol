@@ -62,7 +62,7 @@ contract InsurancePool is IInsurancePool {
     function buy(uint64 jobId, uint96 premium, uint96 limit) external {
         if (premium == 0) revert ZeroAmount();
         if (limit < premium) revert LimitTooSmall(limit, premium);
-        Cover storage cover = _at(jobId, msg.sender, CoverState.NONE);
+        Cover storage cover = _coverInState(jobId, msg.sender, CoverState.NONE);
         JobState state = _stateOf(jobId);
         if (state != JobState.NONE && state != JobState.FUNDED && state != JobState.ASSIGNED) {
             revert WrongJobState(jobId, uint8(state));
@@ -75,7 +75,7 @@ contract InsurancePool is IInsurancePool {
     }
 
     function takeBack(uint64 jobId) external {
-        Cover storage cover = _at(jobId, msg.sender, CoverState.ACTIVE);
+        Cover storage cover = _coverInState(jobId, msg.sender, CoverState.ACTIVE);
         JobState state = _stateOf(jobId);
         bool accepted = state != JobState.NONE && state != JobState.FUNDED && state != JobState.ASSIGNED
             && state != JobState.EXPIRED && state != JobState.CANCELLED;
@@ -101,18 +101,18 @@ contract InsurancePool is IInsurancePool {
     }
 
     function pay(uint64 jobId, address buyer) external returns (uint96 amount) {
-        Cover storage cover = _at(jobId, buyer, CoverState.FAULTED);
+        Cover storage cover = _coverInState(jobId, buyer, CoverState.FAULTED);
         uint256 sum = uint256(cover.premium) + cover.contributed;
         amount = uint96(Math.min(cover.limit, sum));
         cover.state = CoverState.PAID;
         reserved -= sum;
         emit CoverPaid(jobId, buyer, amount);
-        _gather(amount);
+        _collectFunds(amount);
         ITokenVault(vault).giveCredit(buyer, amount);
     }
 
     function close(uint64 jobId, address buyer) external {
-        Cover storage cover = _at(jobId, buyer, CoverState.ACTIVE);
+        Cover storage cover = _coverInState(jobId, buyer, CoverState.ACTIVE);
         if (block.timestamp <= cover.until) revert TermNotOver(block.timestamp, cover.until);
         cover.state = CoverState.CLOSED;
         reserved -= cover.premium;
@@ -121,7 +121,7 @@ contract InsurancePool is IInsurancePool {
 
     function burnSurplus() external returns (uint256 amount) {
         if (msg.sender != governor) revert NotGovernor(msg.sender, governor);
-        _gather(type(uint256).max);
+        _collectFunds(type(uint256).max);
         uint256 held = ITokenVault(vault).ledgerOf(address(this));
         if (held <= reserved) revert NothingToBurn();
         amount = held - reserved;
@@ -131,22 +131,22 @@ contract InsurancePool is IInsurancePool {
 
     /// @dev If the ledger holds less than `want`, flushes the StakeManager's pending slashed funds and moves this
     /// pool's credit (from slashes and fees) into its ledger.
-    function _gather(uint256 want) private {
+    function _collectFunds(uint256 want) private {
         uint256 held = ITokenVault(vault).ledgerOf(address(this));
         if (held >= want) return;
-        (, uint128 waiting) = IStakeManager(stake).slashedNotFlushed();
-        if (waiting > 0) IStakeManager(stake).flushSlashed();
+        (, uint128 unflushed) = IStakeManager(stake).slashedNotFlushed();
+        if (unflushed > 0) IStakeManager(stake).flushSlashed();
         uint256 credit = ITokenVault(vault).creditOf(address(this));
         if (credit > 0) ITokenVault(vault).takeCredit(address(this), credit);
     }
 
-    function _at(uint64 jobId, address buyer, CoverState want) private view returns (Cover storage cover) {
+    function _coverInState(uint64 jobId, address buyer, CoverState want) private view returns (Cover storage cover) {
         cover = _covers[jobId][buyer];
         if (cover.state != want) revert WrongCoverState(jobId, buyer, cover.state, want);
     }
 
     function _stateOf(uint64 jobId) private view returns (JobState) {
-        bool rate = rateMarket != address(0) && jobId >> 63 == 1;
-        return IJobStates(rate ? rateMarket : market).job(jobId);
+        bool isMetered = rateMarket != address(0) && jobId >> 63 == 1;
+        return IJobStates(isMetered ? rateMarket : market).job(jobId);
     }
 }

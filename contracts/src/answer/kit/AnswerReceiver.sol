@@ -58,10 +58,10 @@ abstract contract AnswerReceiver is IReceiver {
     /// three evaluated orderings of the choices agree.
     /// @param minLead see `IAnswerRouterV2.askWithLead`; 0 for none
     function _askWithLead(Question memory question, uint32 callbackGas, uint16 minLead) internal returns (bytes32 id) {
-        IAnswerRouterV2 second = IAnswerRouterV2(address(router));
-        try second.isCallbackDue(0) returns (bool) {
+        IAnswerRouterV2 routerV2 = IAnswerRouterV2(address(router));
+        try routerV2.isCallbackDue(0) returns (bool) {
             _approveQuestion(question, callbackGas);
-            return second.askWithLead(question, minLead);
+            return routerV2.askWithLead(question, minLead);
         } catch {
             revert NeedsSecondRouter(address(router));
         }

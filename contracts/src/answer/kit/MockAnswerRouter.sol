@@ -52,7 +52,7 @@ contract MockAnswerRouter is IAnswerRouter {
         external
         returns (bool accepted)
     {
-        Answer storage stored = _open(id);
+        Answer storage stored = _requireOpen(id);
         Pending storage pending = _pending[id];
         if (block.timestamp > pending.deadline) revert QuestionExpired(id, pending.deadline);
         if (!Questions.allows(pending.bounds, _checkedAs(status), number, bytes(text).length)) {
@@ -64,7 +64,7 @@ contract MockAnswerRouter is IAnswerRouter {
     }
 
     function refund(bytes32 id) public virtual {
-        Answer storage stored = _open(id);
+        Answer storage stored = _requireOpen(id);
         if (block.timestamp <= _pending[id].deadline) revert QuestionNotExpired(id, _pending[id].deadline);
         stored.status = AnswerStatus.REFUNDED;
         emit QuestionRefunded(id, stored.asker, fee);
@@ -96,7 +96,7 @@ contract MockAnswerRouter is IAnswerRouter {
         return status;
     }
 
-    function _open(bytes32 id) private view returns (Answer storage stored) {
+    function _requireOpen(bytes32 id) private view returns (Answer storage stored) {
         stored = _answers[id];
         if (stored.status != AnswerStatus.OPEN) revert QuestionNotOpen(id, stored.status);
     }

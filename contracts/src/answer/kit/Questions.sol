@@ -56,8 +56,8 @@ library Questions {
     function check(Question calldata question) internal view returns (uint256 size) {
         size = bytes(question.prompt).length;
         if (size == 0 || size > PROMPT_BYTES_MAX) revert IAnswerRouter.WrongPromptLength(size, PROMPT_BYTES_MAX);
-        if (!_hasSoundBounds(question)) revert IAnswerRouter.WrongAnswerBounds(question.min, question.max);
-        if (!_hasSoundCallback(question)) {
+        if (!_hasValidBounds(question)) revert IAnswerRouter.WrongAnswerBounds(question.min, question.max);
+        if (!_hasValidCallback(question)) {
             revert IAnswerRouter.WrongCallback(question.receiver, question.callbackGas, CALLBACK_GAS_MAX);
         }
         return size + _checkChoices(question);
@@ -69,13 +69,13 @@ library Questions {
     function checkPlainChoices(Question calldata question) internal pure returns (uint256 size) {
         bytes32[] memory hashes = new bytes32[](question.choices.length);
         for (uint256 i = 0; i < hashes.length; ++i) {
-            bytes calldata one = bytes(question.choices[i]);
-            if (_hasControlByte(one)) revert IAnswerRouterV2.ControlCharacterInChoice(i);
-            hashes[i] = keccak256(one);
+            bytes calldata choiceBytes = bytes(question.choices[i]);
+            if (_hasControlByte(choiceBytes)) revert IAnswerRouterV2.ControlCharacterInChoice(i);
+            hashes[i] = keccak256(choiceBytes);
             for (uint256 earlier = 0; earlier < i; ++earlier) {
                 if (hashes[earlier] == hashes[i]) revert IAnswerRouterV2.DuplicateChoice(earlier, i);
             }
-            size += one.length;
+            size += choiceBytes.length;
         }
     }
 
@@ -140,14 +140,14 @@ library Questions {
         return false;
     }
 
-    function _hasSoundBounds(Question calldata question) private pure returns (bool) {
+    function _hasValidBounds(Question calldata question) private pure returns (bool) {
         (int256 min, int256 max) = (question.min, question.max);
         if (question.kind == AnswerKind.INTEGER) return min >= -INTEGER_MAX && min < max && max <= INTEGER_MAX;
         if (question.kind == AnswerKind.TEXT) return min == 0 && max > 0 && max <= TEXT_BYTES_MAX;
         return min == 0 && max == 0;
     }
 
-    function _hasSoundCallback(Question calldata question) private view returns (bool) {
+    function _hasValidCallback(Question calldata question) private view returns (bool) {
         if (question.receiver == address(0)) return question.callbackGas == 0;
         return question.receiver.code.length > 0 && question.callbackGas > 0 && question.callbackGas <= CALLBACK_GAS_MAX;
     }
