@@ -106,11 +106,11 @@ contract AnswerRouterV2 is AnswerRouter, IAnswerRouterV2, IModelDeclines {
 
     function _leavesNoQuorum(uint64 epoch, Declines storage declines) private view returns (bool) {
         (, uint8 quorum, address[] memory keys,) = IOracleCommittee(committee).committeeOf(epoch);
-        uint256 available = 0;
+        uint256 able = 0;
         for (uint256 i = 0; i < keys.length; ++i) {
-            if (!_isDecline(declines.lastNumber[keys[i]]) && !IOracleCommittee(committee).isRemoved(keys[i])) ++available;
+            if (!_isDecline(declines.lastNumber[keys[i]]) && !IOracleCommittee(committee).isRemoved(keys[i])) ++able;
         }
-        return available < quorum;
+        return able < quorum;
     }
 
     function _isDecline(uint32 number) private pure returns (bool) {

@@ -125,7 +125,9 @@ contract OpeningDemands is CourtBook {
         return _demandBond(dispute.demands, job.price);
     }
 
-    function _ruleForChallenger(bytes calldata jobRecord, DisputedJob memory job, IDisputeCourt.Demand storage demand) private {
+    function _ruleForChallenger(bytes calldata jobRecord, DisputedJob memory job, IDisputeCourt.Demand storage demand)
+        private
+    {
         demand.status = IDisputeCourt.DemandStatus.WON;
         _disputes[job.jobId].openDemands -= 1;
         _refundBond(job.jobId, demand.challenger, demand.bond);

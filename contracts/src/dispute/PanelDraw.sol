@@ -126,7 +126,8 @@ contract PanelDraw is IPanelDraw {
         if (RANDAO) random = BlockRandomness.mixOf(random, header);
         bytes32 seed = keccak256(abi.encode(TAG, block.chainid, address(this), job.jobId, stored.anchor, random));
         address[PARTIES] memory parties = [job.consumer, job.provider, stored.challenger];
-        (address[] memory members, uint256 count) = _sample(SIZE, seed, job.epoch, stored.openedAt, stored.places, parties);
+        (address[] memory members, uint256 count) =
+            _sample(SIZE, seed, job.epoch, stored.openedAt, stored.places, parties);
         if (count == SIZE - 1) {
             // The panel is one member short, so retry with the challenger eligible. Otherwise a candidate could prevent
             // a random panel by being the first challenger.
@@ -146,7 +147,7 @@ contract PanelDraw is IPanelDraw {
         uint256 places,
         address[PARTIES] memory parties
     ) private view returns (address[] memory members, uint256 count) {
-        (address[] memory keys, address[] memory barred, uint256 barredCount) = _exclusions(epoch, wanted, parties);
+        (address[] memory keys, address[] memory barred, uint256 nBarred) = _exclusions(epoch, wanted, parties);
         members = new address[](wanted);
         uint256[] memory order = new uint256[](places); // shuffled slot index + 1; 0 if the slot has not moved
         for (uint256 k = 0; k < places && count < wanted; ++k) {
@@ -154,10 +155,10 @@ contract PanelDraw is IPanelDraw {
             uint256 place = order[other] == 0 ? other : order[other] - 1;
             order[other] = order[k] == 0 ? k + 1 : order[k];
             (address key, address operator) = IOracleStake(oracleStake).jurorAt(place, openedAt, AGE_S);
-            if (key == address(0) || _isAmong(key, keys, keys.length) || _isAmong(operator, barred, barredCount)) continue;
+            if (key == address(0) || _isAmong(key, keys, keys.length) || _isAmong(operator, barred, nBarred)) continue;
             if (IOracleCommittee(committee).isRemoved(key)) continue;
             members[count++] = key;
-            barred[barredCount++] = operator;
+            barred[nBarred++] = operator;
         }
     }
 
@@ -167,16 +168,16 @@ contract PanelDraw is IPanelDraw {
     function _exclusions(uint64 epoch, uint256 wanted, address[PARTIES] memory parties)
         private
         view
-        returns (address[] memory keys, address[] memory barred, uint256 barredCount)
+        returns (address[] memory keys, address[] memory barred, uint256 nBarred)
     {
         (,, keys,) = IOracleCommittee(committee).committeeOf(epoch);
         barred = new address[](PARTIES + keys.length + wanted);
-        for (; barredCount < PARTIES; ++barredCount) {
-            barred[barredCount] = parties[barredCount];
+        for (; nBarred < PARTIES; ++nBarred) {
+            barred[nBarred] = parties[nBarred];
         }
         for (uint256 k = 0; k < keys.length; ++k) {
             (address operator,,,,) = IOracleStake(oracleStake).bondOf(keys[k]);
-            barred[barredCount++] = operator;
+            barred[nBarred++] = operator;
         }
     }
 
