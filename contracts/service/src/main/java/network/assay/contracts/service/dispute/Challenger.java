@@ -17,10 +17,10 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobIds;
 
 /**
- * Challenges verdicts within a budget, and follows each case to its end. Each challenge's bond is
- * charged to the budget before the challenge is sent. The charge is released only if the verdict is
- * overturned or the challenge is too late. The budget therefore limits the total loss, even across
- * restarts.
+ * Challenges verdicts within a budget, and follows each appeal case to its end. Each challenge's
+ * bond is charged to the budget before the challenge is sent. The charge is released only if the
+ * verdict is overturned or the challenge is too late. The budget therefore limits the total loss,
+ * even across restarts.
  */
 public final class Challenger {
   private static final List<String> MIGRATIONS =
@@ -112,9 +112,11 @@ public final class Challenger {
   }
 
   /**
-   * Reserves a challenge's bond from the budget. {@link #advance} then sends the challenge.
+   * Reserves a challenge's bond from the budget. {@link #advance} then sends the challenge. Throws
+   * {@link Refused} if the bond exceeds the remaining budget or the sender's funds, or if no appeal
+   * panel can rule on the job.
    *
-   * @param lastCase the job's last case, which must be closed
+   * @param lastCase the job's last appeal case, which must be closed
    */
   public synchronized void reserve(Shown shown, Case lastCase) {
     BigInteger amount = contracts.panel().bond(shown.jobId(), shown.price());
@@ -187,8 +189,8 @@ public final class Challenger {
   }
 
   /**
-   * Funds the bond and sends the challenge. It is synchronized because all bonds are paid from the
-   * same vault credit.
+   * Funds the bond and sends the challenge. The method is synchronized because all bonds are paid
+   * from the same vault credit.
    */
   private synchronized State send(Shown shown, Bond bond) {
     String purpose = purpose(bond);

@@ -33,12 +33,15 @@ import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.TlsKeyQuery;
 
 /**
- * Exchanges a job's evidence with one oracle. The oracle's network address always comes from the
- * operator's configuration. Calls throw {@link StatusException} if the oracle refuses, fails or is
- * too slow.
+ * Exchanges a job's evidence with one oracle. The oracle's network address comes from the local
+ * configuration or the network description. Calls throw {@link StatusException} if the oracle
+ * refuses, fails or is too slow.
  */
 public final class EvidenceClient implements AutoCloseable {
-  /** The total timeout for a connection's calls, so that a slow oracle cannot block the caller. */
+  /**
+   * The total timeout for a connection's evidence calls, so that a slow oracle cannot block the
+   * caller. Transfers of program files have their own timeouts.
+   */
   private static final long TIMEOUT_S = 300;
 
   private static final long QUERY_TIMEOUT_S = 20;
@@ -48,7 +51,7 @@ public final class EvidenceClient implements AutoCloseable {
   private final SignedStruct grant;
   private final Deadline deadline = Deadline.after(TIMEOUT_S, TimeUnit.SECONDS);
 
-  /** An oracle's signing key and its ingress address. */
+  /** The address of an oracle's signing key, and the host and port that serve its evidence. */
   public record Source(Address oracle, String host, int port) {
     public Source {
       if (host.isBlank() || port < 1 || port > 65_535) {

@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
- * Runs a step for each listed job once per polling round. Jobs run concurrently, so a slow
- * verification or an unresponsive oracle delays only its own job. A step that throws is retried in
- * the next round.
+ * Runs a step for each listed job once per polling round. Up to 16 jobs run concurrently, so a slow
+ * verification or an unresponsive oracle does not block the other jobs. A job is skipped while its
+ * previous step is unfinished. A step that throws is retried in the next round.
  */
 public final class JobRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JobRounds.class);

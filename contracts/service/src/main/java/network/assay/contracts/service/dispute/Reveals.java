@@ -19,7 +19,8 @@ public final class Reveals {
 
   /**
    * Returns the first valid reveal of each committee member. A faulty member can sign any number of
-   * seeds, so a provider has to answer only one sample per member.
+   * seeds, so a provider has to answer only one sample per member. Only the first {@code
+   * committee.n()} messages are read.
    */
   public static Map<Address, SignedStruct> byMember(
       List<SignedStruct> reveals, long jobId, Committee committee, Eip712Domain domain) {

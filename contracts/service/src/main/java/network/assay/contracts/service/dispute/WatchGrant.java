@@ -28,7 +28,10 @@ public record WatchGrant(Address watcher, long validUntil) implements TypedStruc
     return new WatchGrant((Address) v[0], (long) v[1]);
   }
 
-  /** The consumer that signed this grant, if it is for this watchtower and has not expired. */
+  /**
+   * Returns the grant's signer, or empty if the grant is for another watchtower, has expired or has
+   * no recoverable signer. The caller must check that the signer is the job's consumer.
+   */
   public static Optional<Address> consumer(
       SignedStruct signed, Eip712Domain domain, Address watcher, long nowS) {
     WatchGrant grant = of(signed);

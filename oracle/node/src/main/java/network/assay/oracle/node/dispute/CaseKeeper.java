@@ -80,6 +80,10 @@ final class CaseKeeper {
     return false;
   }
 
+  /**
+   * Schedules the transaction that is due for the job's appeal case, or else lets this node judge
+   * the case. Returns true if the case is open or the RPC node does not show it yet.
+   */
   private boolean advanceCase(DisputeStore.Watched job, ReportedVerdict verdict) {
     long jobId = job.jobId();
     Case lastCase = contracts.panel().caseOf(jobId);

@@ -50,7 +50,10 @@ final class Dissent implements ChainObserver {
     challenger = new Challenger(contracts, tools.store(), sender, budget, "assay/dissent/v1");
   }
 
-  /** Watches a reported job that this node may dispute. Metered jobs have no samples to dispute. */
+  /**
+   * Starts to watch a reported job if this node may dispute its verdict. Metered jobs have no
+   * samples to dispute.
+   */
   @Override
   public void onEvent(Connection tx, ChainRecord.Place place, AssayEvent event) {
     if (event instanceof AssayEvent.JobReported verdict && mayDisagree(tx, verdict.jobId())) {

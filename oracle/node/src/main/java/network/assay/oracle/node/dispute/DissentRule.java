@@ -9,7 +9,7 @@ import network.assay.contracts.protocol.Address;
  * side effects.
  *
  * @param evidenceWindowS the minimum time that a party gets to produce evidence
- * @param reportedS when the verdict was mined
+ * @param reportedS when the verdict was mined, in seconds of chain time
  */
 public record DissentRule(long evidenceWindowS, long reportedS, long challengeUntil) {
   /**
@@ -34,7 +34,7 @@ public record DissentRule(long evidenceWindowS, long reportedS, long challengeUn
    * and provider agents of earlier releases never open it.
    *
    * @param own the review of the member's own evidence
-   * @param revealedAtS when the member revealed its sample, by its own clock
+   * @param revealedAtS when the member revealed its sample, in seconds by the member's own clock
    */
   public Optional<String> objection(FileReview own, Address member, long revealedAtS) {
     if (own.kind() == FileReview.Kind.FRAUD) {

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends permissionless transactions once they are due. Each node waits a different number of
- * polling rounds, so that usually only one node pays gas and the challenger or the coordinator can
- * send first.
+ * Sends permissionless transactions once they are due. Nodes wait for staggered numbers of polling
+ * rounds, so that usually only one node pays gas. The wait also lets the challenger or the
+ * coordinator send first.
  */
 final class DueTransactions {
   private static final Logger LOG = LoggerFactory.getLogger(DueTransactions.class);

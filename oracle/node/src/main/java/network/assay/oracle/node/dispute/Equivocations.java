@@ -32,7 +32,7 @@ import network.assay.oracle.report.QuorumReport;
 
 /**
  * Proves on chain that an oracle signed two reports with the same epoch and sequence number, or two
- * verdicts for one job.
+ * different verdicts for one job.
  */
 final class Equivocations {
   private static final int OWN_REPORTS_MAX = 256;
@@ -83,7 +83,10 @@ final class Equivocations {
                     .data()));
   }
 
-  /** Returns one proof for each other oracle that signed both reports and is not yet punished. */
+  /**
+   * Returns one proof transaction for each other oracle that signed both conflicting reports and is
+   * not yet punished. Returns none if the reports agree or cannot be read.
+   */
   List<CaseSteps.Step> proofs(DisputeStore.Conflict conflict) {
     try {
       Optional<Settled> first =

@@ -16,8 +16,8 @@ import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.Wire;
 
 /**
- * Decides who may read a job's evidence, which contains the consumer's input. It makes no RPC
- * request.
+ * Decides who may read a job's evidence, which contains the consumer's input. The checks make no
+ * RPC request.
  */
 final class EvidencePolicy {
   private final Chain chain;

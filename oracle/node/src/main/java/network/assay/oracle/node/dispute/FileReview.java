@@ -10,7 +10,8 @@ import network.assay.contracts.protocol.Bytes32;
  * that one source cannot displace another source's evidence.
  *
  * @param opened the committee members whose random sample the file answers with the provider's data
- * @param isSampled false for work that is paid on the consumer's acceptance or a TEE quote alone
+ * @param isSampled whether oracles verify the work by sampling; false for work that is paid on the
+ *     consumer's acceptance or a TEE quote alone
  * @param resultHash the hash of the result that the file's commitment names
  * @param paid the provider's payment if the work is correct; cumulative for a metered job
  */

@@ -87,7 +87,10 @@ public record Findings(
         : new Conclusion.Unrefuted("No evidence showed that the work is correct or fraudulent.");
   }
 
-  /** Whether the provider still owes evidence. False if this node is unable to verify the job. */
+  /**
+   * Whether no complete evidence file answers all known samples yet. False if this node is unable
+   * to verify the job.
+   */
   public boolean isIncomplete(VerdictCode verdict, Bytes32 resultHash) {
     return first(FileReview.Kind.UNVERIFIABLE).isEmpty()
         && completeFile(verdict, resultHash, sampledSinceS.keySet()).isEmpty();
@@ -105,8 +108,9 @@ public record Findings(
   }
 
   /**
-   * Finds a complete evidence file that opens all given samples, if the work is sampled. If the
-   * verdict pays the provider, the file must also match {@code resultHash}.
+   * Finds a complete evidence file that opens all given samples, if the work is sampled. A file is
+   * complete if its review is CORRECT or INCONCLUSIVE; CORRECT is preferred. If the verdict pays
+   * the provider, the file must also match {@code resultHash}.
    */
   private Optional<FileReview> completeFile(
       VerdictCode verdict, Bytes32 resultHash, Set<Address> samples) {

@@ -65,7 +65,8 @@ public final class Inquiry {
    *
    * @param domain the DisputeCourt's EIP-712 domain
    * @param reviewing bounds the verifications that run at once
-   * @param keepS how long evidence stays available to others, in chain time
+   * @param keepS how long evidence stays available to others after the challenge window ends, in
+   *     seconds of chain time
    */
   public record Tools(
       Chain chain,
@@ -143,10 +144,10 @@ public final class Inquiry {
   }
 
   /**
-   * Downloads and reviews a new file, and returns the failure, if any. Downloads are limited,
-   * because an honest file changes only about once per sample. Limits and failures apply per
-   * position in an oracle's file list, so that a provider's uploads cannot hide the other files of
-   * an honest oracle.
+   * Downloads and reviews a new file, and returns the failure, if any. Does nothing once fraud is
+   * proven. The number of downloads is limited, because an honest file changes only about once per
+   * sample. Limits and failures apply per position in an oracle's file list, so that a provider's
+   * uploads cannot hide the other files of an honest oracle.
    */
   private Optional<String> download(EvidenceClient client, Slot slot, ByteString hash) {
     if (hash.isEmpty() || reviews.containsKey(hash) || hasFraudProof()) {

@@ -38,10 +38,12 @@ final class PanelMember {
   private final Map<Long, Hearing> hearings = new ConcurrentHashMap<>();
 
   /**
-   * The in-memory state of one case. After a restart, the member requests the evidence again and
-   * gives the parties a full new evidence window.
+   * The in-memory state of one case. After a restart, this panel member requests the evidence again
+   * and gives the parties a full new evidence window.
    *
-   * @param missingAddresses the committee members whose network address this node does not have
+   * @param sinceS the chain time at which this node began to request evidence
+   * @param missingAddresses the committee members whose network address this node does not have,
+   *     except members whose key was removed
    */
   private record Hearing(
       long number, Inquiry inquiry, long sinceS, boolean hasSeveralChallenges, List<Address> missingAddresses) {}

@@ -42,7 +42,10 @@ public final class Votes {
         : cumulative;
   }
 
-  /** Returns OK if {@code paid} equals the job's full price, and PARTIAL otherwise. */
+  /**
+   * Returns OK if {@code paid} equals {@link Shown#price()}, the most that a ruling may pay, and
+   * PARTIAL otherwise.
+   */
   public static VerdictCode paying(Shown shown, BigInteger paid) {
     return paid.equals(shown.price()) ? VerdictCode.OK : VerdictCode.PARTIAL;
   }
