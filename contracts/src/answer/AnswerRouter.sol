@@ -12,7 +12,7 @@ import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol
 import {MessageHashUtils} from "@openzeppelin/contracts/utils/cryptography/MessageHashUtils.sol";
 
 /// @title AnswerRouter: documented on its interfaces, IAnswerRouter and IAnswerDelivery
-/// @dev Every function changes its state before it calls out, so a receiver may ask again from its callback.
+/// @dev A question is closed before its receiver is called, so the receiver may ask a new question from its callback.
 contract AnswerRouter is IAnswerDelivery {
     using SafeERC20 for IERC20;
 
@@ -172,14 +172,14 @@ contract AnswerRouter is IAnswerDelivery {
         if (gasleft() < want) revert NotEnoughGas(gasleft(), want);
     }
 
-    /// @dev The id commits to the question, so signatures cannot be replayed for another question after a chain
-    /// reorganisation.
+    /// @dev The id is a hash that covers the question, so the oracles' signatures cannot be replayed for another
+    /// question after a chain reorganisation.
     function _idOf(uint256 number) internal view virtual returns (bytes32) {
         return keccak256(abi.encode(number, msg.sender, keccak256(msg.data)));
     }
 
     /// @dev Reverts for a question that this router refuses.
-    /// @return size the bytes that the model reads
+    /// @return size the number of bytes that the model reads
     /// @return passes the number of times that each oracle runs the model on the question
     function _check(Question calldata question) internal view virtual returns (uint256 size, uint256 passes) {
         return (Questions.check(question), 1);

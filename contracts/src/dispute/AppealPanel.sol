@@ -12,6 +12,7 @@ import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
 
 /// @title Appeals: a panel verifies the job again and votes
+/// @dev `shown` and `jobRecord` are the encoded job record, which the settlement checks and decodes (`disputedJob`).
 abstract contract AppealPanel is PanelSeats, EIP712 {
     uint8 private constant ABSTAIN = 0;
     uint256 private constant NOTE_BYTES_MAX = 512;
@@ -148,9 +149,9 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
         return appeal.number + 1;
     }
 
-    /// @dev Adds a challenge to the open case. Votes for the verdict are discarded, because they were cast without the
-    /// new challenger's note. Votes against the verdict are kept. Otherwise the party that the verdict favours could
-    /// erase them by challenging.
+    /// @dev Adds a challenge to the open case. Votes for the verdict and abstentions are discarded, because they were
+    /// cast without the new challenger's note. Votes against the verdict are kept. Otherwise the party that the verdict
+    /// favours could erase them by challenging.
     /// @return first the number of the challenge that opened the case
     function _joinCase(DisputedJob memory job, Case storage appeal) private returns (uint32 first) {
         Dispute storage dispute = _disputes[job.jobId];
@@ -160,6 +161,8 @@ abstract contract AppealPanel is PanelSeats, EIP712 {
         return _challenges[job.jobId][appeal.number].first;
     }
 
+    /// @dev Records which members of the appointed panel are in the job's committee and so may not vote. Returns the
+    /// number of members that may vote, and the quorum.
     function _useNamedPanel(Case storage appeal, uint64 epoch) private returns (uint256 eligible, uint256 quorum) {
         (appeal.excluded, eligible, quorum) = _panelFor(appeal.generation, epoch);
     }

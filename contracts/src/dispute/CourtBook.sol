@@ -45,7 +45,7 @@ abstract contract CourtBook {
         SETTLEMENT = wiring.settlement;
     }
 
-    /// @dev Returns the bond for a job's next opening demand. The bond doubles with each demand.
+    /// @dev Returns the bond for a job's next opening demand. The bond doubles with each earlier demand.
     function _demandBond(uint8 demands, uint96 price) internal view returns (uint96) {
         uint256 first = Math.max(_params.demandBondMin, _shareOf(price, _params.demandBondBps));
         return SafeCast.toUint96(first << demands);
@@ -125,7 +125,7 @@ abstract contract CourtBook {
     }
 
     /// @dev Pays part of a lost bond to the counterparty and burns the rest. If the counterparty is the challenger
-    /// itself, the whole bond is burned, so that it cannot recover part of its loss.
+    /// itself, the whole bond is burned, so that the challenger cannot recover part of its loss.
     function _forfeit(uint64 jobId, address challenger, uint96 amount, address counterparty) internal {
         uint96 awarded = 0;
         if (counterparty != challenger) {

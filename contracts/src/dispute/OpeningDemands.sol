@@ -112,7 +112,7 @@ contract OpeningDemands is CourtBook {
     }
 
     /// @dev Returns the bond for the caller's demand. The consumer's first demand is exempt from the demand limit and
-    /// costs the initial bond, so an accomplice of the provider cannot block it or make it more expensive.
+    /// costs the initial bond, so an accomplice of the provider cannot block that demand or raise its bond.
     function _nextBond(DisputedJob memory job) private returns (uint96) {
         Dispute storage dispute = _disputes[job.jobId];
         if (msg.sender == job.consumer && !dispute.consumerDemanded) {
@@ -147,8 +147,8 @@ contract OpeningDemands is CourtBook {
         if (job.state != JobState.DISPUTED) revert IDisputeCourt.NotDisputable(job.jobId);
     }
 
-    /// @dev Checks that the verdict pays the provider, that the entry exists, and that the job's device signed
-    /// `commit`. Any commitment that the device signed for this job can be disputed.
+    /// @dev Checks that the verdict pays the provider, that the matrix entry exists, and that the job's device signed
+    /// `commit` for this job. Any commitment that the device signed for this job can be disputed.
     function _requireWork(
         DisputedJob memory job,
         WorkCommit calldata commit,

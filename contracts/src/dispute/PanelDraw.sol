@@ -65,7 +65,8 @@ contract PanelDraw is IPanelDraw {
         bool sameVerdict = last.challengeUntil == job.challengeUntil;
         if (sameVerdict && (last.panel != Panel.AWAITED || isReachable(last.anchor))) return last.panel;
         if (IOracleStake(oracleStake).oracleCount() < SIZE) {
-            if (last.panel == Panel.AWAITED) last.panel = Panel.NAMED; // may cancel an earlier verdict's draw
+            // Too few oracles for a random panel. Cancel any pending draw, including one for an earlier verdict.
+            if (last.panel == Panel.AWAITED) last.panel = Panel.NAMED;
             return Panel.NAMED;
         }
         uint16 places = IOracleStake(oracleStake).places();
@@ -165,6 +166,7 @@ contract PanelDraw is IPanelDraw {
     /// @return keys the committee's keys
     /// @return barred the accounts whose keys cannot be drawn: `parties` and the committee's operators, with spare
     /// capacity for the drawn members' operators
+    /// @return nBarred the number of entries of `barred` that are filled
     function _exclusions(uint64 epoch, uint256 wanted, address[PARTIES] memory parties)
         private
         view

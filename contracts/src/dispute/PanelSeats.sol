@@ -83,9 +83,9 @@ abstract contract PanelSeats is CourtBook, IDisputeCourt {
         emit PanelNamed(next, members);
     }
 
-    /// @dev Penalises the panel members that did not vote. A member that was already penalised since the case's voting
-    /// window started is skipped. Otherwise a challenger could multiply the cost of one outage by challenging many
-    /// jobs.
+    /// @dev Penalises the panel members that did not vote, except those in the job's committee. A member that was
+    /// already penalised since the case's voting window started is skipped too. Otherwise a challenger could multiply
+    /// the cost of one outage by challenging many jobs.
     function _penaliseNonVoters(uint64 jobId, Case storage appeal, address[] memory members) internal {
         if (members.length == 0) return;
         uint40 openedAt = appeal.voteUntil - _params.voteWindowS;

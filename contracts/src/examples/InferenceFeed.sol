@@ -17,7 +17,7 @@ import {AggregatorFeed} from "../report/AggregatorFeed.sol";
 /// time at which it was opened, so a result that is held back does not look fresh.
 contract InferenceFeed is AggregatorFeed, IAssayCallback {
     struct Round {
-        bytes32 plaintextRoot; // 0 until the result is delivered
+        bytes32 plaintextRoot; // 0 until an OK result is delivered
         int256 answer;
         uint40 openedAt;
         bool answered;

@@ -25,7 +25,7 @@ contract TopicGrant is IAssayCallback {
 
     struct Application {
         address author;
-        bytes32 plaintextRoot; // 0 until the result is FINAL
+        bytes32 plaintextRoot; // 0 until an OK result is delivered
         bool decided;
     }
 
@@ -124,7 +124,7 @@ contract TopicGrant is IAssayCallback {
         if (applications[firstJobId].author == address(0)) revert UnknownApplication(jobId);
         emit ResultArrived(firstJobId, outcome.code);
         if (outcome.code == PackedVerdicts.OK) applications[firstJobId].plaintextRoot = plaintextRoot;
-        else applications[firstJobId].decided = true; // the job was refunded to the fund's credit
+        else applications[firstJobId].decided = true; // the verdict is not OK, so no grant is paid
     }
 
     /// @notice Verifies the text's embedding and pays the author if its score reaches the threshold. Anyone may call

@@ -92,7 +92,8 @@ contract InsurancePool is IInsurancePool {
             revert NotReporter(msg.sender);
         }
         Cover storage cover = _covers[jobId][consumer];
-        // One fault may contribute twice: from the rest of a metered job's lock, and from its verdict's slash.
+        // A FAULTED cover is accepted too, because one fault may contribute twice: from the remaining stake locked for
+        // a metered job, and from the slash that follows the job's verdict.
         if (cover.state != CoverState.ACTIVE && cover.state != CoverState.FAULTED) return;
         cover.state = CoverState.FAULTED;
         cover.contributed += contributed;
@@ -145,6 +146,7 @@ contract InsurancePool is IInsurancePool {
         if (cover.state != want) revert WrongCoverState(jobId, buyer, cover.state, want);
     }
 
+    /// @dev Reads the job's state from its market. The top bit of the id marks a metered job, which is in RateMarket.
     function _stateOf(uint64 jobId) private view returns (JobState) {
         bool isMetered = rateMarket != address(0) && jobId >> 63 == 1;
         return IJobStates(isMetered ? rateMarket : market).job(jobId);

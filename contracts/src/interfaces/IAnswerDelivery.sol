@@ -25,7 +25,7 @@ interface IAnswerDelivery is IAnswerRouter {
         uint32 timeoutS;
     }
 
-    /// @notice What 2f+1 oracles sign, as the EIP-712 struct
+    /// @notice The answer that a quorum of oracles signs, as the EIP-712 struct
     /// `ModelAnswer(bytes32 id,uint8 status,int256 number,bytes32 textHash,address provider)`.
     struct Outcome {
         bytes32 id;

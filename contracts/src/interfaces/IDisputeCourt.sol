@@ -30,11 +30,15 @@ struct EntryOpening {
 /// challenger that already has the opening of a wrong entry can prove fraud immediately, without a bond.
 ///
 /// (b) *Appeal.* A panel verifies the job again and votes. It is drawn from the registered oracles outside the job's
-/// committee (IPanelDraw). If there are too few, the *named panel*, appointed at deployment or by the governor,
-/// decides. Without either panel, no appeal is possible. Members of the job's committee cannot vote. A ruling needs
-/// more than 2/3 of the panel. Without a ruling, the original verdict stands, and members that did not vote are
-/// penalised but stay on the panel. A *case* is one appeal and its votes. A new challenge joins an open case, so one
-/// challenge cannot block another. A panel is drawn only once per verdict, however often that verdict is challenged.
+/// committee (IPanelDraw). If there are too few, the *appointed panel* (`Panel.NAMED`) decides. Its members are set at
+/// deployment or by the governor.
+///
+/// Without either panel, no appeal is possible. Members of the job's committee cannot vote. A ruling needs more than
+/// 2/3 of the panel. Without a ruling, the original verdict stands, and members that did not vote are penalised but
+/// stay on the panel.
+///
+/// A *case* is one appeal and its votes. A new challenge joins an open case, so one challenge cannot block another. A
+/// panel is drawn only once per verdict, however often that verdict is challenged.
 ///
 /// If the verdict pays the provider, the provider must produce the evidence, or the panel rules FRAUD. If the verdict
 /// is FRAUD, the committee must produce it, or the panel rules NO_EVIDENCE.
@@ -43,8 +47,10 @@ struct EntryOpening {
 /// the provider can raise the bond by making demands, but forfeits about as much as the next honest challenger has to
 /// deposit. The consumer's first demand is exempt from the limit and costs the initial bond.
 ///
-/// Constructor: `DisputeCourt(Wiring wiring, Params params, address[] panel)`. `panel` is the initial named panel and
-/// may be empty.
+/// The parameter `shown` is the encoded job record, which the settlement checks and decodes (IDisputable.disputedJob).
+///
+/// Constructor: `DisputeCourt(Wiring wiring, Params params, address[] panel)`. `panel` is the initial appointed panel
+/// and may be empty.
 interface IDisputeCourt {
     struct Wiring {
         address vault;
@@ -62,8 +68,8 @@ interface IDisputeCourt {
         uint32 answerWindowS;
         /// @dev Seconds for the panel to vote; > 0.
         uint32 voteWindowS;
-        /// @dev Seconds from the last possible answer or vote deadline until `expireDispute` is possible. It must be >
-        /// 0, so that a party that missed its deadline cannot expire the dispute before the court can rule against it.
+        /// @dev Seconds from the last possible answer or vote deadline until `expireDispute` is possible. It must be
+        /// positive, so that a party that missed its deadline cannot expire the dispute before the court rules.
         uint32 graceS;
         /// @dev Maximum number of opening demands per job, 1 to 16. The consumer's first demand is exempt from this
         /// limit.
@@ -128,10 +134,10 @@ interface IDisputeCourt {
         uint40 voteUntil;
         uint32 number; // the challenge's number, counted from 1 for each job
         uint32 generation; // version of the appointed panel, which decides if no random panel can be drawn
-        uint32 excluded; // bitmask of the members that are in the job's committee
+        uint32 excluded; // bitmask of the appointed panel's members that are in the job's committee
         uint32 voted; // bitmask of the members that have voted
-        bool open;
-        Panel panel;
+        bool open; // true from the first challenge until a ruling or `closeCase` ends the case
+        Panel panel; // whether the panel is appointed, randomly drawn, or still to be drawn
     }
 
     /// @notice A contract or account is the zero address.
@@ -363,7 +369,8 @@ interface IDisputeCourt {
 
     /// @notice Selects the case's panel at random (IPanelDraw). Anyone may call it, and the result does not depend on
     /// the caller. With too few candidates, the appointed panel decides. If that panel cannot reach a quorum either,
-    /// `closeCase` can refund the bonds at once.
+    /// `closeCase` can refund the bonds at once. If the hash of the anchor block is no longer available, the call only
+    /// sets a new anchor block and must be repeated.
     /// @dev Reverts if the job is not disputed, has no open case that awaits a panel, or has less than half of its
     /// voting window left. Also reverts if the anchor block, which provides the seed, is not yet a past block, or if
     /// `header` is required and is not that block's header.

@@ -15,10 +15,10 @@ enum CoverState {
     ACTIVE,
     FAULTED, // the provider's fault was reported, and the payout is due
     PAID,
-    CLOSED // cancelled before Accept, or expired
+    CLOSED // cancelled by the buyer (`takeBack`), or expired (`close`)
 }
 
-/// @title Service credits for covered jobs
+/// @title Insurance that compensates a consumer for a provider's fault
 /// @notice A consumer buys cover for one job before it is accepted. If the job ends through the provider's fault (a
 /// slashed fraud or a missed run deadline), the consumer receives the premium plus the part of the provider's slash or
 /// penalty that went to this pool, up to the cover's limit. A payout never exceeds that sum. The pool can therefore
@@ -99,8 +99,8 @@ interface IInsurancePool {
     /// unless the cover is FAULTED.
     function pay(uint64 jobId, address buyer) external returns (uint96 amount);
 
-    /// @notice Closes an expired cover without a refund. Anyone may call it. Reverts unless it is ACTIVE and now >
-    /// until.
+    /// @notice Closes an expired cover without a refund. Anyone may call it. Reverts unless the cover is ACTIVE and
+    /// its `until` time has passed.
     function close(uint64 jobId, address buyer) external;
 
     /// @notice Burns all unreserved funds and returns the amount. Only the governor may call it. Reverts if there are

@@ -6,8 +6,8 @@ import {IAnswerRouter, Question} from "./IAnswerRouter.sol";
 
 /// @title The functions of the second router, AnswerRouterV2, for askers
 /// @notice AnswerRouterV2 has all functions and events of AnswerRouter, with these differences:
-/// - Oracles read the choices in several orders, and the answer is DECIDED only if all orders agree. The fee pays for
-///   each order. Equal choices, and choices with control characters, are refused.
+/// - Oracles read the choices in several orderings, and the answer is DECIDED only if all orderings agree. The fee pays
+///   for each ordering. Equal choices, and choices with control characters, are refused.
 /// - A text that was truncated at the question's limit has the status CUT.
 /// - A refund calls the receiver too, with the status REFUNDED.
 /// - A callback that failed can be repeated.

@@ -52,7 +52,7 @@ library Questions {
         return Question(model, prompt, AnswerKind.TEXT, new string[](0), 0, bytesMax, address(0), 0);
     }
 
-    /// @return size the bytes that the model reads: the prompt and the choices
+    /// @return size the number of bytes that the model reads: the prompt and the choices
     function check(Question calldata question) internal view returns (uint256 size) {
         size = bytes(question.prompt).length;
         if (size == 0 || size > PROMPT_BYTES_MAX) revert IAnswerRouter.WrongPromptLength(size, PROMPT_BYTES_MAX);
@@ -65,7 +65,7 @@ library Questions {
 
     /// @notice Checks AnswerRouterV2's additional rules: choices must be distinct and must have no control characters.
     /// The model would read each control character as a six-byte escape sequence.
-    /// @return size the bytes of the choices
+    /// @return size the total length of the choices, in bytes
     function checkPlainChoices(Question calldata question) internal pure returns (uint256 size) {
         bytes32[] memory hashes = new bytes32[](question.choices.length);
         for (uint256 i = 0; i < hashes.length; ++i) {
