@@ -69,7 +69,7 @@ public final class EvidenceVerifier {
     }
     List<Checked> findings = new ArrayList<>(intake.findings());
     Grade grade = grade(usable, findings);
-    if (verifies(usable.spec(), grade)) {
+    if (canVerify(usable.spec(), grade)) {
       WorkRules.of(usable.spec()).judge(evidence, usable, models, findings);
     }
     AttestationSlot attestation =
@@ -85,11 +85,11 @@ public final class EvidenceVerifier {
             evidence.domains(),
             evidence.batchesElsewhere());
     findings.add(new Checked(Check.TELEMETRY, telemetry.finding()));
-    return judged(evidence, usable, grade, attestation.digest(), telemetry.digest(), findings);
+    return buildAssessment(evidence, usable, grade, attestation.digest(), telemetry.digest(), findings);
   }
 
   /** Hardware evidence adds to the sample. Only a container, which has none, rests on it alone. */
-  private boolean verifies(JobSpec spec, Grade grade) {
+  private boolean canVerify(JobSpec spec, Grade grade) {
     return spec.fits(grade) && (grade != Grade.ATTESTED || rules(spec.kind()).isPresent());
   }
 
@@ -99,7 +99,7 @@ public final class EvidenceVerifier {
 
   /** Whatever is verified, but for the consumer's word and a container's quote. */
   private boolean isDrawn(JobSpec spec, Grade grade) {
-    return verifies(spec, grade) && grade != Grade.ACCEPTED && !spec.isAttestedContainer();
+    return canVerify(spec, grade) && grade != Grade.ACCEPTED && !spec.isAttestedContainer();
   }
 
   private Bytes32 policy(JobSpec spec, Grade grade) {
@@ -142,13 +142,13 @@ public final class EvidenceVerifier {
     findings.add(
         new Checked(
             Check.GRADE,
-            verifies(usable.spec(), grade)
+            canVerify(usable.spec(), grade)
                 ? Finding.accepted(grade + ", policy " + policyText(usable.spec(), grade))
                 : Finding.inconclusive("a verifier for grade " + grade)));
     return grade;
   }
 
-  private Assessment judged(
+  private Assessment buildAssessment(
       EvidenceCase evidence,
       BundleIntake.Usable usable,
       Grade grade,
@@ -161,9 +161,9 @@ public final class EvidenceVerifier {
     boolean paid = code == VerdictCode.OK;
     BigInteger pay = paid ? job.price() : BigInteger.ZERO;
     if (paid && job.metering().isPresent()) {
-      ContainerEvidence ran = ContainerEvidence.parse(usable.bundle().container());
-      pay = job.metering().get().cumulativePaid(job.price(), job.acceptedAt(), ran.wallMs());
-      code = ran.wasEnded() ? VerdictCode.PARTIAL : VerdictCode.OK;
+      ContainerEvidence container = ContainerEvidence.parse(usable.bundle().container());
+      pay = job.metering().get().cumulativePaid(job.price(), job.acceptedAt(), container.wallMs());
+      code = container.wasEnded() ? VerdictCode.PARTIAL : VerdictCode.OK;
     }
     Bytes32 resultHash =
         paid
@@ -188,11 +188,11 @@ public final class EvidenceVerifier {
   }
 
   private static VerdictCode code(List<Checked> findings) {
-    List<Checked> decisive = findings.stream().filter(made -> made.check().isDecisive()).toList();
-    if (decisive.stream().anyMatch(made -> made.check().isProof() && isRejected(made))) {
+    List<Checked> decisive = findings.stream().filter(checked -> checked.check().isDecisive()).toList();
+    if (decisive.stream().anyMatch(checked -> checked.check().isProof() && isRejected(checked))) {
       return VerdictCode.FRAUD;
     }
-    if (decisive.stream().anyMatch(made -> made.finding() instanceof Finding.Inconclusive)) {
+    if (decisive.stream().anyMatch(checked -> checked.finding() instanceof Finding.Inconclusive)) {
       return VerdictCode.INCONCLUSIVE;
     }
     return decisive.stream().anyMatch(EvidenceVerifier::isRejected)
@@ -200,7 +200,7 @@ public final class EvidenceVerifier {
         : VerdictCode.OK;
   }
 
-  private static boolean isRejected(Checked made) {
-    return made.finding() instanceof Finding.Rejected;
+  private static boolean isRejected(Checked checked) {
+    return checked.finding() instanceof Finding.Rejected;
   }
 }

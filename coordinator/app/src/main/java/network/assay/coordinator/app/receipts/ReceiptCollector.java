@@ -56,13 +56,13 @@ import tools.jackson.databind.json.JsonMapper;
 public final class ReceiptCollector {
   private static final Logger LOG = LoggerFactory.getLogger(ReceiptCollector.class);
   private static final int SIGNATURE_BYTES = 65;
-  private static final int OPEN_MAX = 500;
+  private static final int PENDING_MAX = 500;
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
   private final Database database;
   private final Chain chain;
   private final Supplier<List<Function<Long, Optional<JobView>>>> oracles;
-  private final Map<Long, String> lastTrouble = new LinkedHashMap<>();
+  private final Map<Long, String> lastWarning = new LinkedHashMap<>();
 
   /**
    * Creates a collector.
@@ -78,11 +78,11 @@ public final class ReceiptCollector {
   }
 
   /**
-   * Builds the missing receipts of up to {@code OPEN_MAX} job attempts whose verdict is on chain.
+   * Builds the missing receipts of up to {@code PENDING_MAX} job attempts whose verdict is on chain.
    * Each call tries each receipt once.
    */
   public void step() {
-    for (long jobId : database.transaction(tx -> Results.wanting(tx, OPEN_MAX))) {
+    for (long jobId : database.transaction(tx -> Results.wanting(tx, PENDING_MAX))) {
       Attempt attempt = database.transaction(tx -> Jobs.attempt(tx, jobId)).orElseThrow();
       String txHash = attempt.reportTx();
       if (txHash != null) {
@@ -94,25 +94,25 @@ public final class ReceiptCollector {
   private void collect(Attempt attempt, String txHash) {
     Optional<Settled> settled = chain.settled(txHash);
     if (settled.isEmpty()) {
-      trouble(attempt, "the report's transaction " + txHash + " is no settle call");
+      warnOnce(attempt, "the report's transaction " + txHash + " is no settle call");
       return;
     }
     for (Function<Long, Optional<JobView>> oracle : oracles.get()) {
       Optional<JobView> view = oracle.apply(attempt.jobId());
       if (view.isPresent() && !view.get().getLeaf().isEmpty()) {
         try {
-          JobLogs.Kept record = record(attempt);
-          if (keep(attempt, receipt(attempt, txHash, settled.get(), view.get(), record))) {
+          JobLogs.Kept snapshot = snapshotLogs(attempt);
+          if (verifyAndStore(attempt, receipt(attempt, txHash, settled.get(), view.get(), snapshot))) {
             return;
           }
         } catch (ProtocolException e) {
-          trouble(attempt, "an oracle's answer: " + e.getMessage());
+          warnOnce(attempt, "an oracle's answer: " + e.getMessage());
         }
       }
     }
   }
 
-  private boolean keep(Attempt attempt, Receipt receipt) {
+  private boolean verifyAndStore(Attempt attempt, Receipt receipt) {
     ReceiptVerdict verdict = ReceiptVerifier.verify(receipt, null);
     if (!verdict.accepted()) {
       String failed =
@@ -121,26 +121,26 @@ public final class ReceiptCollector {
               .map(check -> check.name() + ": " + check.detail())
               .findFirst()
               .orElse("no check failed, none accepted");
-      trouble(attempt, "the receipt does not verify: " + failed);
+      warnOnce(attempt, "the receipt does not verify: " + failed);
       return false;
     }
     database.run(tx -> Results.putReceipt(tx, attempt.jobId(), receipt.toJson()));
-    lastTrouble.remove(attempt.jobId());
+    lastWarning.remove(attempt.jobId());
     return true;
   }
 
   /** Logs a warning unless it repeats the previous warning for this job. */
-  private void trouble(Attempt attempt, String text) {
-    if (!text.equals(lastTrouble.put(attempt.jobId(), text))) {
+  private void warnOnce(Attempt attempt, String text) {
+    if (!text.equals(lastWarning.put(attempt.jobId(), text))) {
       LOG.warn("receipt of job {}: {}", JobIds.text(attempt.jobId()), text);
     }
-    if (lastTrouble.size() > OPEN_MAX) {
-      lastTrouble.clear();
+    if (lastWarning.size() > PENDING_MAX) {
+      lastWarning.clear();
     }
   }
 
   /** Stores a permanent snapshot of the job's log and events, whose hashes the receipt lists. */
-  private JobLogs.Kept record(Attempt attempt) {
+  private JobLogs.Kept snapshotLogs(Attempt attempt) {
     return database.transaction(tx -> {
       List<Map<String, Object>> events = new ArrayList<>();
       for (ChainEvents.Dated dated : ChainEvents.of(tx, attempt.jobId())) {
@@ -158,7 +158,7 @@ public final class ReceiptCollector {
   }
 
   private Receipt receipt(
-      Attempt attempt, String txHash, Settled settled, JobView view, JobLogs.Kept record) {
+      Attempt attempt, String txHash, Settled settled, JobView view, JobLogs.Kept snapshot) {
     Job job = database.transaction(tx -> Jobs.find(tx, attempt.orderHash())).orElseThrow();
     Bytes32 offerHash = EvidenceLeaf.parse(view.getLeaf().toByteArray()).offerHash();
     Offers.Signed offer =
@@ -187,7 +187,7 @@ public final class ReceiptCollector {
             leaf(view),
             report(settled),
             committee(committee));
-    Map<String, String> hints = hints(attempt, txHash, record);
+    Map<String, String> hints = hints(attempt, txHash, snapshot);
     database
         .transaction(tx -> Deletions.ofJob(tx, attempt.jobId()))
         .ifPresent(deletion -> hints.putAll(Retention.hints(deletion)));
@@ -198,17 +198,17 @@ public final class ReceiptCollector {
    * Builds the receipt's payment part. The validity times are included only if the signature in the
    * receipt covers them.
    */
-  private static Receipt.Payment payment(Job job, boolean showsAuthorization) {
+  private static Receipt.Payment payment(Job job, boolean includeAuthorization) {
     Payment paid = job.payment();
-    if (showsAuthorization) {
+    if (includeAuthorization) {
       return new Receipt.Payment(
           Long.toString(paid.validAfter()),
           Long.toString(paid.validBefore()),
           paid.signature().hex());
     }
-    Signature shown =
+    Signature signature =
         job.order().lane() == PaymentMethods.EIP3009 ? Signature.NONE : paid.signature();
-    return new Receipt.Payment("0", "0", shown.hex());
+    return new Receipt.Payment("0", "0", signature.hex());
   }
 
   /**
@@ -216,17 +216,17 @@ public final class ReceiptCollector {
    * cannot be checked offline, so a receipt omits it.
    */
   private boolean isAuthorizedByKey(Job job) {
-    Deployment at = chain.deployment();
+    Deployment deployment = chain.deployment();
     Payment paid = job.payment();
     PaymentAuthorization authorization =
         PaymentAuthorization.forOrder(
             job.order(),
             job.orderHash(),
-            at.vault(),
+            deployment.vault(),
             BigInteger.valueOf(paid.validAfter()),
             BigInteger.valueOf(paid.validBefore()));
     return job.order().lane() == PaymentMethods.EIP3009
-        && Secp256k1.recover(authorization.digest(at.tokenDomain()), paid.signature())
+        && Secp256k1.recover(authorization.digest(deployment.tokenDomain()), paid.signature())
             .equals(Optional.of(job.order().consumer()));
   }
 
@@ -264,20 +264,20 @@ public final class ReceiptCollector {
   }
 
   private Receipt.CommitteePart committee(Committee committee) {
-    Deployment at = chain.deployment();
+    Deployment deployment = chain.deployment();
     return new Receipt.CommitteePart(
         Long.toUnsignedString(committee.epoch()),
         committee.keys().stream().map(Object::toString).toList(),
         committee.pins().stream().map(Bytes32::hex).toList(),
-        committee.digest(at.chainId(), at.committee()).hex());
+        committee.digest(deployment.chainId(), deployment.committee()).hex());
   }
 
-  private Map<String, String> hints(Attempt attempt, String txHash, JobLogs.Kept record) {
+  private Map<String, String> hints(Attempt attempt, String txHash, JobLogs.Kept snapshot) {
     Map<String, String> out = new LinkedHashMap<>();
     out.put("jobId", JobIds.text(attempt.jobId()));
     out.put("settleTransaction", txHash);
-    out.put("logSha256", sha256(record.log()));
-    out.put("eventsSha256", sha256(record.events()));
+    out.put("logSha256", sha256(snapshot.log()));
+    out.put("eventsSha256", sha256(snapshot.events()));
     JobOutcome outcome =
         database.transaction(tx -> ChainEvents.shown(tx, attempt.jobId())).outcome();
     out.put("challengeUntilS", Long.toString(outcome.challengeUntil()));

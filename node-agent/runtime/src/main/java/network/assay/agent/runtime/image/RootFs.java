@@ -58,7 +58,7 @@ public final class RootFs {
       throws IOException, ImageRefusedException {
     Files.createDirectories(root);
     RootFs target = new RootFs(root.toRealPath(), owner);
-    target.give(target.root);
+    target.chown(target.root);
     for (ImageManifest.Blob layer : image.layers()) {
       try (InputStream in = OciImage.open(image.folder(), layer);
           TarArchiveInputStream tar =
@@ -90,7 +90,7 @@ public final class RootFs {
     folder(above(place));
     if (!Files.isRegularFile(place, LinkOption.NOFOLLOW_LINKS)) {
       StateFiles.removeAll(place);
-      give(Files.createFile(place));
+      chown(Files.createFile(place));
     }
   }
 
@@ -98,7 +98,7 @@ public final class RootFs {
   private void passwd() throws IOException, ImageRefusedException {
     Path place = within("etc/passwd");
     if (!Files.exists(place, LinkOption.NOFOLLOW_LINKS)) {
-      give(Files.writeString(place, "root:x:0:0:root:/tmp:/bin/sh\n"));
+      chown(Files.writeString(place, "root:x:0:0:root:/tmp:/bin/sh\n"));
     }
   }
 
@@ -156,7 +156,7 @@ public final class RootFs {
       folderTimes.put(place, entry.getLastModifiedTime());
     } else if (entry.isSymbolicLink()) {
       Path _ = Files.createSymbolicLink(place, Utf8Paths.of(entry.getLinkName()));
-      give(place);
+      chown(place);
       time(place, entry);
     } else if (entry.isLink()) {
       Path target = within(entry.getLinkName());
@@ -169,7 +169,7 @@ public final class RootFs {
       try (OutputStream out = Files.newOutputStream(place)) {
         long _ = tar.transferTo(out);
       }
-      give(place);
+      chown(place);
       mode(place, entry.getMode());
       time(place, entry);
     }
@@ -189,7 +189,7 @@ public final class RootFs {
     for (Path at : missing) {
       StateFiles.removeAll(at);
       Path _ = Files.createDirectory(at);
-      give(at);
+      chown(at);
       mode(at, 0755);
     }
   }
@@ -221,7 +221,7 @@ public final class RootFs {
     }
   }
 
-  private void give(Path place) throws IOException {
+  private void chown(Path place) throws IOException {
     Files.setAttribute(place, "unix:uid", owner, LinkOption.NOFOLLOW_LINKS);
     Files.setAttribute(place, "unix:gid", owner, LinkOption.NOFOLLOW_LINKS);
   }

@@ -48,15 +48,15 @@ public final class AnsweredDraws {
       List<SignedOpening> openings,
       BiFunction<Bytes32, byte[], Finding> check) {
     Map<Bytes32, List<byte[]>> answers = answers(commit, device, market, openings);
-    List<Finding> found = new ArrayList<>();
+    List<Finding> findings = new ArrayList<>();
     draws.stream()
         .map(RevealedDraw::seed)
         .distinct()
         .forEach(seed ->
             answers
                 .getOrDefault(seed, List.of())
-                .forEach(one -> found.add(check.apply(seed, one))));
-    return result(found, draws.stream().filter(draw -> !answers.containsKey(draw.seed())).toList());
+                .forEach(opening -> findings.add(check.apply(seed, opening))));
+    return result(findings, draws.stream().filter(draw -> !answers.containsKey(draw.seed())).toList());
   }
 
   /**
@@ -69,22 +69,22 @@ public final class AnsweredDraws {
       List<RevealedDraw> draws,
       List<SignedOpening> openings,
       Function<byte[], Finding> check) {
-    List<Finding> found =
+    List<Finding> findings =
         answers(commit, device, market, openings).values().stream()
             .flatMap(List::stream)
             .map(check)
             .toList();
-    return result(found, found.isEmpty() ? draws : List.of());
+    return result(findings, findings.isEmpty() ? draws : List.of());
   }
 
-  private static Result result(List<Finding> found, List<RevealedDraw> unopened) {
+  private static Result result(List<Finding> findings, List<RevealedDraw> unopened) {
     Finding complete =
-        found.isEmpty()
+        findings.isEmpty()
             ? Finding.inconclusive("a draw with its opening")
-            : Finding.accepted(found.size() + " draws opened");
+            : Finding.accepted(findings.size() + " draws opened");
     return new Result(
         worst(unopened.stream().map(AnsweredDraws::missing).toList()).orElse(complete),
-        worst(found));
+        worst(findings));
   }
 
   /**
@@ -104,7 +104,7 @@ public final class AnsweredDraws {
     Map<Bytes32, List<byte[]>> answers = new LinkedHashMap<>();
     for (SignedOpening opening : openings) {
       if (opening.isBy(device, commit, market)) {
-        take(opening.bytes(), answers);
+        addAnswer(opening.bytes(), answers);
       }
     }
     return answers;
@@ -114,11 +114,11 @@ public final class AnsweredDraws {
    * Adds an answer under its seed. Ignores malformed bytes, since unanswered draws are reported
    * separately.
    */
-  private static void take(byte[] bytes, Map<Bytes32, List<byte[]>> answers) {
+  private static void addAnswer(byte[] bytes, Map<Bytes32, List<byte[]>> answers) {
     try {
       DrawnAnswer answer = DrawnAnswer.parse(bytes);
       answers.computeIfAbsent(answer.drawSeed(), _ -> new ArrayList<>()).add(answer.opening());
-    } catch (ProtocolException noAnswer) {
+    } catch (ProtocolException malformed) {
       return;
     }
   }

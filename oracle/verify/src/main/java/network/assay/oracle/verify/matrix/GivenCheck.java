@@ -47,7 +47,7 @@ final class GivenCheck {
     }
   }
 
-  private Finding round(SortedSet<Integer> drawn, DataInputStream in) throws IOException {
+  private Finding checkRound(SortedSet<Integer> drawn, DataInputStream in) throws IOException {
     MatrixOpening.Proved round = MatrixOpening.readRound(in, 0).root();
     Bytes32 leaf = MatrixRoots.roundLeaf(round.root());
     if (!Merkle.verify(leaf, 0, 1, round.path(), commit.workRoot())) {
@@ -58,7 +58,7 @@ final class GivenCheck {
       b[j] = Operands.unpacked(operands.row(Matrix.B_TRANSPOSED, j));
     }
     for (int number : drawn) {
-      Finding finding = row(MatrixOpening.readRow(in, number, n), round.root(), b);
+      Finding finding = checkRow(MatrixOpening.readRow(in, number, n), round.root(), b);
       if (!finding.holds()) {
         return finding;
       }
@@ -67,7 +67,7 @@ final class GivenCheck {
     return Finding.accepted(drawn.size() + " rows are rows of the product, n = " + n);
   }
 
-  private Finding row(MatrixOpening.Row row, Bytes32 root, int[][] b) {
+  private Finding checkRow(MatrixOpening.Row row, Bytes32 root, int[][] b) {
     Bytes32 rowRoot = MatrixRoots.row(row.entries()).root();
     if (!Merkle.verify(rowRoot, row.row(), n, row.path(), root)) {
       return Finding.rejected("WRONG_ROW_PATH", "another root for row " + row.row(), root);

@@ -53,14 +53,14 @@ public final class CaseRule {
     Optional<String> missing = progress.waitingFor();
     if (missing.isEmpty() || progress.overdue() > 0 || !evidence.openings().isEmpty()) {
       Assessment assessment = verifier.apply(evidence);
-      if (missing.isEmpty() || needsNothingMore(assessment)) {
+      if (missing.isEmpty() || isFinal(assessment)) {
         return new Ruling.Decided(assessment);
       }
     }
     return new Ruling.Waiting(missing.orElseThrow(), progress.unopened());
   }
 
-  private static boolean needsNothingMore(Assessment assessment) {
+  private static boolean isFinal(Assessment assessment) {
     return !(assessment instanceof Assessment.Judged judged)
         || judged.verdict().code() == VerdictCode.FRAUD;
   }

@@ -27,45 +27,45 @@ final class DeletionClaim {
    */
   static Optional<ReceiptVerdict.Check> check(Receipt receipt) {
     Map<String, String> hints = receipt.unauthenticated();
-    String at = hints.get(Receipt.DELETED_AT);
-    String by = hints.get(Receipt.DELETION_SIGNATURE);
-    if (at == null && by == null) {
+    String deletedAt = hints.get(Receipt.DELETED_AT);
+    String signatureHex = hints.get(Receipt.DELETION_SIGNATURE);
+    if (deletedAt == null && signatureHex == null) {
       return Optional.empty();
     }
-    if (at == null || by == null) {
+    if (deletedAt == null || signatureHex == null) {
       return Optional.of(failed("expected a time and a signature, got one of them"));
     }
     try {
-      long atS = Long.parseLong(at);
+      long deletedAtS = Long.parseLong(deletedAt);
       return Optional.of(
-          Long.toString(atS).equals(at)
-              ? check(receipt, atS, Signature.fromHex(by))
-              : failed("expected a time in plain digits, got " + at));
+          Long.toString(deletedAtS).equals(deletedAt)
+              ? check(receipt, deletedAtS, Signature.fromHex(signatureHex))
+              : failed("expected a time in plain digits, got " + deletedAt));
     } catch (ProtocolException | NumberFormatException e) {
       return Optional.of(failed(String.valueOf(e.getMessage())));
     }
   }
 
-  private static ReceiptVerdict.Check check(Receipt receipt, long atS, Signature signature) {
+  private static ReceiptVerdict.Check check(Receipt receipt, long deletedAtS, Signature signature) {
     Receipt.Authenticated part = receipt.authenticated();
     Bytes32 order =
         EvidenceLeaf.parse(Hex.decode(part.leaf().data(), EvidenceLeaf.SIZE)).orderHash();
     Address matcher = Address.fromHex(part.order().getOrDefault("matcher", ""));
-    Optional<Address> signer = new Deletion(order, atS).signer(signature);
+    Optional<Address> signer = new Deletion(order, deletedAtS).signer(signature);
     if (!signer.equals(Optional.of(matcher))) {
       return failed(
           "expected the signature of the order's matcher %s, got one of %s"
               .formatted(matcher, signer.map(Address::hex).orElse("nobody")));
     }
     long reportedAtS = Long.parseLong(part.report().message().getOrDefault("observedAt", "0"));
-    if (atS < reportedAtS) {
-      return failed("deleted at " + atS + ", before the report of " + reportedAtS);
+    if (deletedAtS < reportedAtS) {
+      return failed("deleted at " + deletedAtS + ", before the report of " + reportedAtS);
     }
     return new ReceiptVerdict.Check(
         CHECK,
         true,
         "%s signed that input and results were deleted at %d; nothing shows that no copy is left"
-            .formatted(matcher, atS));
+            .formatted(matcher, deletedAtS));
   }
 
   private static ReceiptVerdict.Check failed(String why) {

@@ -41,13 +41,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks a receipt offline; see docs/reference/receipt-format.md for what each check binds. */
 public final class ReceiptVerifier {
-  private final Receipt whole;
+  private final Receipt fullReceipt;
   private final Receipt.Authenticated receipt;
   private final @Nullable Bytes32 trustedCommittee;
   private final List<ReceiptVerdict.Check> checks = new ArrayList<>();
 
   private ReceiptVerifier(Receipt receipt, @Nullable Bytes32 trustedCommittee) {
-    this.whole = receipt;
+    this.fullReceipt = receipt;
     this.receipt = receipt.authenticated();
     this.trustedCommittee = trustedCommittee;
   }
@@ -63,10 +63,10 @@ public final class ReceiptVerifier {
   }
 
   /** Thrown by a check's body to fail that check. */
-  private static final class Failed extends RuntimeException {
+  private static final class CheckFailed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    Failed(String what, @Nullable Object got, @Nullable Object want) {
+    CheckFailed(String what, @Nullable Object got, @Nullable Object want) {
       super(what + ": got " + got + ", expected " + want);
     }
   }
@@ -81,16 +81,16 @@ public final class ReceiptVerifier {
       T value = body.run();
       checks.add(new ReceiptVerdict.Check(name, true, ""));
       return value;
-    } catch (Failed | ProtocolException | NumberFormatException | ArithmeticException e) {
+    } catch (CheckFailed | ProtocolException | NumberFormatException | ArithmeticException e) {
       checks.add(new ReceiptVerdict.Check(name, false, String.valueOf(e.getMessage())));
-      throw new Stop();
+      throw new AbortChecks();
     }
   }
 
-  private static final class Stop extends RuntimeException {
+  private static final class AbortChecks extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    Stop() {
+    AbortChecks() {
       super(null, null, false, false);
     }
   }
@@ -98,7 +98,7 @@ public final class ReceiptVerifier {
   private ReceiptVerdict run() {
     try {
       return runAll();
-    } catch (Stop stopped) {
+    } catch (AbortChecks stopped) {
       return new ReceiptVerdict(checks, null, null);
     }
   }
@@ -129,7 +129,7 @@ public final class ReceiptVerifier {
     check("result", () -> result(verdict, leaf, work));
     check("evidence", () -> evidence(report, leaf));
     check("quorum", () -> quorum(domains, report, committee));
-    DeletionClaim.check(whole).ifPresent(checks::add);
+    DeletionClaim.check(fullReceipt).ifPresent(checks::add);
     return new ReceiptVerdict(checks, verdict, Bytes32.fromHex(receipt.committee().digest()));
   }
 
@@ -147,7 +147,7 @@ public final class ReceiptVerifier {
      * Returns the domain in which the Order, Offer and Accept are signed. A fixed-price receipt
      * must not name a metered market, because no signature would bind that address.
      */
-    Eip712Domain terms(EvidenceLeaf leaf) {
+    Eip712Domain termsDomain(EvidenceLeaf leaf) {
       same("a metered market is named", metered.isPresent(), JobIds.isMetered(leaf.jobId()));
       return new Markets(market, metered).ofJob(leaf.jobId());
     }
@@ -178,7 +178,7 @@ public final class ReceiptVerifier {
   private Order order(Domains domains, EvidenceLeaf leaf) {
     Order order = Order.fromWords(Order.TYPE.wordsFromText(receipt.order()));
     same("plain text of Order", receipt.order(), order.toText());
-    same("order digest in the leaf", leaf.orderHash(), order.digest(domains.terms(leaf)));
+    same("order digest in the leaf", leaf.orderHash(), order.digest(domains.termsDomain(leaf)));
     return order;
   }
 
@@ -191,9 +191,9 @@ public final class ReceiptVerifier {
   private Void payment(Domains domains, Order order, EvidenceLeaf leaf) {
     Receipt.Payment payment = receipt.payment();
     // A contract wallet's authorisation cannot be checked offline, and is left out like a deposit.
-    boolean byWallet =
+    boolean byContractWallet =
         order.lane() == PaymentMethods.EIP3009 && payment.signature().equals(Signature.NONE.hex());
-    if (byWallet
+    if (byContractWallet
         || Set.of(PaymentMethods.PRIOR_BALANCE, PaymentMethods.EIP2612, PaymentMethods.DEPOSIT)
             .contains(order.lane())) {
       // A consumer that funds an order by its own call or through the order's deposit address signs
@@ -202,7 +202,7 @@ public final class ReceiptVerifier {
       // order, so it also requires the consumer's signature of the Order.
       if (order.lane() == PaymentMethods.EIP2612
           || !payment.signature().equals(Signature.NONE.hex())) {
-        signedBy("order", leaf.orderHash(), payment.signature(), order.consumer());
+        requireSignedBy("order", leaf.orderHash(), payment.signature(), order.consumer());
       }
       same(
           "validAfter and validBefore of a prior balance, permit or deposit",
@@ -221,9 +221,9 @@ public final class ReceiptVerifier {
             order,
             leaf.orderHash(),
             domains.vault(),
-            plain(payment.validAfter()),
-            plain(payment.validBefore()));
-    signedBy(
+            parseCanonicalNumber(payment.validAfter()),
+            parseCanonicalNumber(payment.validBefore()));
+    requireSignedBy(
         "authorisation",
         authorization.digest(domains.token()),
         payment.signature(),
@@ -231,7 +231,7 @@ public final class ReceiptVerifier {
     return done();
   }
 
-  private static BigInteger plain(String digits) {
+  private static BigInteger parseCanonicalNumber(String digits) {
     BigInteger value = new BigInteger(digits);
     same("a number in plain digits", digits, value.toString());
     return value;
@@ -239,13 +239,13 @@ public final class ReceiptVerifier {
 
   private Offer offer(Domains domains, Order order, EvidenceLeaf leaf) {
     Offer offer =
-        signed(
-            domains.terms(leaf),
+        readSigned(
+            domains.termsDomain(leaf),
             receipt.offer(),
             Offer.TYPE.wordsFromText(receipt.offer().message()),
             Offer::fromWords,
             leaf.device());
-    same("offer digest in the leaf", leaf.offerHash(), offer.digest(domains.terms(leaf)));
+    same("offer digest in the leaf", leaf.offerHash(), offer.digest(domains.termsDomain(leaf)));
     same("device of the offer", offer.device(), leaf.device());
     require(
         "price at most priceMax",
@@ -279,8 +279,8 @@ public final class ReceiptVerifier {
 
   private Void accept(Domains domains, EvidenceLeaf leaf, JobSpec spec) {
     Accept accept =
-        signed(
-            domains.terms(leaf),
+        readSigned(
+            domains.termsDomain(leaf),
             receipt.accept(),
             Accept.TYPE.wordsFromText(receipt.accept().message()),
             Accept::fromWords,
@@ -294,7 +294,7 @@ public final class ReceiptVerifier {
 
   private WorkCommit workCommit(Domains domains, Order order, EvidenceLeaf leaf, JobSpec spec) {
     WorkCommit work =
-        signed(
+        readSigned(
             domains.market(),
             receipt.workCommit(),
             WorkCommit.TYPE.wordsFromText(receipt.workCommit().message()),
@@ -441,15 +441,15 @@ public final class ReceiptVerifier {
     T read(byte[] words);
   }
 
-  private static <T extends TypedStruct> T signed(
+  private static <T extends TypedStruct> T readSigned(
       Eip712Domain domain, Receipt.Signed part, byte[] words, Reader<T> reader, Address signer) {
     T struct = reader.read(words);
     same("plain text of " + struct.type().name(), part.message(), struct.toText());
-    signedBy(struct.type().name(), struct.digest(domain), part.signature(), signer);
+    requireSignedBy(struct.type().name(), struct.digest(domain), part.signature(), signer);
     return struct;
   }
 
-  private static void signedBy(String what, Bytes32 digest, String signature, Address signer) {
+  private static void requireSignedBy(String what, Bytes32 digest, String signature, Address signer) {
     Optional<Address> got = Secp256k1.recover(digest, Signature.fromHex(signature));
     require(
         what + " signed by " + signer,
@@ -466,7 +466,7 @@ public final class ReceiptVerifier {
   private static void require(
       String what, boolean holds, @Nullable Object got, @Nullable Object want) {
     if (!holds) {
-      throw new Failed(what, got, want);
+      throw new CheckFailed(what, got, want);
     }
   }
 

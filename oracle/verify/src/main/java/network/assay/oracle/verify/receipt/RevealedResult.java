@@ -74,19 +74,19 @@ public record RevealedResult(Says says, String why) {
       Order order, JobSpec spec, WorkCommit commit, byte[] ciphertext, Bytes32 secret) {
     Bytes32 key = ResultSealing.publicKey(secret);
     if (!key.equals(order.resultKey())) {
-      return differs(Says.KEY_IS_NOT_THE_ORDERS, "the secret's public key", key, order.resultKey());
+      return mismatch(Says.KEY_IS_NOT_THE_ORDERS, "the secret's public key", key, order.resultKey());
     }
     if (ciphertext.length != commit.ciphertextBytes()) {
-      return differs(
+      return mismatch(
           Says.OTHER_CIPHERTEXT,
           "the sealed result's length",
           ciphertext.length,
           commit.ciphertextBytes());
     }
-    Bytes32 sealed = ContentRoot.of(ciphertext);
-    if (!sealed.equals(commit.ciphertextRoot())) {
-      return differs(
-          Says.OTHER_CIPHERTEXT, "the sealed result's root", sealed, commit.ciphertextRoot());
+    Bytes32 sealedRoot = ContentRoot.of(ciphertext);
+    if (!sealedRoot.equals(commit.ciphertextRoot())) {
+      return mismatch(
+          Says.OTHER_CIPHERTEXT, "the sealed result's root", sealedRoot, commit.ciphertextRoot());
     }
     byte[] plaintext;
     try {
@@ -95,14 +95,14 @@ public record RevealedResult(Says says, String why) {
       return new RevealedResult(
           Says.DOES_NOT_OPEN, "the result does not open: " + refused.getMessage());
     }
-    return compared(spec, commit, plaintext);
+    return checkPlaintext(spec, commit, plaintext);
   }
 
-  private static RevealedResult compared(JobSpec spec, WorkCommit commit, byte[] plaintext) {
+  private static RevealedResult checkPlaintext(JobSpec spec, WorkCommit commit, byte[] plaintext) {
     try {
-      Bytes32 got = root(spec, plaintext);
+      Bytes32 got = plaintextRoot(spec, plaintext);
       if (!got.equals(commit.plaintextRoot())) {
-        return differs(
+        return mismatch(
             Says.WRONG_PLAINTEXT, "the opened result's root", got, commit.plaintextRoot());
       }
       if (spec.kind() == Workload.CONTAINER) {
@@ -110,7 +110,7 @@ public record RevealedResult(Says says, String why) {
         Bytes32 evidence =
             FilePackage.readResult(plaintext, spec.resultBytesMax()).evidence().workRoot();
         if (!evidence.equals(commit.workRoot())) {
-          return differs(
+          return mismatch(
               Says.WRONG_PLAINTEXT, "the root of its evidence", evidence, commit.workRoot());
         }
       }
@@ -123,21 +123,21 @@ public record RevealedResult(Says says, String why) {
         Says.RESULT_IS_FINE, "the result opens to what the device committed to");
   }
 
-  private static RevealedResult differs(Says says, String what, Object got, Object want) {
+  private static RevealedResult mismatch(Says says, String what, Object got, Object want) {
     return new RevealedResult(says, what + " is " + got + ", expected " + want);
   }
 
   /** Computes a decrypted result's plaintextRoot. Throws ProtocolException if it is malformed. */
-  private static Bytes32 root(JobSpec spec, byte[] plaintext) {
+  private static Bytes32 plaintextRoot(JobSpec spec, byte[] plaintext) {
     return switch (spec.kind()) {
-      case EMBEDDINGS -> embeddings(EmbeddingLeaves.readPlaintext(plaintext));
+      case EMBEDDINGS -> embeddingsRoot(EmbeddingLeaves.readPlaintext(plaintext));
       case CONTAINER -> ContentRoot.of(plaintext);
       case MATRIX -> MatrixResult.parse(plaintext, spec.inputBytes()).workRoot();
       case TRAINING, CHAT -> Merkle.leaf(plaintext);
     };
   }
 
-  private static Bytes32 embeddings(float[][] all) {
+  private static Bytes32 embeddingsRoot(float[][] all) {
     List<Bytes32> leaves = new ArrayList<>();
     for (int unit = 0; unit < all.length; unit++) {
       leaves.add(Merkle.leaf(EmbeddingLeaves.result(unit, all[unit])));

@@ -95,24 +95,24 @@ public record SegmentOpening(
     try {
       SegmentOpening opened = parse(opening);
       Bytes32 startLeaf = Merkle.leaf(opened.start);
-      Finding place = opened.place(commit, segment, startLeaf);
-      return place.holds() ? replay.segment(segment, opened.start, startLeaf, opened.end) : place;
+      Finding inclusion = opened.checkMerklePaths(commit, segment, startLeaf);
+      return inclusion.holds() ? replay.segment(segment, opened.start, startLeaf, opened.end) : inclusion;
     } catch (ProtocolException refused) {
       return Finding.refused(refused, "segment " + segment);
     }
   }
 
-  private Finding place(WorkCommit commit, int segment, Bytes32 startLeaf) {
-    boolean under =
-        isUnder(commit, startLeaf, segment, startPath)
-            && isUnder(commit, end, segment + 1, endPath)
-            && isUnder(commit, commit.plaintextRoot(), commit.units(), last);
-    return under
+  private Finding checkMerklePaths(WorkCommit commit, int segment, Bytes32 startLeaf) {
+    boolean included =
+        isIncluded(commit, startLeaf, segment, startPath)
+            && isIncluded(commit, end, segment + 1, endPath)
+            && isIncluded(commit, commit.plaintextRoot(), commit.units(), last);
+    return included
         ? Finding.accepted("committed")
         : Finding.rejected("WRONG_CHECKPOINT_PATH", "a path to another root", commit.workRoot());
   }
 
-  private static boolean isUnder(WorkCommit commit, Bytes32 leaf, long index, List<Bytes32> path) {
+  private static boolean isIncluded(WorkCommit commit, Bytes32 leaf, long index, List<Bytes32> path) {
     return Merkle.verify(leaf, index, commit.rows(), path, commit.workRoot());
   }
 }

@@ -14,20 +14,20 @@ import network.assay.oracle.verify.Finding;
 public final class ChatReplay {
   private final ModelRunner.Talker model;
   private final Band band;
-  private final Conversation asked;
+  private final Conversation conversation;
 
-  public ChatReplay(ModelRunner.Talker model, Band band, Conversation asked) {
+  public ChatReplay(ModelRunner.Talker model, Band band, Conversation conversation) {
     this.model = model;
     this.band = band;
-    this.asked = asked;
+    this.conversation = conversation;
   }
 
   /** Judges a {@link ChatAnswer} in bytes, which are hostile. */
   public Finding judge(byte[] bytes) {
     try {
       ChatAnswer answer = ChatAnswer.parse(bytes);
-      Finding length = length(answer);
-      return length.holds() ? judge(answer, model.read(asked, answer)) : length;
+      Finding length = checkLength(answer);
+      return length.holds() ? judge(answer, model.read(conversation, answer)) : length;
     } catch (ProtocolException refused) {
       return Finding.refused(refused, "an answer of this model");
     } catch (IllegalStateException cannotRun) {
@@ -36,28 +36,28 @@ public final class ChatReplay {
   }
 
   /** Who ends an answer early must say so, and is then held to the token that ends it. */
-  private Finding length(ChatAnswer answer) {
+  private Finding checkLength(ChatAnswer answer) {
     int got = answer.tokens().size();
-    int most = asked.answerTokensMax();
-    boolean right = answer.stopped() ? got < most : got == most;
-    return right
+    int tokensMax = conversation.answerTokensMax();
+    boolean valid = answer.stopped() ? got < tokensMax : got == tokensMax;
+    return valid
         ? Finding.accepted(got + " tokens")
         : Finding.rejected(
             "WRONG_LENGTH",
             got + " tokens",
-            answer.stopped() ? "fewer than " + most + " and the last one" : String.valueOf(most));
+            answer.stopped() ? "fewer than " + tokensMax + " and the last one" : String.valueOf(tokensMax));
   }
 
-  private Finding judge(ChatAnswer answer, ModelRunner.Reread again) {
-    if (answer.promptTokens() != again.promptTokens()) {
-      return Finding.rejected("WRONG_PROMPT_TOKENS", answer.promptTokens(), again.promptTokens());
+  private Finding judge(ChatAnswer answer, ModelRunner.Reread rerun) {
+    if (answer.promptTokens() != rerun.promptTokens()) {
+      return Finding.rejected("WRONG_PROMPT_TOKENS", answer.promptTokens(), rerun.promptTokens());
     }
-    if (!answer.text().equals(again.text())) {
+    if (!answer.text().equals(rerun.text())) {
       return Finding.rejected("WRONG_TEXT", "another text", "the text that its tokens encode");
     }
     List<Finding> tokens = new ArrayList<>();
-    for (int i = 0; i < again.choices().size(); i++) {
-      tokens.add(band.judgeToken("token " + i, again.choices().get(i)));
+    for (int i = 0; i < rerun.choices().size(); i++) {
+      tokens.add(band.judgeToken("token " + i, rerun.choices().get(i)));
     }
     return Replay.worst(tokens, "tokens");
   }

@@ -75,7 +75,7 @@ public final class OpenedRows {
     return new Result(rows.completeness(draws), List.copyOf(rows.opened));
   }
 
-  private Finding take(SignedOpening opening, Set<Integer> drawn) {
+  private Finding verifyAndAdd(SignedOpening opening, Set<Integer> drawn) {
     List<OpenedRow> rows;
     try {
       rows = OpenedRow.decode(opening.bytes());
@@ -84,7 +84,7 @@ public final class OpenedRows {
     }
     for (OpenedRow row : rows) {
       if (row.row() < commit.rows() && drawn.contains((int) row.row())) {
-        Finding finding = take(row);
+        Finding finding = verifyAndAdd(row);
         if (!finding.holds()) {
           return finding;
         }
@@ -93,16 +93,16 @@ public final class OpenedRows {
     return Finding.accepted("every sampled row of this opening matches the committed roots");
   }
 
-  private Finding take(OpenedRow row) {
+  private Finding verifyAndAdd(OpenedRow row) {
     RowMap.Place place = rowMap.place(row.row());
-    Finding paths = paths(row, place);
+    Finding paths = checkMerklePaths(row, place);
     if (!paths.holds()) {
       return paths;
     }
     try {
       EmbeddingLeaves.Row work = EmbeddingLeaves.readWork(row.workLeaf());
       EmbeddingLeaves.Result result = EmbeddingLeaves.readResult(row.resultLeaf());
-      Finding places = places(row, place, work, result);
+      Finding places = checkPosition(row, place, work, result);
       if (places.holds()) {
         opened.add(new Opened((int) row.row(), place, work.values(), result.values()));
         seen.add((int) row.row());
@@ -113,7 +113,7 @@ public final class OpenedRows {
     }
   }
 
-  private Finding paths(OpenedRow row, RowMap.Place place) {
+  private Finding checkMerklePaths(OpenedRow row, RowMap.Place place) {
     boolean work =
         Merkle.verify(
             Merkle.leaf(row.workLeaf()),
@@ -140,7 +140,7 @@ public final class OpenedRows {
             commit.plaintextRoot());
   }
 
-  private static Finding places(
+  private static Finding checkPosition(
       OpenedRow row, RowMap.Place place, EmbeddingLeaves.Row work, EmbeddingLeaves.Result result) {
     if (work.unit() != place.unit()
         || work.token() != place.token()

@@ -229,7 +229,7 @@ final class AttestationKey {
     SignedQuote quote = evidence.quotes().getFirst();
     return certs.stream()
         .filter(cert -> !cert.isCa())
-        .filter(cert -> quote.signature().by(cert.key(), quote.quote().raw()))
+        .filter(cert -> quote.signature().isSignedBy(cert.key(), quote.quote().raw()))
         .findFirst();
   }
 

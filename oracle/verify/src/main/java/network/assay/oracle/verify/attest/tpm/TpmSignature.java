@@ -74,7 +74,7 @@ record TpmSignature(Scheme scheme, HashAlgorithm hash, byte[] value) {
       byte[] r = unsigned(numbers.integer(COMPONENT_MAX + 1));
       byte[] s = unsigned(numbers.integer(COMPONENT_MAX + 1));
       numbers.end();
-      return new TpmSignature(Scheme.ECDSA, hash, pair(r, s));
+      return new TpmSignature(Scheme.ECDSA, hash, concatPadded(r, s));
     }
     return new TpmSignature(Scheme.RSA, hash, bareRsa(raw).value());
   }
@@ -104,8 +104,8 @@ record TpmSignature(Scheme scheme, HashAlgorithm hash, byte[] value) {
                 () -> new AttestException("TPM_SIGNATURE", "hash " + hashId, "SHA-256 to SHA-512"));
     byte[] value =
         scheme == Scheme.ECDSA
-            ? pair(part(in, COMPONENT_MAX), part(in, COMPONENT_MAX))
-            : part(in, RSA_BYTES_MAX);
+            ? concatPadded(readSizedBuffer(in, COMPONENT_MAX), readSizedBuffer(in, COMPONENT_MAX))
+            : readSizedBuffer(in, RSA_BYTES_MAX);
     in.end();
     return new TpmSignature(scheme, hash, value);
   }
@@ -116,7 +116,7 @@ record TpmSignature(Scheme scheme, HashAlgorithm hash, byte[] value) {
         || hash == HashAlgorithm.SHA512;
   }
 
-  private static byte[] part(ByteReader in, int max) {
+  private static byte[] readSizedBuffer(ByteReader in, int max) {
     int length = in.u16be();
     if (length == 0 || length > max) {
       throw new AttestException("TPM_SIGNATURE", "part of " + length, "1 to " + max + " bytes");
@@ -124,7 +124,7 @@ record TpmSignature(Scheme scheme, HashAlgorithm hash, byte[] value) {
     return in.bytes(length);
   }
 
-  private static byte[] pair(byte[] r, byte[] s) {
+  private static byte[] concatPadded(byte[] r, byte[] s) {
     int width = Math.max(r.length, s.length);
     byte[] both = new byte[2 * width];
     System.arraycopy(r, 0, both, width - r.length, r.length);
@@ -133,24 +133,24 @@ record TpmSignature(Scheme scheme, HashAlgorithm hash, byte[] value) {
   }
 
   /** Whether the key made it over these bytes. */
-  boolean by(VerifyKey key, byte[] signed) {
+  boolean isSignedBy(VerifyKey key, byte[] signed) {
     if (scheme == Scheme.ECDSA) {
-      return key instanceof EcKey ec && ecdsa(ec, signed);
+      return key instanceof EcKey ec && verifiesEcdsa(ec, signed);
     }
     return switch (scheme) {
       case RSASSA -> key.verifies(algorithm(false), signed, value);
-      case RSAPSS -> pss(key, signed);
-      default -> key.verifies(algorithm(false), signed, value) || pss(key, signed);
+      case RSAPSS -> verifiesPss(key, signed);
+      default -> key.verifies(algorithm(false), signed, value) || verifiesPss(key, signed);
     };
   }
 
-  private boolean pss(VerifyKey key, byte[] signed) {
+  private boolean verifiesPss(VerifyKey key, byte[] signed) {
     return key.verifies(algorithm(true), signed, value)
         || (key instanceof VerifyKey.Rsa rsa
             && rsa.verifiesLongestSalt(algorithm(true), signed, value));
   }
 
-  private boolean ecdsa(EcKey key, byte[] signed) {
+  private boolean verifiesEcdsa(EcKey key, byte[] signed) {
     int half = value.length / 2;
     return key.verifiesHash(
         hash.digest(signed),

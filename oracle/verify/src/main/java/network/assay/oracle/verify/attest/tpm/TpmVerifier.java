@@ -134,7 +134,7 @@ public final class TpmVerifier implements FamilyVerifier {
   }
 
   private static boolean byAny(SignedQuote quote, List<VerifyKey> keys) {
-    return keys.stream().anyMatch(key -> quote.signature().by(key, quote.quote().raw()));
+    return keys.stream().anyMatch(key -> quote.signature().isSignedBy(key, quote.quote().raw()));
   }
 
   private static void registers(Claims claims, Facts.Builder facts, TpmEvidence read) {

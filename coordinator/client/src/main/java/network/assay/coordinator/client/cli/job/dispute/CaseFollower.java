@@ -21,7 +21,7 @@ final class CaseFollower {
     Case lastCase();
 
     /** Whether the deadline for selecting the panel, or for its vote, has passed. */
-    boolean isOverdue(Case open);
+    boolean isOverdue(Case openCase);
 
     /** Draws the panel if the block that seeds the draw has been mined. */
     void draw();
@@ -34,7 +34,7 @@ final class CaseFollower {
 
   private final Court court;
   private final Consumer<String> notes;
-  private final Set<String> said = new HashSet<>();
+  private final Set<String> sentNotes = new HashSet<>();
 
   /**
    * @param notes receives a sentence about each new reason for waiting
@@ -50,25 +50,25 @@ final class CaseFollower {
    */
   Case follow(Duration limit) {
     boolean awaitsDraw = true;
-    for (Duration left = limit; ; left = left.minus(court.pause())) {
+    for (Duration remaining = limit; ; remaining = remaining.minus(court.pause())) {
       try {
-        Case now = court.lastCase();
-        if (!now.isOpen()) {
-          return now;
+        Case current = court.lastCase();
+        if (!current.isOpen()) {
+          return current;
         }
-        boolean overdue = court.isOverdue(now);
-        awaitsDraw = !overdue && now.panel() == Panel.AWAITED;
+        boolean overdue = court.isOverdue(current);
+        awaitsDraw = !overdue && current.panel() == Panel.AWAITED;
         if (overdue) {
           close();
         } else if (awaitsDraw) {
           note(
               "Waiting for the block that draws the panel. If you stop this command, run it again.");
           court.draw();
-        } else if (!left.isPositive()) {
-          return now;
+        } else if (!remaining.isPositive()) {
+          return current;
         }
       } catch (RpcException | ConsumerException e) {
-        if (Thread.currentThread().isInterrupted() || (!awaitsDraw && !left.isPositive())) {
+        if (Thread.currentThread().isInterrupted() || (!awaitsDraw && !remaining.isPositive())) {
           throw e;
         }
         note("Trying again after an error: " + e.getMessage());
@@ -87,7 +87,7 @@ final class CaseFollower {
   }
 
   private void note(String sentence) {
-    if (said.add(sentence)) {
+    if (sentNotes.add(sentence)) {
       notes.accept(sentence);
     }
   }

@@ -30,7 +30,7 @@ import network.assay.coordinator.client.cli.options.ClientOptions;
  */
 final class ChainChallenge {
   private static final String REFUSAL = "NOT_DISPUTED";
-  private static final long LOOK_EVERY_MS = 1_000;
+  private static final long POLL_INTERVAL_MS = 1_000;
 
   private final List<URI> rpcUrls;
   private final Deployment deployment;
@@ -53,7 +53,7 @@ final class ChainChallenge {
         new OwnTransaction(rpcUrls, deployment, options.wallet(), options.journal(), REFUSAL);
   }
 
-  private Shown shown(AssayContracts contracts) {
+  private Shown reportedJob(AssayContracts contracts) {
     return Shown.of(commit.jobId(), contracts.market().shown(commit.jobId()))
         .orElseThrow(() -> new ConsumerException(REFUSAL, "The job is not reported yet."));
   }
@@ -83,7 +83,7 @@ final class ChainChallenge {
     return wallet.send(contracts ->
         contracts
             .disputes()
-            .prove(id("prove", entry), shown(contracts), commit, device, entry, opening));
+            .prove(id("prove", entry), reportedJob(contracts), commit, device, entry, opening));
   }
 
   /**
@@ -97,44 +97,44 @@ final class ChainChallenge {
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(rpcUrls, deployment.chainId()))) {
       AssayContracts contracts = new AssayContracts(rpc, deployment);
       int number =
-          open(contracts, entry)
+          findOpenDemand(contracts, entry)
               .map(Demand::number)
               .orElseGet(() -> {
                 wallet.deposit(
                     contracts,
                     commit.jobId(),
-                    contracts.disputes().bond(commit.jobId(), shown(contracts).card().amount()));
-                return make(contracts, entry);
+                    contracts.disputes().bond(commit.jobId(), reportedJob(contracts).card().amount()));
+                return sendDemand(contracts, entry);
               });
       long end = System.nanoTime() + limit.toNanos();
       while (true) {
-        Demand now = contracts.disputes().demands(commit.jobId()).get(number);
-        if (!now.isOpen() || System.nanoTime() > end) {
-          return now;
+        Demand current = contracts.disputes().demands(commit.jobId()).get(number);
+        if (!current.isOpen() || System.nanoTime() > end) {
+          return current;
         }
-        if (rpc.read("chain time", RpcNode::head).timestampS() > now.answerUntil()) {
+        if (rpc.read("chain time", RpcNode::head).timestampS() > current.answerUntil()) {
           String _ =
-              wallet.send(at ->
-                  at.disputes().closeSilent(id("silent", entry) + "/" + number, shown(at), number));
+              wallet.send(chain ->
+                  chain.disputes().closeSilent(id("silent", entry) + "/" + number, reportedJob(chain), number));
         }
         pause();
       }
     }
   }
 
-  private Optional<Demand> open(AssayContracts contracts, Entry entry) {
+  private Optional<Demand> findOpenDemand(AssayContracts contracts, Entry entry) {
     return contracts.disputes().demands(commit.jobId()).stream()
         .filter(Demand::isOpen)
         .filter(one -> one.round() == entry.round() && one.i() == entry.i() && one.j() == entry.j())
         .findFirst();
   }
 
-  private int make(AssayContracts contracts, Entry entry) {
+  private int sendDemand(AssayContracts contracts, Entry entry) {
     int number = contracts.disputes().demands(commit.jobId()).size();
     String _ =
-        wallet.send(at ->
-            at.disputes()
-                .demand(id("demand", entry) + "/" + number, shown(at), commit, device, entry));
+        wallet.send(chain ->
+            chain.disputes()
+                .demand(id("demand", entry) + "/" + number, reportedJob(chain), commit, device, entry));
     return contracts.disputes().demands(commit.jobId()).stream()
         .filter(one -> one.number() >= number && one.challenger().equals(self))
         .findFirst()
@@ -144,7 +144,7 @@ final class ChainChallenge {
 
   private static void pause() {
     try {
-      Thread.sleep(LOOK_EVERY_MS);
+      Thread.sleep(POLL_INTERVAL_MS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ConsumerException(

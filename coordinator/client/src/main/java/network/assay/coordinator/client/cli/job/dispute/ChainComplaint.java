@@ -56,9 +56,9 @@ final class ChainComplaint {
    * @param isFraud whether the job's current verdict is FRAUD; for a metered job, whether a panel
    *     changed the verdict to FRAUD
    */
-  record Standing(Case last, boolean isFraud) {}
+  record Status(Case last, boolean isFraud) {}
 
-  private Shown shown(AssayContracts contracts) {
+  private Shown reportedJob(AssayContracts contracts) {
     return contracts
         .reported(jobId)
         .orElseThrow(() -> new ConsumerException(REFUSAL, "The job is not reported yet."));
@@ -78,7 +78,7 @@ final class ChainComplaint {
    * @return the complaint's state. The case is still open if {@code limit} passed first; this
    *     method always waits for the panel's selection.
    */
-  Standing complain(
+  Status complain(
       Receipt receipt,
       Bytes32 secret,
       Consumer<BigInteger> bond,
@@ -87,14 +87,14 @@ final class ChainComplaint {
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(rpcUrls, deployment.chainId()))) {
       AssayContracts contracts = new AssayContracts(rpc, deployment);
       BlockPace pace = rpc.read("the block interval", RpcNode::pace);
-      Shown shown = shown(contracts);
+      Shown job = reportedJob(contracts);
       long nowS = nowS(rpc);
-      if (!isFiled(contracts, shown, secret, nowS)) {
-        requireTime(shown, nowS);
+      if (!isFiled(contracts, job, secret, nowS)) {
+        requireWindowOpen(job, nowS);
         // Wait for as long as the challenge can be mined. If it were mined after a timeout, this
         // command would have exited without triggering the panel's selection.
         long timeoutS =
-            shown.outcome().challengeUntil()
+            job.outcome().challengeUntil()
                 - nowS
                 + pace.marginS(MINING_BLOCKS, OwnTransaction.TIMEOUT_MIN_S);
         challenge(contracts, receipt, secret, bond, timeoutS);
@@ -106,10 +106,10 @@ final class ChainComplaint {
             .unsettledBond(jobId, last, Set.of(self))
             .ifPresent(number -> {
               String _ =
-                  wallet.send(at -> at.panel().settleBond(id("bond/" + number), jobId, number));
+                  wallet.send(chain -> chain.panel().settleBond(id("bond/" + number), jobId, number));
             });
       }
-      return new Standing(last, isFraud(contracts));
+      return new Status(last, isFraud(contracts));
     }
   }
 
@@ -117,7 +117,7 @@ final class ChainComplaint {
    * Whether no challenge needs to be sent. An open case must already include this complaint. A
    * closed case counts if this consumer was its challenger or the challenge window has ended.
    */
-  private boolean isFiled(AssayContracts contracts, Shown shown, Bytes32 secret, long nowS) {
+  private boolean isFiled(AssayContracts contracts, Shown job, Bytes32 secret, long nowS) {
     Case last = contracts.panel().caseOf(jobId);
     if (last.isOpen()) {
       Optional<ResultComplaint> ours = Optional.of(new ResultComplaint(secret));
@@ -125,7 +125,7 @@ final class ChainComplaint {
           .anyMatch(each -> each.complaint().equals(ours));
     }
     return last.number() > 0
-        && (last.challenger().equals(self) || nowS > shown.outcome().challengeUntil());
+        && (last.challenger().equals(self) || nowS > job.outcome().challengeUntil());
   }
 
   private static long nowS(RpcEndpoints rpc) {
@@ -142,8 +142,8 @@ final class ChainComplaint {
         : contracts.market().job(jobId).fraud();
   }
 
-  private static void requireTime(Shown shown, long nowS) {
-    long until = shown.outcome().challengeUntil();
+  private static void requireWindowOpen(Shown job, long nowS) {
+    long until = job.outcome().challengeUntil();
     if (nowS > until) {
       throw new ConsumerException(
           "TOO_LATE",
@@ -156,29 +156,29 @@ final class ChainComplaint {
       AssayContracts contracts,
       Receipt receipt,
       Bytes32 secret,
-      Consumer<BigInteger> told,
+      Consumer<BigInteger> onBond,
       long timeoutS) {
-    Shown shown = shown(contracts);
-    if (shown.outcome().paid().signum() == 0) {
+    Shown job = reportedJob(contracts);
+    if (job.outcome().paid().signum() == 0) {
       throw new ConsumerException(
           REFUSAL, "The verdict pays nothing, so you are already refunded.");
     }
     Bytes32 committee = contracts.committee().epochDigest(contracts.epochOf(jobId));
-    new ReportedJob(jobId, committee, shown.card(), shown.outcome())
+    new ReportedJob(jobId, committee, job.card(), job.outcome())
         .refusal(receipt)
         .ifPresent(why -> {
           throw new ConsumerException(
               "BAD_RECEIPT", "The coordinator's receipt does not match the chain: " + why);
         });
-    BigInteger bond = contracts.panel().bond(jobId, shown.price());
-    told.accept(bond);
+    BigInteger bond = contracts.panel().bond(jobId, job.price());
+    onBond.accept(bond);
     wallet.deposit(contracts, jobId, bond);
     // The id is the same in every run, so the journal never posts a second bond.
     String _ =
         wallet.send(
-            at ->
-                at.panel()
-                    .challenge(id("challenge"), shown(at), new ResultComplaint(secret).note()),
+            chain ->
+                chain.panel()
+                    .challenge(id("challenge"), reportedJob(chain), new ResultComplaint(secret).note()),
             timeoutS);
   }
 
@@ -200,15 +200,15 @@ final class ChainComplaint {
     }
 
     @Override
-    public boolean isOverdue(Case open) {
-      return nowS(rpc) > contracts.panel().deadlineS(open);
+    public boolean isOverdue(Case openCase) {
+      return nowS(rpc) > contracts.panel().deadlineS(openCase);
     }
 
     @Override
     public void draw() {
       contracts
           .panel()
-          .drawPanel(atHead("draw"), shown(contracts))
+          .drawPanel(idAtHead("draw"), reportedJob(contracts))
           .ifPresent(intent -> {
             String _ = wallet.send(_ -> intent);
           });
@@ -216,14 +216,14 @@ final class ChainComplaint {
 
     @Override
     public void close() {
-      String _ = wallet.send(at -> at.panel().closeCase(atHead("close"), shown(at)));
+      String _ = wallet.send(chain -> chain.panel().closeCase(idAtHead("close"), reportedJob(chain)));
     }
 
     /**
      * Returns a transaction id that is unique per block, because a case can need the same contract
      * call more than once.
      */
-    private String atHead(String what) {
+    private String idAtHead(String what) {
       return id(what + "/" + rpc.read("the head", RpcNode::headNumber));
     }
 

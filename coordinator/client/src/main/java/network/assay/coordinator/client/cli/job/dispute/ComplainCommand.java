@@ -14,7 +14,7 @@ import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.ResultService;
-import network.assay.coordinator.client.cli.job.dispute.ChainComplaint.Standing;
+import network.assay.coordinator.client.cli.job.dispute.ChainComplaint.Status;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.RpcOptions;
 import network.assay.oracle.verify.receipt.RevealedResult;
@@ -57,9 +57,9 @@ public final class ComplainCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    ResultService.Revealed mine;
+    ResultService.Revealed revealed;
     try (ConsumerClient client = options.openFor(id)) {
-      mine =
+      revealed =
           client
               .reveal(id)
               .orElseThrow(() ->
@@ -67,27 +67,27 @@ public final class ComplainCommand implements Callable<Integer> {
                       "NO_RECEIPT_YET",
                       "A complaint needs the result and its receipt, which exists once the oracles have reported. Check with job get."));
     }
-    RevealedResult found = mine.result();
-    if (found.says() == RevealedResult.Says.RESULT_IS_FINE) {
-      return say(
+    RevealedResult checked = revealed.result();
+    if (checked.says() == RevealedResult.Says.RESULT_IS_FINE) {
+      return print(
           Map.of("outcome", "RESULT_IS_FINE"),
-          found.why() + ": nothing was sent, because you would lose your bond");
+          checked.why() + ": nothing was sent, because you would lose your bond");
     }
-    if (!found.says().isFraud()) {
+    if (!checked.says().isFraud()) {
       throw new ConsumerException(
-          found.says().name(),
-          found.why() + ". This does not prove fraud by the device, so nothing was sent.");
+          checked.says().name(),
+          checked.why() + ". This does not prove fraud by the device, so nothing was sent.");
     }
     ChainComplaint complaint =
-        new ChainComplaint(jobId(mine.receipt()), endpoint.rpc(options), options);
-    Standing standing =
+        new ChainComplaint(jobId(revealed.receipt()), endpoint.rpc(options), options);
+    Status status =
         complaint.complain(
-            mine.receipt(),
-            mine.secret(),
-            bond -> announce(found, bond),
+            revealed.receipt(),
+            revealed.secret(),
+            bond -> announce(checked, bond),
             this::note,
             Duration.ofSeconds(waitS));
-    return tell(found, standing);
+    return printOutcome(checked, status);
   }
 
   private static long jobId(Receipt receipt) {
@@ -95,9 +95,9 @@ public final class ComplainCommand implements Callable<Integer> {
     return EvidenceLeaf.parse(Hex.decode(leaf, EvidenceLeaf.SIZE)).jobId();
   }
 
-  private void announce(RevealedResult found, BigInteger bond) {
+  private void announce(RevealedResult checked, BigInteger bond) {
     note(
-        found.why()
+        checked.why()
             + ": a bond of "
             + Units.dollars(bond)
             + " is deposited, and the result's key published");
@@ -108,32 +108,32 @@ public final class ComplainCommand implements Callable<Integer> {
     spec.commandLine().getErr().flush();
   }
 
-  private int tell(RevealedResult found, Standing standing) {
-    String outcome = standing.last().isOpen() ? "OPEN" : standing.isFraud() ? "FRAUD" : "STANDS";
+  private int printOutcome(RevealedResult checked, Status status) {
+    String outcome = status.last().isOpen() ? "OPEN" : status.isFraud() ? "FRAUD" : "STANDS";
     Map<String, Object> out = new LinkedHashMap<>();
     out.put("outcome", outcome);
-    out.put("result", found.says().name());
-    out.put("why", found.why());
-    out.put("bond", standing.last().bond().toString());
-    out.put("voteUntilS", standing.last().voteUntil());
-    return say(
+    out.put("result", checked.says().name());
+    out.put("why", checked.why());
+    out.put("bond", status.last().bond().toString());
+    out.put("voteUntilS", status.last().voteUntil());
+    return print(
         out,
         switch (outcome) {
           case "FRAUD" ->
               "the panel upheld the complaint: the provider loses stake, you are refunded, and your bond is returned";
           case "OPEN" ->
               "the panel may vote until "
-                  + Instant.ofEpochSecond(standing.last().voteUntil())
+                  + Instant.ofEpochSecond(status.last().voteUntil())
                   + "; run the command again to see the outcome";
           default ->
               "The first verdict is upheld. Your bond is lost if the panel confirmed it; otherwise all or most of it is back in your credit.";
         });
   }
 
-  private int say(Map<String, Object> out, String line) {
-    var to = spec.commandLine().getOut();
-    to.println(options.json() ? CoordinatorApi.JSON.writeValueAsString(out) : line);
-    to.flush();
+  private int print(Map<String, Object> out, String line) {
+    var writer = spec.commandLine().getOut();
+    writer.println(options.json() ? CoordinatorApi.JSON.writeValueAsString(out) : line);
+    writer.flush();
     return 0;
   }
 }

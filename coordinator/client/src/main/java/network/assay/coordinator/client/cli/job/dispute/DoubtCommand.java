@@ -69,10 +69,10 @@ public final class DoubtCommand implements Callable<Integer> {
       description = "Timeout for the provider's response. Default: ${DEFAULT-VALUE}.")
   private long waitS;
 
-  private int say(Map<String, Object> out, String line) {
-    var to = spec.commandLine().getOut();
-    to.println(options.json() ? CoordinatorApi.JSON.writeValueAsString(out) : line);
-    to.flush();
+  private int print(Map<String, Object> out, String line) {
+    var writer = spec.commandLine().getOut();
+    writer.println(options.json() ? CoordinatorApi.JSON.writeValueAsString(out) : line);
+    writer.flush();
     return 0;
   }
 
@@ -86,13 +86,13 @@ public final class DoubtCommand implements Callable<Integer> {
                   new ConsumerException(
                       "NO_RECEIPT_YET",
                       "The receipt exists once the oracles have reported. Check the job's state with job get."));
-      ChainChallenge doubt = new ChainChallenge(receipt, endpoint.rpc(options), options);
-      long[] wanted = entry;
-      return wanted == null ? check(client, doubt) : demand(doubt, wanted);
+      ChainChallenge challenge = new ChainChallenge(receipt, endpoint.rpc(options), options);
+      long[] coordinates = entry;
+      return coordinates == null ? check(client, challenge) : demand(challenge, coordinates);
     }
   }
 
-  private int check(ConsumerClient client, ChainChallenge doubt) {
+  private int check(ConsumerClient client, ChainChallenge challenge) {
     ExactResult result =
         client
             .result(id)
@@ -107,33 +107,33 @@ public final class DoubtCommand implements Callable<Integer> {
     Map<String, Object> out = new LinkedHashMap<>();
     if (wrong.isEmpty()) {
       out.put("outcome", "RIGHT");
-      return say(out, "every entry is right; nothing was sent");
+      return print(out, "every entry is right; nothing was sent");
     }
-    MatrixResult.Wrong one = wrong.get();
+    MatrixResult.Wrong mismatch = wrong.get();
     out.put("outcome", "PROVED_WRONG");
-    out.put("entry", List.of(one.i(), one.j()));
-    out.put("transaction", doubt.prove(input, result.product(), one));
-    return say(
+    out.put("entry", List.of(mismatch.i(), mismatch.j()));
+    out.put("transaction", challenge.prove(input, result.product(), mismatch));
+    return print(
         out,
         "entry (%d, %d) is %d instead of %d: proved on chain, the provider loses stake and you are refunded"
-            .formatted(one.i(), one.j(), one.got(), one.want()));
+            .formatted(mismatch.i(), mismatch.j(), mismatch.got(), mismatch.want()));
   }
 
-  private int demand(ChainChallenge doubt, long[] wanted) {
-    if (wanted.length < 2 || wanted.length > 3 || Arrays.stream(wanted).anyMatch(n -> n < 0)) {
+  private int demand(ChainChallenge challenge, long[] coordinates) {
+    if (coordinates.length < 2 || coordinates.length > 3 || Arrays.stream(coordinates).anyMatch(n -> n < 0)) {
       throw new ConsumerException(
           "BAD_ENTRY", "--entry must be I,J or I,J,ROUND, each counted from 0.");
     }
-    long round = wanted.length == 3 ? wanted[2] : 0;
-    Demand ended = doubt.demand(new Entry(round, wanted[0], wanted[1]), Duration.ofSeconds(waitS));
-    String outcome = OUTCOMES.get(ended.status());
+    long round = coordinates.length == 3 ? coordinates[2] : 0;
+    Demand demand = challenge.demand(new Entry(round, coordinates[0], coordinates[1]), Duration.ofSeconds(waitS));
+    String outcome = OUTCOMES.get(demand.status());
     Map<String, Object> out = new LinkedHashMap<>();
     out.put("outcome", outcome);
-    out.put("entry", List.of(ended.i(), ended.j()));
-    out.put("bond", ended.bond().toString());
-    out.put("answerUntilS", ended.answerUntil());
-    String bond = Units.dollars(ended.bond());
-    return say(
+    out.put("entry", List.of(demand.i(), demand.j()));
+    out.put("bond", demand.bond().toString());
+    out.put("answerUntilS", demand.answerUntil());
+    String bond = Units.dollars(demand.bond());
+    return print(
         out,
         switch (outcome) {
           case "RIGHT" -> "the entry is right: your bond of " + bond + " is lost";
@@ -141,7 +141,7 @@ public final class DoubtCommand implements Callable<Integer> {
               "the entry is wrong or the provider did not respond: the provider loses stake, and your bond is returned";
           case "OPEN" ->
               "the provider may respond until "
-                  + Instant.ofEpochSecond(ended.answerUntil())
+                  + Instant.ofEpochSecond(demand.answerUntil())
                   + "; run the command again to see the outcome";
           default -> "the dispute ended another way: your bond of " + bond + " is back";
         });
