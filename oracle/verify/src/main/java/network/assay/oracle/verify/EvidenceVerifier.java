@@ -25,34 +25,37 @@ import network.assay.oracle.verify.telemetry.TelemetryCheck;
 import network.assay.oracle.verify.work.ModelRunner;
 
 /**
- * Checks the evidence of a job under the current {@link VerificationPolicy}. Whether the evidence
- * is complete enough for a verdict is decided by {@code opening.CaseRule}, which calls this class.
+ * Checks the evidence of a job under the current {@link VerificationPolicy}. The caller, {@code
+ * opening.CaseRule}, decides whether the evidence is complete enough for a verdict.
  *
- * <p>A decisive check that was rejected makes it FRAUD; else one that is inconclusive makes it
- * INCONCLUSIVE; else another result than most replicas have makes it FAILED; else it is OK.
- * Everything that could be wrong by somebody else's doing is either refused at intake or
- * inconclusive, so FRAUD always rests on what the device signed: counts, roots, an opening, or its
- * silence after the draw.
+ * <p>Only decisive checks affect the verdict. It is FRAUD if a check that proves fraud rejects the
+ * evidence. Otherwise it is INCONCLUSIVE if a check is inconclusive. Otherwise it is FAILED if
+ * another check rejects, as when a replica differs from the majority. Otherwise it is OK, or
+ * PARTIAL for a metered job that was ended early.
+ *
+ * <p>A fault that a third party could have caused is either refused at intake or inconclusive.
+ * FRAUD therefore always rests on counts, roots or an opening that the device signed, or on the
+ * device's failure to open a sample.
  */
 public final class EvidenceVerifier {
 
   private final ModelRunner models;
   private final Optional<HardwareRules> hardware;
 
-  /** A verifier that re-runs with these models. Safe for use from many threads where they are. */
+  /** Creates a verifier that re-runs work with these models. It is thread-safe if they are. */
   public EvidenceVerifier(ModelRunner models) {
     this(models, Optional.empty());
   }
 
-  /** With rules for hardware it verifies grade ATTESTED, too. */
+  /** Creates a verifier that also verifies grade ATTESTED, if hardware rules are given. */
   public EvidenceVerifier(ModelRunner models, Optional<HardwareRules> hardware) {
     this.models = models;
     this.hardware = hardware;
   }
 
   /**
-   * Assesses one job. Costs one run of the model for each unit with a drawn, opened row: at most
-   * 124.
+   * Assesses one job. An embeddings job costs one run of the model for each unit with a sampled and
+   * opened row, which is at most 124 runs.
    */
   public Assessment assess(EvidenceCase evidence) {
     BundleIntake.Result intake =
@@ -88,7 +91,11 @@ public final class EvidenceVerifier {
     return buildAssessment(evidence, usable, grade, attestation.digest(), telemetry.digest(), findings);
   }
 
-  /** Hardware evidence adds to the sample. Only a container, which has none, rests on it alone. */
+  /**
+   * Whether this verifier supports the grade for the job. ATTESTED needs hardware rules. It
+   * requires hardware evidence in addition to the sample, except for a container, which has no
+   * sample.
+   */
   private boolean canVerify(JobSpec spec, Grade grade) {
     return spec.fits(grade) && (grade != Grade.ATTESTED || rules(spec.kind()).isPresent());
   }
@@ -97,7 +104,10 @@ public final class EvidenceVerifier {
     return kind == Workload.CONTAINER ? hardware.flatMap(HardwareRules::containers) : hardware;
   }
 
-  /** Whatever is verified, but for the consumer's word and a container's quote. */
+  /**
+   * Whether oracles draw a sample. They do so for every supported grade, except for ACCEPTED jobs
+   * and attested containers.
+   */
   private boolean isDrawn(JobSpec spec, Grade grade) {
     return canVerify(spec, grade) && grade != Grade.ACCEPTED && !spec.isAttestedContainer();
   }

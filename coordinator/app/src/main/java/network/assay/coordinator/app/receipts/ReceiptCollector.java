@@ -139,7 +139,10 @@ public final class ReceiptCollector {
     }
   }
 
-  /** Stores a permanent snapshot of the job's log and events, whose hashes the receipt lists. */
+  /**
+   * Stores a permanent snapshot of the job's log and events, whose hashes the receipt lists. Also
+   * drops the job's usage data.
+   */
   private JobLogs.Kept snapshotLogs(Attempt attempt) {
     return database.transaction(tx -> {
       List<Map<String, Object>> events = new ArrayList<>();

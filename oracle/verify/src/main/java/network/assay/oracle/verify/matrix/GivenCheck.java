@@ -18,8 +18,9 @@ import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 import network.assay.oracle.verify.Finding;
 
 /**
- * Whether the opened rows are rows of the product of somebody's own matrices, and were committed:
- * each is multiplied again, n² products a row, so that a wrong entry is named.
+ * Checks that the opened rows were committed and belong to the product of the consumer's own
+ * matrices. Each row is recomputed with n² multiplications, so that a rejection names the wrong
+ * entry.
  */
 final class GivenCheck {
   private final WorkCommit commit;
@@ -35,7 +36,7 @@ final class GivenCheck {
   /**
    * Checks an opening.
    *
-   * @param opening {@link MatrixOpening}; that the device signed it is the caller's to check
+   * @param opening an encoded {@link MatrixOpening}; the caller must verify the device's signature
    */
   static Finding check(WorkCommit commit, MatrixInput input, MatrixDraw draw, byte[] opening) {
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(opening))) {

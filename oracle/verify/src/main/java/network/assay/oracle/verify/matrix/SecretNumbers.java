@@ -7,9 +7,9 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * Numbers that follow from an oracle's draw seed: {@code H("assay/gemm/secret/v1" ‖ drawSeed ‖
- * workRoot ‖ u32 c)}, c = 0, 1, …, four numbers each. As secret as the seed, which is revealed when
- * the work is committed and its rows can no longer be changed.
+ * Pseudorandom numbers derived from an oracle's draw seed: {@code H("assay/gemm/secret/v1" ‖
+ * drawSeed ‖ workRoot ‖ u32 c)} for c = 0, 1, …, with four numbers per hash. They stay secret until
+ * the seed is revealed, which happens only after the device has committed to its rows.
  */
 final class SecretNumbers implements RandomGenerator {
   private final byte[] prefix;

@@ -15,12 +15,13 @@ import network.assay.oracle.verify.work.RevealedDraw;
 import network.assay.oracle.verify.work.SignedOpening;
 
 /**
- * Decides a case from its bundle, reveals, openings and time. Oracles, appeal panels and
- * watchtowers all use this rule.
+ * Decides a job's verdict from its evidence bundle, the oracles' revealed sample seeds, the
+ * provider's openings and the elapsed time. Oracles, appeal panels and watchtowers all use this
+ * rule.
  *
  * <p>One signed wrong opening, or one sample that is still unopened after its {@link
- * OpeningWindow}, is FRAUD, whichever oracle drew the sample. Any other verdict needs an opening of
- * every known sample, and at least 2f+1 samples.
+ * OpeningWindow}, is FRAUD, whichever oracle drew the sample. For a sampled job, any other verdict
+ * needs an opening of every known sample, and at least 2f+1 samples.
  */
 public final class CaseRule {
   /** How long after its own reveal an oracle waits for all n reveals, before 2f+1 are enough. */
@@ -31,7 +32,8 @@ public final class CaseRule {
   /**
    * Decides the case, or says what is missing.
    *
-   * @param evidence with the first reveal of every member that the caller knows of
+   * @param evidence includes the first seed reveal of each committee member, where the caller knows
+   *     it
    * @param sinceRevealMs the time since the oracle's own reveal; {@code Long.MAX_VALUE} in a review
    * @param verifier usually {@code new EvidenceVerifier(models)::assess}; called at most once
    */

@@ -6,7 +6,9 @@ package network.assay.oracle.verify.opening;
  * blocks that it reads while catching up. Use one instance for each process start, from one thread.
  */
 public final class OpeningClock {
-  /** The most that one new head counts, so a window of 30 minutes needs at least 60 blocks. */
+  /**
+   * The most time that one new head block adds. A 30-minute window thus needs at least 60 blocks.
+   */
   public static final long STEP_MAX_S = 30;
 
   private boolean started;

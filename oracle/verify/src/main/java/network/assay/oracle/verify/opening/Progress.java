@@ -43,8 +43,9 @@ public record Progress(
   }
 
   /**
-   * 2f+1 samples include f+1 honest ones. The short wait for all n keeps the provider from choosing
-   * which: it could otherwise open the harmless samples before a dangerous reveal arrives.
+   * The number of revealed seeds that a verdict needs. 2f+1 samples include f+1 honest ones. The
+   * short wait for all n keeps the provider from choosing which samples count. It could otherwise
+   * open the harmless samples before a seed that exposes its fraud arrives.
    */
   private int neededReveals() {
     if (!coverage.isSampled()) {

@@ -6,11 +6,11 @@ import network.assay.oracle.verify.work.RevealedDraw;
 
 /** The outcome of {@link CaseRule#decide}. */
 public sealed interface Ruling {
-  /** The oracle observes this assessment. */
+  /** The oracle submits this assessment to consensus. */
   record Decided(Assessment assessment) implements Ruling {}
 
   /**
-   * The oracle observes nothing yet. Any verdict would end the provider's liability, so a missing
+   * The oracle submits no verdict yet. Any verdict would end the provider's liability, so a missing
    * opening never leads to INCONCLUSIVE.
    *
    * @param reason what the oracle is waiting for

@@ -18,8 +18,8 @@ public final class FullRerun {
   private FullRerun() {}
 
   /**
-   * Whether this seed orders a full re-run. With at most 2f+2 segments none does, because the
-   * sampled segment is likely enough to be the forged one.
+   * Whether this seed triggers a full re-run. No seed does so for a job of at most 2f+2 segments,
+   * because the sampled segment is then likely enough to be the forged one.
    *
    * @param f the number of faulty oracles that the committee tolerates
    */

@@ -13,9 +13,9 @@ import network.assay.contracts.protocol.WorkCommit;
 import network.assay.oracle.verify.Finding;
 
 /**
- * One segment of a training, from a committed checkpoint to the next: {@code u32 length ‖
- * checkpoint ‖ path ‖ next leaf 32 ‖ path ‖ path of the last}, a path being {@code u8 count ‖
- * hashes}. Which segment it is follows from the draw.
+ * The opening of one training segment, from a committed checkpoint to the next. The encoding is
+ * {@code u32 length ‖ checkpoint ‖ path ‖ next leaf 32 ‖ path ‖ path of the last checkpoint}. Each
+ * Merkle path is {@code u8 count ‖ hashes}. The oracle's draw seed determines the segment.
  */
 @SuppressWarnings("ArrayRecordComponent") // most of a megabyte, read once
 public record SegmentOpening(
@@ -30,8 +30,8 @@ public record SegmentOpening(
   /**
    * Opens a segment.
    *
-   * @param checkpoints over all of them
-   * @param read gives a checkpoint's bytes
+   * @param checkpoints the Merkle tree of all checkpoints
+   * @param read returns the bytes of the checkpoint with the given index
    */
   public static SegmentOpening of(Merkle.Tree checkpoints, IntFunction<byte[]> read, int segment) {
     return new SegmentOpening(
@@ -55,7 +55,7 @@ public record SegmentOpening(
     path.forEach(out::raw);
   }
 
-  /** Parses hostile bytes. */
+  /** Parses untrusted bytes. */
   public static SegmentOpening parse(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     SegmentOpening opening =
@@ -78,10 +78,11 @@ public record SegmentOpening(
   }
 
   /**
-   * Runs the drawn segment again. Every bit of the next checkpoint must be the committed one's; the
-   * first begins where the seed says, and the last is the result.
+   * Re-runs the sampled segment. Its output must equal the next committed checkpoint bit for bit.
+   * The first segment must start at the initial state that the training seed determines. The last
+   * checkpoint must be the committed result.
    *
-   * @param commit with as many units as the input has segments
+   * @param commit the device's commitment; its unit count must equal the input's segment count
    */
   public static Finding check(
       WorkCommit commit, TrainingInput input, Bytes32 drawSeed, byte[] opening) {

@@ -8,8 +8,8 @@ import network.assay.contracts.protocol.work.Conversation;
 import network.assay.oracle.verify.Finding;
 
 /**
- * Reads an answer again: after everything before it, each token must be the one to which the model
- * gives the largest logit, as far as two machines can agree on that ({@link Band#judgeToken}).
+ * Re-runs the model over a chat answer. Given the preceding tokens, each token must have the
+ * largest logit, within the tolerance between machines ({@link Band#judgeToken}).
  */
 public final class ChatReplay {
   private final ModelRunner.Talker model;
@@ -22,7 +22,7 @@ public final class ChatReplay {
     this.conversation = conversation;
   }
 
-  /** Judges a {@link ChatAnswer} in bytes, which are hostile. */
+  /** Checks an encoded {@link ChatAnswer}. The bytes are untrusted. */
   public Finding judge(byte[] bytes) {
     try {
       ChatAnswer answer = ChatAnswer.parse(bytes);
@@ -35,7 +35,10 @@ public final class ChatReplay {
     }
   }
 
-  /** Who ends an answer early must say so, and is then held to the token that ends it. */
+  /**
+   * An answer below the token limit must be marked as stopped. The re-run then also checks its stop
+   * token.
+   */
   private Finding checkLength(ChatAnswer answer) {
     int got = answer.tokens().size();
     int tokensMax = conversation.answerTokensMax();

@@ -15,16 +15,17 @@ import network.assay.contracts.protocol.work.EmbeddingLeaves;
 import network.assay.oracle.verify.Finding;
 
 /**
- * The drawn rows out of all openings that came, each proved to lie under the committed roots.
+ * Collects the sampled rows from all received openings, and verifies their Merkle proofs against
+ * the committed roots.
  *
- * <p>Only bytes that the device signed count: openings pass through many hands. Rows that nobody
- * drew are not looked at, so that nobody can make an oracle work more than the draws allow. A drawn
- * row may be opened more than once; every one of them must hold, so that the order in which
- * openings arrive changes nothing.
+ * <p>Only bytes that the device signed count, because others relay openings. Rows that no oracle
+ * sampled are ignored, so that nobody can cause an oracle more work than the samples require. If a
+ * sampled row is opened more than once, every copy must be valid, so that the order of arrival does
+ * not affect the result.
  */
 public final class OpenedRows {
 
-  /** An opening from each oracle's way of hearing it, and some to spare. */
+  /** The maximum number of openings per job: one received through each oracle, plus spares. */
   public static final int OPENINGS_MAX = 62;
 
   private final WorkCommit commit;
@@ -37,11 +38,15 @@ public final class OpenedRows {
     this.rowMap = rowMap;
   }
 
-  /** A row under the committed roots: what the provider claims for a token, and for its unit. */
+  /**
+   * A row with valid Merkle proofs: the provider's values for a token, and its unit's embedding.
+   */
   @SuppressWarnings("ArrayRecordComponent") // compared number by number, never with equals
   public record Opened(int row, RowMap.Place place, float[] mixed, float[] embedding) {}
 
-  /** What the openings came to; {@code rows} is only worth using where the finding holds. */
+  /**
+   * The outcome of checking the openings. Use {@code rows} only if the finding is an acceptance.
+   */
   public record Result(Finding finding, List<Opened> rows) {}
 
   /**

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import network.assay.oracle.verify.Finding;
 
-/** Runs the units again whose rows were opened, each once, and compares rows and embeddings. */
+/** Re-runs each unit that has an opened row once, and compares its rows and embedding. */
 public final class Replay {
 
   private final ModelRunner.Model model;
@@ -18,10 +18,10 @@ public final class Replay {
     this.passages = passages;
   }
 
-  /** What the comparison of rows, and of embeddings, came to. */
+  /** The findings for the rows and for the embeddings. */
   public record Result(Finding rows, Finding embeddings) {}
 
-  /** Compares what was opened with what the model gives on this machine. */
+  /** Compares the opened values with the model's output on this machine. */
   public static Result compare(
       ModelRunner.Model model, List<String> passages, Band band, List<OpenedRows.Opened> opened) {
     Replay replay = new Replay(model, passages);
@@ -50,10 +50,7 @@ public final class Replay {
     return run;
   }
 
-  /**
-   * A rejection outweighs what is unclear, which outweighs acceptance; the first of its kind is
-   * reported.
-   */
+  /** Returns the first rejection, or else the first inconclusive finding, or else an acceptance. */
   static Finding worst(List<Finding> findings, String what) {
     for (Finding finding : findings) {
       if (finding instanceof Finding.Rejected) {

@@ -11,16 +11,17 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.WorkCommit;
 
 /**
- * Opening bytes with the signature that came with them. Anyone may have passed them on, so bytes
- * that the device did not sign are no opening at all, and never held against it.
+ * An opening with its unverified signature. Anyone may have relayed it, so bytes that the device
+ * did not sign are ignored and never count against the device.
  *
- * @param bytes as {@link OpenedRow#encode} writes them
+ * @param bytes the encoded opening; for embeddings, as {@link OpenedRow#encode} writes it
  */
 @SuppressWarnings("ArrayRecordComponent") // opaque bytes, hashed once
 public record SignedOpening(byte[] bytes, Signature signature) {
 
   /**
-   * 124 rows of 384 dimensions with their paths take 0.6 MB; wider ones go into several openings.
+   * The size limit of one opening. 124 rows of 384 dimensions take 0.6 MB with their Merkle paths.
+   * Wider rows are split across several openings.
    */
   public static final int BYTES_MAX = 1 << 20;
 

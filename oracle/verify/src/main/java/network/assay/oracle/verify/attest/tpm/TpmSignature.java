@@ -12,24 +12,25 @@ import network.assay.oracle.verify.attest.x509.SignatureAlgorithm;
 import network.assay.oracle.verify.attest.x509.VerifyKey;
 
 /**
- * A TPMT_SIGNATURE, or bare bytes: those of Azure's tools are RSASSA with SHA-256, those of others
- * are RSA of either padding, or ECDSA in DER.
+ * A TPM quote's signature, parsed from a TPMT_SIGNATURE or from raw signature bytes. Raw bytes from
+ * Azure's tools are RSASSA with SHA-256. Raw bytes from other tools are RSA with either padding, or
+ * DER-encoded ECDSA.
  *
- * @param scheme how the hash was signed
- * @param hash of the quote, and of its registers
- * @param value RSA signature, or r ‖ s of equal length
+ * @param scheme the signature scheme
+ * @param hash the hash algorithm of the quote and of its PCR digest
+ * @param value the RSA signature, or ECDSA's r ‖ s, padded to equal length
  */
 record TpmSignature(Scheme scheme, HashAlgorithm hash, byte[] value) {
   private static final int RSA_BYTES_MAX = 1024;
   private static final int COMPONENT_MAX = 66;
   private static final int ECDSA_DER_MAX = 2 * COMPONENT_MAX + 16;
 
-  /** TPM_ALG_ID of the schemes that AKs use. */
+  /** The signature schemes of attestation keys, each with its TPM_ALG_ID. */
   enum Scheme {
     RSASSA(0x14),
     RSAPSS(0x16),
     ECDSA(0x18),
-    /** Bare bytes of a key whose padding is not said: a good signature of either is its word. */
+    /** A raw RSA signature with unknown padding. Both RSASSA and RSAPSS are accepted. */
     RSA(-1);
 
     private final int id;
@@ -43,7 +44,7 @@ record TpmSignature(Scheme scheme, HashAlgorithm hash, byte[] value) {
     }
   }
 
-  /** Bare bytes of an RSA key's length, as Azure's tools hand them out. */
+  /** Wraps a raw RSASSA signature with SHA-256, as Azure's tools produce it. */
   static TpmSignature bareRsa(byte[] raw) {
     if (raw.length < 256 || raw.length > RSA_BYTES_MAX) {
       throw new AttestException("TPM_SIGNATURE", raw.length + " bytes", "256 to 1024 bytes");
@@ -52,10 +53,12 @@ record TpmSignature(Scheme scheme, HashAlgorithm hash, byte[] value) {
   }
 
   /**
-   * Bare bytes beside a quote, as tools write them who were asked for a "plain" signature. The hash
-   * is that of the quote's register digest: both are the signing scheme's.
+   * Parses a quote's raw signature, which tools write in their "plain" format. The length of the
+   * quote's PCR digest determines the hash algorithm, because the signing scheme uses the same
+   * algorithm for both.
    *
-   * @throws AttestException if they are neither RSA's nor ECDSA's
+   * @throws AttestException if the bytes are neither an RSA nor an ECDSA signature, or the digest's
+   *     length is unsupported
    */
   static TpmSignature plain(byte[] raw, TpmQuote quote) {
     HashAlgorithm hash =
@@ -85,9 +88,9 @@ record TpmSignature(Scheme scheme, HashAlgorithm hash, byte[] value) {
   }
 
   /**
-   * Reads the TPM's structure.
+   * Parses a TPMT_SIGNATURE.
    *
-   * @throws AttestException if it is none, or of another scheme or hash
+   * @throws AttestException if it is malformed, or its scheme or hash algorithm is unsupported
    */
   static TpmSignature read(byte[] raw) {
     ByteReader in = new ByteReader(raw, "TPMT_SIGNATURE");
@@ -132,7 +135,7 @@ record TpmSignature(Scheme scheme, HashAlgorithm hash, byte[] value) {
     return both;
   }
 
-  /** Whether the key made it over these bytes. */
+  /** Whether this is a valid signature of {@code signed} under {@code key}. */
   boolean isSignedBy(VerifyKey key, byte[] signed) {
     if (scheme == Scheme.ECDSA) {
       return key instanceof EcKey ec && verifiesEcdsa(ec, signed);

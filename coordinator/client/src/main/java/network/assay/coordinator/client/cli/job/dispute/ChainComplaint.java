@@ -114,8 +114,9 @@ final class ChainComplaint {
   }
 
   /**
-   * Whether no challenge needs to be sent. An open case must already include this complaint. A
-   * closed case counts if this consumer was its challenger or the challenge window has ended.
+   * Whether no challenge needs to be sent. If the case is open, that is so only if it already
+   * includes this complaint. If the case is closed, that is so if this consumer was its challenger
+   * or the challenge window has ended.
    */
   private boolean isFiled(AssayContracts contracts, Shown job, Bytes32 secret, long nowS) {
     Case last = contracts.panel().caseOf(jobId);
