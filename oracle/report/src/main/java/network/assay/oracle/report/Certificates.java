@@ -42,23 +42,23 @@ public final class Certificates {
     long round = decision.commits().getFirst().body().round();
     Commit want = new Commit(view.epoch(), decision.seq(), round, hash);
     if (decision.outcome().epoch() != view.epoch()) {
-      return Optional.of(got("epoch of the decision", view.epoch(), decision.outcome().epoch()));
+      return Optional.of(mismatch("epoch of the decision", view.epoch(), decision.outcome().epoch()));
     }
-    return quorum("commit certificate", decision.commits(), want);
+    return checkQuorum("commit certificate", decision.commits(), want);
   }
 
   /** Checks a prepared certificate for height {@code seq} and a round below {@code roundBelow}. */
   public Optional<String> objection(PreparedCertificate certificate, long seq, long roundBelow) {
     if (certificate.round() >= roundBelow) {
       return Optional.of(
-          got("round of the prepared certificate", "below " + roundBelow, certificate.round()));
+          mismatch("round of the prepared certificate", "below " + roundBelow, certificate.round()));
     }
     if (certificate.outcome().epoch() != view.epoch() || certificate.outcome().seq() != seq) {
-      return Optional.of(got("seq of the prepared outcome", seq, certificate.outcome().seq()));
+      return Optional.of(mismatch("seq of the prepared outcome", seq, certificate.outcome().seq()));
     }
     Bytes32 hash = certificate.outcome().hash();
     Prepare want = new Prepare(view.epoch(), seq, certificate.round(), hash);
-    return quorum("prepared certificate", certificate.prepares(), want);
+    return checkQuorum("prepared certificate", certificate.prepares(), want);
   }
 
   /**
@@ -67,7 +67,7 @@ public final class Certificates {
   public Optional<String> objection(PeerMessage.ChangeRound change, long seq) {
     RoundChange body = change.roundChange().body();
     if (body.epoch() != view.epoch() || body.seq() != seq || body.round() == 0) {
-      return Optional.of(got("ROUND-CHANGE", "seq " + seq + ", a round above 0", body));
+      return Optional.of(mismatch("ROUND-CHANGE", "seq " + seq + ", a round above 0", body));
     }
     if (change.prepared().isEmpty()) {
       boolean none = body.preparedHash().isZero() && body.preparedRound() == 0;
@@ -93,7 +93,7 @@ public final class Certificates {
     for (PeerMessage.ChangeRound change : changes) {
       if (change.roundChange().body().round() != round) {
         return new Justification.Missing(
-            got("round of a ROUND-CHANGE", round, change.roundChange().body().round()));
+            mismatch("round of a ROUND-CHANGE", round, change.roundChange().body().round()));
       }
       OptionalInt signer = signatures.signer(change.roundChange());
       if (signer.isEmpty() || !members.add(signer.getAsInt())) {
@@ -107,7 +107,7 @@ public final class Certificates {
       highest = higher(highest, change.prepared());
     }
     if (members.size() < view.quorum()) {
-      return new Justification.Missing(got("ROUND-CHANGEs", view.quorum(), members.size()));
+      return new Justification.Missing(mismatch("ROUND-CHANGEs", view.quorum(), members.size()));
     }
     return highest
         .<Justification>map(lock -> new Justification.Bound(lock.outcome().hash()))
@@ -126,12 +126,12 @@ public final class Certificates {
   /**
    * Checks that all votes equal {@code want} and come from at least a quorum of distinct members.
    */
-  private <T extends TypedStruct> Optional<String> quorum(
+  private <T extends TypedStruct> Optional<String> checkQuorum(
       String what, List<Signed<T>> votes, T want) {
     Set<Integer> members = new HashSet<>();
     for (Signed<T> vote : votes) {
       if (!vote.body().equals(want)) {
-        return Optional.of(got(what, want, vote.body()));
+        return Optional.of(mismatch(what, want, vote.body()));
       }
       OptionalInt signer = signatures.signer(vote);
       if (signer.isEmpty() || !members.add(signer.getAsInt())) {
@@ -140,10 +140,10 @@ public final class Certificates {
     }
     return members.size() >= view.quorum()
         ? Optional.empty()
-        : Optional.of(got(what, view.quorum() + " votes", members.size()));
+        : Optional.of(mismatch(what, view.quorum() + " votes", members.size()));
   }
 
-  private static String got(String what, Object want, Object got) {
+  private static String mismatch(String what, Object want, Object got) {
     return what + ": expected " + want + ", got " + got;
   }
 }

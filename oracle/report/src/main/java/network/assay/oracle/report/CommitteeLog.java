@@ -33,7 +33,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    * Limit on buffered messages per peer for future heights: two rounds of four votes, plus
    * headroom.
    */
-  private static final int EARLY_MAX = 16;
+  private static final int BUFFERED_MAX = 16;
 
   /**
    * Limit on decisions sent to one peer per block, because a response is about 100 times the
@@ -59,7 +59,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    */
   static final long REDECIDE_MARGIN_S = 2 * OutcomeRules.OBSERVED_SKEW_MAX_S;
 
-  private record Early(int from, PeerMessage message) {}
+  private record BufferedMessage(int from, PeerMessage message) {}
 
   private final CommitteeView view;
   private final Signatures signatures;
@@ -67,19 +67,19 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   private final DecidedHeights decided;
   private final OutcomeRules rules;
   private final Supplier<Stream<JobObservations.Supported>> supported;
-  private final List<Deque<Early>> early = new ArrayList<>();
+  private final List<Deque<BufferedMessage>> buffered = new ArrayList<>();
   private final long[] seenHeight;
   private final int[] answersLeft;
   private OutcomeAgreement agreement;
-  private Optional<Decision> shown = Optional.empty();
+  private Optional<Decision> peerDecision = Optional.empty();
   private long silentUntil;
   private boolean catchingUp;
-  private boolean gathering;
+  private boolean batching;
   private final int[] turnsMissed;
   private Set<Integer> removed = Set.of();
-  private final boolean[] heard;
-  private final boolean[] heardBefore;
-  private int askNext;
+  private final boolean[] activeThisPeriod;
+  private final boolean[] activeLastPeriod;
+  private int nextPeerToAsk;
   private long chainTimeS;
   private List<Effect> out = new ArrayList<>();
 
@@ -101,16 +101,16 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     this.seenHeight = new long[view.n()];
     this.answersLeft = new int[view.n()];
     this.turnsMissed = new int[view.n()];
-    this.heard = new boolean[view.n()];
-    this.heardBefore = new boolean[view.n()];
-    Arrays.fill(heard, true);
+    this.activeThisPeriod = new boolean[view.n()];
+    this.activeLastPeriod = new boolean[view.n()];
+    Arrays.fill(activeThisPeriod, true);
     for (int i = 0; i < view.n(); i++) {
-      early.add(new ArrayDeque<>());
+      buffered.add(new ArrayDeque<>());
     }
-    this.agreement = next();
+    this.agreement = newAgreement();
   }
 
-  private OutcomeAgreement next() {
+  private OutcomeAgreement newAgreement() {
     return new OutcomeAgreement(view, decided.height(), signatures, this, timings);
   }
 
@@ -134,8 +134,8 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   /** Restores a persisted decision. Call in height order, before restoring votes. */
   void restoreDecision(Decision decision) {
     decided.restore(decision);
-    rememberLeaders(decision);
-    agreement = next();
+    countMissedTurns(decision);
+    agreement = newAgreement();
   }
 
   /** Restores a persisted vote or lock. Records of heights that are already decided are ignored. */
@@ -150,9 +150,9 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
 
   /**
    * After a start, requests the decision of the current height from f+1 peers. This node does not
-   * vote until {@link #speakAbove} is called.
+   * vote until {@link #enableVotingAbove} is called.
    */
-  List<Effect> listen() {
+  List<Effect> startWithoutVoting() {
     silentUntil = StoreRollbackCheck.NOT_KNOWN;
     for (int i = 1; i <= view.weakQuorum(); i++) {
       out.add(new Effect.RequestDecision((view.self() + i) % view.n(), height()));
@@ -166,25 +166,25 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    *
    * @param last a decision received from a peer, applied when its height is reached
    */
-  List<Effect> speakAbove(long seq, Optional<Decision> last) {
+  List<Effect> enableVotingAbove(long seq, Optional<Decision> last) {
     silentUntil = seq;
-    shown = last;
-    if (silent()) {
-      takeShown();
+    peerDecision = last;
+    if (isAbstaining()) {
+      applyPeerDecision();
     } else {
-      absorb(agreement.resume());
-      takeEarly();
-      wake();
+      collectEffects(agreement.resume());
+      replayBuffered();
+      startConsensusIfReady();
     }
     return drain();
   }
 
-  private boolean silent() {
+  private boolean isAbstaining() {
     return height() <= silentUntil;
   }
 
-  private void takeShown() {
-    shown
+  private void applyPeerDecision() {
+    peerDecision
         .filter(decision -> decision.seq() == height())
         .ifPresent(decision -> receive(view.self(), decision));
   }
@@ -214,7 +214,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
             .filter(vote -> signatures.signer(vote).equals(OptionalInt.of(member)))
             .forEach(votes::add));
     votes.addAll(agreement.lastVotesOf(member));
-    early.get(member).forEach(message -> vote(message.message()).ifPresent(votes::add));
+    buffered.get(member).forEach(message -> vote(message.message()).ifPresent(votes::add));
     return votes.stream()
         .reduce((one, other) -> Ballots.compare(other.body(), one.body()) >= 0 ? other : one);
   }
@@ -238,20 +238,20 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
 
   /** Called when a job may have become ready for a decision. */
   List<Effect> onReady() {
-    wake();
+    startConsensusIfReady();
     return drain();
   }
 
-  private void wake() {
-    if (!silent() && anythingToDecide()) {
-      absorb(agreement.onReady());
+  private void startConsensusIfReady() {
+    if (!isAbstaining() && anythingToDecide()) {
+      collectEffects(agreement.onReady());
     }
   }
 
   List<Effect> onRoundTimer(TimerId.Round timer) {
     if (timer.seq() == height()) {
       startActivityPeriod();
-      absorb(agreement.onTimer(timer.round()));
+      collectEffects(agreement.onTimer(timer.round()));
     }
     return drain();
   }
@@ -265,19 +265,19 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   private void receive(int from, PeerMessage message) {
     long seq = seq(message);
     int order = Long.compareUnsigned(seq, height());
-    if (order == 0 && silent() && !(message instanceof Decision)) {
-      keepEarly(from, seq, message);
+    if (order == 0 && isAbstaining() && !(message instanceof Decision)) {
+      bufferMessage(from, seq, message);
     } else if (order == 0) {
-      absorb(deliver(from, message));
+      collectEffects(deliver(from, message));
       if (message instanceof Decision && seq < height() && from != view.self()) {
         out.add(new Effect.RequestDecision(from, height())); // the peer may have more
       }
     } else if (order < 0) {
       if (message instanceof PeerMessage.ChangeRound) {
-        answer(from, seq);
+        sendDecision(from, seq);
       }
     } else if (seq > 0) {
-      keepEarly(from, seq, message);
+      bufferMessage(from, seq, message);
     }
   }
 
@@ -311,15 +311,15 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     };
   }
 
-  private void keepEarly(int from, long seq, PeerMessage message) {
+  private void bufferMessage(int from, long seq, PeerMessage message) {
     sawHeight(from, message instanceof Decision ? seq + 1 : seq);
     if (seq - height() <= AHEAD_MAX) {
-      Deque<Early> queue = early.get(from);
+      Deque<BufferedMessage> queue = buffered.get(from);
       if (message instanceof PeerMessage.Propose) { // large: keep only one per height
         queue.removeIf(e -> e.message() instanceof PeerMessage.Propose && seq(e.message()) == seq);
       }
-      queue.addLast(new Early(from, message));
-      if (queue.size() > EARLY_MAX) {
+      queue.addLast(new BufferedMessage(from, message));
+      if (queue.size() > BUFFERED_MAX) {
         queue.removeFirst();
       }
     }
@@ -349,10 +349,10 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   List<Effect> onCatchUpTimer() {
     catchingUp = false;
     for (int i = 0; i < view.n(); i++) {
-      int peer = (askNext + i) % view.n();
+      int peer = (nextPeerToAsk + i) % view.n();
       boolean ahead = seenHeight[peer] > height();
       if (peer != view.self() && (ahead || agreement.outcomeMissing())) {
-        askNext = peer + 1;
+        nextPeerToAsk = peer + 1;
         catchingUp = true;
         out.add(new Effect.RequestDecision(peer, height()));
         out.add(new Effect.SetTimer(new TimerId.CatchUp(), timings.catchUpMs()));
@@ -377,11 +377,11 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
           .filter(done -> seenHeight[from] <= done.seq())
           .ifPresent(done -> missed.add(done.seq()));
     }
-    missed.forEach(seq -> answer(from, seq));
+    missed.forEach(seq -> sendDecision(from, seq));
     return drain();
   }
 
-  private void answer(int to, long seq) {
+  private void sendDecision(int to, long seq) {
     Optional<Decision> decision = decided.decision(seq);
     if (answersLeft[to] > 0 && decision.isPresent()) {
       answersLeft[to]--;
@@ -393,25 +393,25 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    * Collects the agreement's effects. After a decision, advances to the next height and processes
    * the buffered messages.
    */
-  private void absorb(List<Effect> effects) {
+  private void collectEffects(List<Effect> effects) {
     out.addAll(effects);
     if (agreement.decision().isEmpty()) {
       return;
     }
     decided.add(agreement.decision().get());
-    rememberLeaders(agreement.decision().get());
+    countMissedTurns(agreement.decision().get());
     startActivityPeriod();
-    agreement = next();
-    gathering = true;
+    agreement = newAgreement();
+    batching = true;
     out.add(new Effect.SetTimer(new TimerId.Gathered(), timings.gatherMs()));
-    takeShown();
-    takeEarly();
-    wake();
+    applyPeerDecision();
+    replayBuffered();
+    startConsensusIfReady();
   }
 
-  private void takeEarly() {
-    List<Early> kept = new ArrayList<>();
-    for (Deque<Early> queue : early) {
+  private void replayBuffered() {
+    List<BufferedMessage> kept = new ArrayList<>();
+    for (Deque<BufferedMessage> queue : buffered) {
       kept.addAll(queue);
       queue.clear();
     }
@@ -422,7 +422,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    * Counts a missed turn for the leader of each round before the deciding round. Resets the count
    * for the leader of the deciding round.
    */
-  private void rememberLeaders(Decision decision) {
+  private void countMissedTurns(Decision decision) {
     long round = decision.commits().getFirst().body().round();
     for (long passed = Math.max(0, round - view.n()); passed <= round; passed++) {
       int leader = view.leader(decision.seq(), passed);
@@ -435,7 +435,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    * load many leaders are late, and short timeouts would make each height more expensive. A leader
    * that keeps missing turns periodically gets the full timeout, because it may only be slow.
    */
-  private boolean letsTurnsPass(int member) {
+  private boolean keepsMissingTurns(int member) {
     return turnsMissed[member] > 1 && turnsMissed[member] % FULL_TIME_EVERY != 0;
   }
 
@@ -445,13 +445,13 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /** Records that a message from this member has arrived. */
-  void heard(int member) {
-    heard[member] = true;
+  void recordActivity(int member) {
+    activeThisPeriod[member] = true;
   }
 
   private void startActivityPeriod() {
-    System.arraycopy(heard, 0, heardBefore, 0, heard.length);
-    Arrays.fill(heard, false);
+    System.arraycopy(activeThisPeriod, 0, activeLastPeriod, 0, activeThisPeriod.length);
+    Arrays.fill(activeThisPeriod, false);
   }
 
   /**
@@ -460,13 +460,13 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    */
   @Override
   public boolean wasAbsent(int member) {
-    boolean silent = !heard[member] && !heardBefore[member] && member != view.self();
-    return silent || removed.contains(member) || letsTurnsPass(member);
+    boolean silent = !activeThisPeriod[member] && !activeLastPeriod[member] && member != view.self();
+    return silent || removed.contains(member) || keepsMissingTurns(member);
   }
 
   /** Ends the batching delay that follows a decision. */
   List<Effect> onGatheredTimer() {
-    gathering = false;
+    batching = false;
     return onReady();
   }
 
@@ -475,10 +475,10 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    * verdicts must fill a batch, because every height has a cost for all members.
    */
   private boolean anythingToDecide() {
-    int enough = gathering ? PackedVerdict.COUNT_MAX : 1;
+    int jobsNeeded = batching ? PackedVerdict.COUNT_MAX : 1;
     return !expired(REDECIDE_MARGIN_S).isEmpty()
-        || supported.get().filter(job -> !decided.closed(job.jobId())).limit(enough).count()
-            == enough;
+        || supported.get().filter(job -> !decided.closed(job.jobId())).limit(jobsNeeded).count()
+            == jobsNeeded;
   }
 
   @Override
@@ -490,9 +490,9 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     Set<Long> jobs = new HashSet<>();
     entries.forEach(entry -> jobs.add(entry.verdict().jobId()));
     List<Listed<Observation>> observations = new ArrayList<>();
-    boolean room = decided.unreported().size() < UNREPORTED_MAX;
+    boolean hasCapacity = decided.unreported().size() < UNREPORTED_MAX;
     for (JobObservations.Supported job :
-        room ? supported.get().toList() : List.<JobObservations.Supported>of()) {
+        hasCapacity ? supported.get().toList() : List.<JobObservations.Supported>of()) {
       List<Listed<Observation>> support = job.agreement().observations();
       if (entries.size() < PackedVerdict.COUNT_MAX
           && observations.size() + support.size() <= PeerMessage.ENTRIES_MAX

@@ -27,7 +27,7 @@ public final class CommitteeMember {
   private final Observations observations;
   private final CommitteeLog log;
   private final ReportSigning reports;
-  private final StoreRollbackCheck recollection;
+  private final StoreRollbackCheck rollbackCheck;
   private final Timings timings;
   private Set<Integer> removed = Set.of();
 
@@ -66,14 +66,14 @@ public final class CommitteeMember {
     this.reports =
         new ReportSigning(
             view, settlement, ports.signer(), ports.signOnce(), timings, log::wasAbsent);
-    long abstains = restore(persisted);
-    this.recollection =
-        new StoreRollbackCheck(view, committee, log.height(), log.ownVotes(), abstains, nonce);
+    long abstainUntil = restore(persisted);
+    this.rollbackCheck =
+        new StoreRollbackCheck(view, committee, log.height(), log.ownVotes(), abstainUntil, nonce);
   }
 
   /** Restores the records and returns the persisted height up to which this node must not vote. */
   private long restore(List<Durable> persisted) {
-    long abstains = 0;
+    long abstainUntil = 0;
     for (Durable record : persisted) {
       if (record instanceof Durable.Decided(Decision decision)) {
         log.restoreDecision(decision);
@@ -85,10 +85,10 @@ public final class CommitteeMember {
         case Durable.Voted voted -> log.restoreVote(voted);
         case Durable.Locked locked -> log.restoreVote(locked);
         case Durable.Decided decided -> {}
-        case Durable.Abstains(long epoch, long seqMax) -> abstains = seqMax;
+        case Durable.Abstains(long epoch, long seqMax) -> abstainUntil = seqMax;
       }
     }
-    return abstains;
+    return abstainUntil;
   }
 
   /**
@@ -104,57 +104,57 @@ public final class CommitteeMember {
     for (Outcome outcome : List.copyOf(log.decidedHeights().unreported().values())) {
       out.addAll(reports.onRestored(outcome));
     }
-    take(out, observations.resume());
-    take(out, log.listen());
-    take(out, log.onBlock(blockTimeS));
-    recall(out);
+    collectEffects(out, observations.resume());
+    collectEffects(out, log.startWithoutVoting());
+    collectEffects(out, log.onBlock(blockTimeS));
+    requestLastVote(out);
     return List.copyOf(out);
   }
 
   /** Asks the peers for this node's last vote. The node does not vote until enough respond. */
-  private void recall(List<Effect> out) {
-    out.add(new Effect.Broadcast(recollection.question()));
+  private void requestLastVote(List<Effect> out) {
+    out.add(new Effect.Broadcast(rollbackCheck.request()));
     out.add(new Effect.SetTimer(new TimerId.Recall(), timings.resendMs()));
   }
 
   private void onRecallTimer(List<Effect> out) {
-    if (!recollection.over()) {
-      recollection.askedAgain();
-      recall(out);
-      voteIfRecalled(out);
+    if (!rollbackCheck.isFinished()) {
+      rollbackCheck.askedAgain();
+      requestLastVote(out);
+      finishRollbackCheckIfReady(out);
     }
   }
 
   private void onRecalled(List<Effect> out, int from, PeerMessage.Recalled answer) {
-    if (!recollection.waitsFor(answer)) {
+    if (!rollbackCheck.waitsFor(answer)) {
       return;
     }
-    boolean before = recollection.older();
-    Optional<String> objection = recollection.onAnswer(from, answer);
+    boolean alreadyDetected = rollbackCheck.rollbackDetected();
+    Optional<String> objection = rollbackCheck.onAnswer(from, answer);
     if (objection.isPresent()) {
       out.add(new Effect.Refused(from, objection.get()));
       return;
     }
-    if (recollection.older() && !before) {
+    if (rollbackCheck.rollbackDetected() && !alreadyDetected) {
       out.add(new Effect.Persist(new Durable.Abstains(view.epoch(), StoreRollbackCheck.NOT_KNOWN)));
     }
     if (answer.last().isPresent()) {
-      take(out, log.onMessage(from, answer.last().get()));
+      collectEffects(out, log.onMessage(from, answer.last().get()));
     }
-    voteIfRecalled(out);
+    finishRollbackCheckIfReady(out);
   }
 
-  private void voteIfRecalled(List<Effect> out) {
-    if (!recollection.enough()) {
+  private void finishRollbackCheckIfReady(List<Effect> out) {
+    if (!rollbackCheck.hasEnoughResponses()) {
       return;
     }
-    recollection.end();
-    long silentUntil = recollection.silentUntil();
-    if (recollection.older()) {
+    rollbackCheck.end();
+    long silentUntil = rollbackCheck.silentUntil();
+    if (rollbackCheck.rollbackDetected()) {
       out.add(new Effect.Persist(new Durable.Abstains(view.epoch(), silentUntil)));
       out.add(new Effect.StoreIsOld(silentUntil));
     }
-    take(out, log.speakAbove(silentUntil, recollection.last()));
+    collectEffects(out, log.enableVotingAbove(silentUntil, rollbackCheck.last()));
   }
 
   /**
@@ -163,7 +163,7 @@ public final class CommitteeMember {
   public List<Effect> onBlock(long blockTimeS) {
     List<Effect> out = new ArrayList<>();
     reports.onBlock(blockTimeS);
-    take(out, log.onBlock(blockTimeS));
+    collectEffects(out, log.onBlock(blockTimeS));
     return List.copyOf(out);
   }
 
@@ -176,7 +176,7 @@ public final class CommitteeMember {
   public List<Effect> observe(
       long jobId, long attempt, PackedVerdict verdict, Bytes32 leafHash, Bytes32 salt) {
     List<Effect> out = new ArrayList<>();
-    take(out, observations.observe(jobId, attempt, verdict, leafHash, salt));
+    collectEffects(out, observations.observe(jobId, attempt, verdict, leafHash, salt));
     return List.copyOf(out);
   }
 
@@ -191,21 +191,21 @@ public final class CommitteeMember {
     if (removed.contains(from)) {
       return List.of();
     }
-    log.heard(from);
+    log.recordActivity(from);
     List<Effect> out = new ArrayList<>();
     switch (message) {
       case PeerMessage.Commitments m -> {
-        take(out, observations.onCommitments(from, m));
-        take(out, log.onLateJobs(from, m.commits().stream().map(c -> c.entry().jobId()).toList()));
+        collectEffects(out, observations.onCommitments(from, m));
+        collectEffects(out, log.onLateJobs(from, m.commits().stream().map(c -> c.entry().jobId()).toList()));
       }
-      case PeerMessage.Reveals m -> take(out, observations.onReveals(from, m));
+      case PeerMessage.Reveals m -> collectEffects(out, observations.onReveals(from, m));
       case PeerMessage.ReportShare m -> {
-        take(out, reports.onShare(from, m));
-        take(out, log.onShareSeen(from, m.seq()));
+        collectEffects(out, reports.onShare(from, m));
+        collectEffects(out, log.onShareSeen(from, m.seq()));
       }
-      case PeerMessage.Recall m -> take(out, log.onRecall(from, m));
+      case PeerMessage.Recall m -> collectEffects(out, log.onRecall(from, m));
       case PeerMessage.Recalled m -> onRecalled(out, from, m);
-      default -> take(out, log.onMessage(from, message));
+      default -> collectEffects(out, log.onMessage(from, message));
     }
     return List.copyOf(out);
   }
@@ -214,17 +214,17 @@ public final class CommitteeMember {
   public List<Effect> onTimer(TimerId timer) {
     List<Effect> out = new ArrayList<>();
     switch (timer) {
-      case TimerId.Round round -> take(out, log.onRoundTimer(round));
-      case TimerId.Commitments commitments -> take(out, observations.onCommitmentsTimer());
-      case TimerId.Reveals reveals -> take(out, observations.onRevealsTimer());
-      case TimerId.Gathered gathered -> take(out, log.onGatheredTimer());
-      case TimerId.Resend(long jobId) -> take(out, observations.onResendTimer(jobId));
+      case TimerId.Round round -> collectEffects(out, log.onRoundTimer(round));
+      case TimerId.Commitments commitments -> collectEffects(out, observations.onCommitmentsTimer());
+      case TimerId.Reveals reveals -> collectEffects(out, observations.onRevealsTimer());
+      case TimerId.Gathered gathered -> collectEffects(out, log.onGatheredTimer());
+      case TimerId.Resend(long jobId) -> collectEffects(out, observations.onResendTimer(jobId));
       case TimerId.Attempt(long jobId, long attempt) ->
-          take(out, observations.onAttemptTimer(jobId, attempt));
+          collectEffects(out, observations.onAttemptTimer(jobId, attempt));
       case TimerId.Recall recall -> onRecallTimer(out);
-      case TimerId.CatchUp catchUp -> take(out, log.onCatchUpTimer());
-      case TimerId.Share(long seq) -> take(out, reports.onShareTimer(seq));
-      case TimerId.Transmit(long seq) -> take(out, reports.onTransmitTimer(seq));
+      case TimerId.CatchUp catchUp -> collectEffects(out, log.onCatchUpTimer());
+      case TimerId.Share(long seq) -> collectEffects(out, reports.onShareTimer(seq));
+      case TimerId.Transmit(long seq) -> collectEffects(out, reports.onTransmitTimer(seq));
     }
     return List.copyOf(out);
   }
@@ -257,7 +257,7 @@ public final class CommitteeMember {
   }
 
   /** Appends effects to {@code out} and notifies the components of decisions and new agreements. */
-  private void take(List<Effect> out, List<Effect> effects) {
+  private void collectEffects(List<Effect> out, List<Effect> effects) {
     for (Effect effect : effects) {
       out.add(effect);
       if (effect instanceof Effect.Decide(Decision decision)) {
@@ -268,7 +268,7 @@ public final class CommitteeMember {
       }
     }
     if (observations.takeNewlySupported()) {
-      take(out, log.onReady());
+      collectEffects(out, log.onReady());
     }
   }
 
@@ -293,7 +293,7 @@ public final class CommitteeMember {
 
   /** Whether the store rollback check has finished. Until then this node signs no vote. */
   public boolean recalled() {
-    return recollection.over();
+    return rollbackCheck.isFinished();
   }
 
   /** Returns a recent decision for a peer's query. Older decisions must be read from the store. */

@@ -114,24 +114,24 @@ public final class DurableCodec {
   }
 
   private static <T extends TypedStruct> Durable voted(
-      ByteReader in, int words, Function<byte[], T> parse) {
-    return new Durable.Voted(signed(in, words, parse));
+      ByteReader in, int bodyLength, Function<byte[], T> parse) {
+    return new Durable.Voted(signed(in, bodyLength, parse));
   }
 
   private static <T extends TypedStruct> Signed<T> signed(
-      ByteReader in, int words, Function<byte[], T> parse) {
-    return new Signed<>(parse.apply(in.raw(words)), Signature.of(in.raw(Signature.SIZE)));
+      ByteReader in, int bodyLength, Function<byte[], T> parse) {
+    return new Signed<>(parse.apply(in.raw(bodyLength)), Signature.of(in.raw(Signature.SIZE)));
   }
 
   private static <T extends TypedStruct> List<Signed<T>> list(
-      ByteReader in, int words, Function<byte[], T> parse) {
+      ByteReader in, int bodyLength, Function<byte[], T> parse) {
     int count = in.u8();
     if (count < 1 || count > Committee.SIZE_MAX) {
       throw new ProtocolException("OUT_OF_RANGE", "1 to " + Committee.SIZE_MAX + " votes", count);
     }
     List<Signed<T>> out = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      out.add(signed(in, words, parse));
+      out.add(signed(in, bodyLength, parse));
     }
     return out;
   }

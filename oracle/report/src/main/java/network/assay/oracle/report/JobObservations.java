@@ -47,10 +47,10 @@ final class JobObservations {
    * How many of this job's resends fell due while the committee was busy deciding other jobs.
    * Resends of a job that this node can propose are not counted.
    */
-  int turnsWaited;
+  int resendsDueWhileBusy;
 
   /** Whether the current attempt has timed out, which allows moving to the next one. */
-  boolean patienceOver;
+  boolean attemptTimedOut;
 
   private final CommitteeView view;
   private final ListHashes hashes;
@@ -72,7 +72,7 @@ final class JobObservations {
     this.jobId = jobId;
     this.openedBy = openedBy;
     this.newestAttempt = new long[view.n()];
-    this.current = kept(attempt);
+    this.current = findOrCreateRound(attempt);
   }
 
   long attempt() {
@@ -84,10 +84,10 @@ final class JobObservations {
   }
 
   ObservationRound round(long wanted) {
-    return wanted == attempt ? current : kept(wanted);
+    return wanted == attempt ? current : findOrCreateRound(wanted);
   }
 
-  private ObservationRound kept(long wanted) {
+  private ObservationRound findOrCreateRound(long wanted) {
     return rounds.computeIfAbsent(wanted, _ -> new ObservationRound(view, hashes));
   }
 
@@ -134,9 +134,9 @@ final class JobObservations {
   /** Advances to a later attempt and drops the attempts that leave the window. */
   void moveTo(long next) {
     attempt = next;
-    current = kept(next);
+    current = findOrCreateRound(next);
     revealed = false;
-    patienceOver = false;
+    attemptTimedOut = false;
     rounds.headMap(next - BEHIND_MAX).clear();
     own.headMap(next - BEHIND_MAX).clear();
   }

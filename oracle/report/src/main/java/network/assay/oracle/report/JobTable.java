@@ -69,7 +69,7 @@ final class JobTable {
     if (job.openedBy >= 0) {
       release(job);
       job.openedBy = -1; // counts against this node's limit instead of the peer's
-      charge(job);
+      countAgainstLimit(job);
     }
     return Optional.of(job);
   }
@@ -80,14 +80,14 @@ final class JobTable {
     return job == null ? open(jobId, peer) : job;
   }
 
-  private JobObservations open(long jobId, int by) {
-    JobObservations job = new JobObservations(view, hashes, jobId, by);
+  private JobObservations open(long jobId, int openedBy) {
+    JobObservations job = new JobObservations(view, hashes, jobId, openedBy);
     jobs.put(jobId, job);
-    charge(job);
+    countAgainstLimit(job);
     return job;
   }
 
-  private void charge(JobObservations job) {
+  private void countAgainstLimit(JobObservations job) {
     if (job.openedBy < 0) {
       openedByUs++;
       return;

@@ -59,16 +59,16 @@ public record ListPart<E extends ListedEntry>(
 
   /** As {@link #open()}, but {@code signer} supplies the signature of the computed list. */
   List<Listed<E>> open(Function<ObservationList, Signed<ObservationList>> signer) {
-    Climb climb = new Climb();
-    Bytes32 root = climb.node(0, count, null);
-    if (climb.othersUsed != others.size()) {
+    RootCalculator calculator = new RootCalculator();
+    Bytes32 root = calculator.node(0, count, null);
+    if (calculator.proofHashesUsed != others.size()) {
       throw new ProtocolException(
-          "TRAILING_BYTES", climb.othersUsed + " other hashes", others.size());
+          "TRAILING_BYTES", calculator.proofHashesUsed + " other hashes", others.size());
     }
     Signed<ObservationList> list = signer.apply(new ObservationList(epoch, count, root));
     List<Listed<E>> listed = new ArrayList<>(entries.size());
     for (int i = 0; i < entries.size(); i++) {
-      listed.add(new Listed<>(entries.get(i), indexes.get(i), climb.forks.get(i), list));
+      listed.add(new Listed<>(entries.get(i), indexes.get(i), calculator.forks.get(i), list));
     }
     return listed;
   }
@@ -77,34 +77,34 @@ public record ListPart<E extends ListedEntry>(
    * Computes the Merkle root from the included entries and the proof hashes. A subtree of m leaves
    * is split at the largest power of 2 below m.
    */
-  private final class Climb {
+  private final class RootCalculator {
     /** The parent node of each entry processed so far. */
     final List<Listed.@Nullable Fork> forks = new ArrayList<>(entries.size());
 
     final ListHashes hashes = new ListHashes();
-    int othersUsed;
+    int proofHashesUsed;
 
-    Bytes32 node(int from, int to, Listed.@Nullable Fork above) {
+    Bytes32 node(int from, int to, Listed.@Nullable Fork parent) {
       int next = forks.size();
       if (next == entries.size() || indexes.get(next) >= to) {
-        return other();
+        return nextProofHash();
       }
       if (to - from == 1) {
-        forks.add(above);
+        forks.add(parent);
         return hashes.leaf(entries.get(next));
       }
-      Listed.Fork fork = new Listed.Fork(middle(from, to), above);
+      Listed.Fork fork = new Listed.Fork(middle(from, to), parent);
       fork.left = node(from, fork.middle, fork);
       fork.right = node(fork.middle, to, fork);
       return hashes.node(fork.left, fork.right);
     }
 
-    private Bytes32 other() {
-      if (othersUsed == others.size()) {
+    private Bytes32 nextProofHash() {
+      if (proofHashesUsed == others.size()) {
         throw new ProtocolException(
-            "TRUNCATED", "more than " + othersUsed + " other hashes", "none");
+            "TRUNCATED", "more than " + proofHashesUsed + " other hashes", "none");
       }
-      return others.get(othersUsed++);
+      return others.get(proofHashesUsed++);
     }
   }
 
@@ -116,56 +116,56 @@ public record ListPart<E extends ListedEntry>(
   public static <E extends ListedEntry> List<ListPart<E>> of(List<Listed<E>> listed) {
     Map<Signed<ObservationList>, List<Listed<E>>> byList = new LinkedHashMap<>();
     // Entries received together share one list object, and comparing lists by value is slow.
-    IdentityHashMap<Signed<ObservationList>, List<Listed<E>>> met = new IdentityHashMap<>();
+    IdentityHashMap<Signed<ObservationList>, List<Listed<E>>> byIdentity = new IdentityHashMap<>();
     for (Listed<E> one : listed) {
-      met.computeIfAbsent(one.list(), list -> byList.computeIfAbsent(list, _ -> new ArrayList<>()))
+      byIdentity.computeIfAbsent(one.list(), list -> byList.computeIfAbsent(list, _ -> new ArrayList<>()))
           .add(one);
     }
     List<ListPart<E>> parts = new ArrayList<>(byList.size());
-    byList.forEach((list, some) -> parts.add(part(list, some)));
+    byList.forEach((list, listEntries) -> parts.add(part(list, listEntries)));
     return parts;
   }
 
   private static <E extends ListedEntry> ListPart<E> part(
-      Signed<ObservationList> list, List<Listed<E>> some) {
+      Signed<ObservationList> list, List<Listed<E>> listEntries) {
     int count = list.body().count();
     List<@Nullable Listed<E>> byIndex = new ArrayList<>(Collections.nCopies(count, null));
-    some.forEach(one -> byIndex.set(one.index(), one));
-    List<Listed<E>> shown = new ArrayList<>(some.size());
-    List<Integer> indexes = new ArrayList<>(some.size());
-    List<E> entries = new ArrayList<>(some.size());
+    listEntries.forEach(one -> byIndex.set(one.index(), one));
+    List<Listed<E>> included = new ArrayList<>(listEntries.size());
+    List<Integer> indexes = new ArrayList<>(listEntries.size());
+    List<E> entries = new ArrayList<>(listEntries.size());
     for (Listed<E> one : byIndex) {
       if (one != null) {
-        shown.add(one);
+        included.add(one);
         indexes.add(one.index());
         entries.add(one.entry());
       }
     }
     List<Bytes32> others = new ArrayList<>();
-    collect(shown, 0, count, others);
+    collect(included, 0, count, others);
     return new ListPart<>(list.body().epoch(), count, indexes, entries, others, list.signature());
   }
 
-  /** Collects the hashes that {@link Climb} needs between leaves {@code from} and {@code to}. */
+  /** Collects the hashes that {@link RootCalculator} needs between leaves {@code from} and {@code to}. */
   private static <E extends ListedEntry> void collect(
-      List<Listed<E>> shown, int from, int to, List<Bytes32> others) {
-    if (shown.size() == to - from) {
+      List<Listed<E>> included, int from, int to, List<Bytes32> others) {
+    if (included.size() == to - from) {
       return;
     }
     int middle = middle(from, to);
-    int second = 0;
-    while (second < shown.size() && shown.get(second).index() < middle) {
-      second++;
+    int rightStart = 0;
+    while (rightStart < included.size() && included.get(rightStart).index() < middle) {
+      rightStart++;
     }
-    if (second == 0) {
-      others.add(shown.getFirst().sibling(middle));
+    if (rightStart == 0) {
+      others.add(included.getFirst().sibling(middle));
     } else {
-      collect(shown.subList(0, second), from, middle, others);
+      collect(included.subList(0, rightStart), from, middle, others);
     }
-    if (second == shown.size()) {
-      others.add(shown.getFirst().sibling(middle));
+    if (rightStart == included.size()) {
+      others.add(included.getFirst().sibling(middle));
     } else {
-      collect(shown.subList(second, shown.size()), middle, to, others);
+      collect(included.subList(rightStart, included.size()), middle, to, others);
     }
   }
 }

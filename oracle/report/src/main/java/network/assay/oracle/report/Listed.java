@@ -24,13 +24,13 @@ public final class Listed<E extends ListedEntry> implements Statement {
     /** Index of the first entry in this node's right subtree. */
     final int middle;
 
-    final @Nullable Fork above;
+    final @Nullable Fork parent;
     Bytes32 left = Bytes32.ZERO;
     Bytes32 right = Bytes32.ZERO;
 
-    Fork(int middle, @Nullable Fork above) {
+    Fork(int middle, @Nullable Fork parent) {
       this.middle = middle;
-      this.above = above;
+      this.parent = parent;
     }
 
     Bytes32 siblingOf(int index) {
@@ -73,7 +73,7 @@ public final class Listed<E extends ListedEntry> implements Statement {
   Bytes32 sibling(int middle) {
     Fork fork = Objects.requireNonNull(path);
     while (fork.middle != middle) {
-      fork = Objects.requireNonNull(fork.above);
+      fork = Objects.requireNonNull(fork.parent);
     }
     return fork.siblingOf(index);
   }
@@ -100,7 +100,7 @@ public final class Listed<E extends ListedEntry> implements Statement {
   @Override
   public byte[] shown() {
     Bytes out = Bytes.start().u16(index).raw(entry.encode());
-    for (Fork fork = path; fork != null; fork = fork.above) {
+    for (Fork fork = path; fork != null; fork = fork.parent) {
       out.raw(fork.siblingOf(index));
     }
     return out.toArray();

@@ -27,29 +27,29 @@ public final class ObservationRound {
   private final List<@Nullable Listed<Observation>> reveals;
 
   /** A revealed value and the bit set of members whose counted reveals have that value. */
-  private static final class Alike {
+  private static final class RevealedValue {
     final Bytes32 verdictHash;
     final Bytes32 leafHash;
-    final @Nullable Alike other;
+    final @Nullable RevealedValue next;
     int members;
 
-    Alike(Observation first, @Nullable Alike other) {
+    RevealedValue(Observation first, @Nullable RevealedValue next) {
       this.verdictHash = first.verdictHash();
       this.leafHash = first.leafHash();
-      this.other = other;
+      this.next = next;
     }
   }
 
   /** Head of the linked list of revealed values, newest first. Usually there is only one. */
-  private @Nullable Alike values;
+  private @Nullable RevealedValue values;
 
   /** The largest number of members that revealed the same value. */
-  private int most;
+  private int largestSupport;
 
   // Bit sets indexed by member. A committee has at most 31 members.
   private int committed;
   private int counted;
-  private int liars;
+  private int equivocators;
 
   public ObservationRound(CommitteeView view, ListHashes hashes) {
     this.view = view;
@@ -118,27 +118,27 @@ public final class ObservationRound {
     }
     reveals.set(member, reveal);
     counted |= 1 << member;
-    Alike same = like(body);
-    same.members |= 1 << member;
-    most = Math.max(most, Integer.bitCount(same.members));
+    RevealedValue value = findOrAddValue(body);
+    value.members |= 1 << member;
+    largestSupport = Math.max(largestSupport, Integer.bitCount(value.members));
     return COUNTED;
   }
 
-  private Alike like(Observation body) {
-    for (Alike same = values; same != null; same = same.other) {
-      if (same.verdictHash.equals(body.verdictHash()) && same.leafHash.equals(body.leafHash())) {
-        return same;
+  private RevealedValue findOrAddValue(Observation body) {
+    for (RevealedValue value = values; value != null; value = value.next) {
+      if (value.verdictHash.equals(body.verdictHash()) && value.leafHash.equals(body.leafHash())) {
+        return value;
       }
     }
-    values = new Alike(body, values);
+    values = new RevealedValue(body, values);
     return values;
   }
 
   private Added contradiction(int member, String kind, Statement first, Statement second) {
-    if (has(liars, member)) {
+    if (has(equivocators, member)) {
       return new Added.Known();
     }
-    liars |= 1 << member;
+    equivocators |= 1 << member;
     return new Added.Contradiction(new Effect.Evidence(member, kind, first, second));
   }
 
@@ -162,27 +162,27 @@ public final class ObservationRound {
 
   /** Returns the value that at least 2f+1 members revealed, or empty if there is none. */
   public Optional<Agreement> agreed() {
-    for (Alike same = values; same != null; same = same.other) {
-      if (Integer.bitCount(same.members) >= view.quorum()) {
-        return Optional.of(new Agreement(same.verdictHash, same.leafHash, revealsOf(same.members)));
+    for (RevealedValue value = values; value != null; value = value.next) {
+      if (Integer.bitCount(value.members) >= view.quorum()) {
+        return Optional.of(new Agreement(value.verdictHash, value.leafHash, revealsOf(value.members)));
       }
     }
     return Optional.empty();
   }
 
   private List<Listed<Observation>> revealsOf(int members) {
-    List<Listed<Observation>> theirs = new ArrayList<>(view.quorum());
+    List<Listed<Observation>> selected = new ArrayList<>(view.quorum());
     for (int member = 0; member < view.n(); member++) {
       if (has(members, member)) {
-        theirs.add(Objects.requireNonNull(reveals.get(member)));
+        selected.add(Objects.requireNonNull(reveals.get(member)));
       }
     }
-    return theirs;
+    return selected;
   }
 
   /** Whether no value can reach 2f+1, even with all outstanding reveals. */
   public boolean hopeless() {
-    int silent = view.n() - Integer.bitCount(counted | liars);
-    return silent + most < view.quorum();
+    int outstanding = view.n() - Integer.bitCount(counted | equivocators);
+    return outstanding + largestSupport < view.quorum();
   }
 }

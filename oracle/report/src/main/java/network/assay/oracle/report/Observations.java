@@ -30,7 +30,7 @@ public final class Observations {
    * Maximum resends skipped for a job while the committee is busy, if this node cannot propose the
    * job. Delays double, so the job waits 1+2+4 = 7 times the initial delay.
    */
-  private static final int TURNS_MAX = 2;
+  private static final int SKIPPED_RESENDS_MAX = 2;
 
   private static final int GATHER_TIMES_MAX = 8;
 
@@ -109,7 +109,7 @@ public final class Observations {
     newlySupported |= job.supported().isPresent(); // now this node can propose it, too
     out.add(new Effect.Persist(observed));
     commit(job, observed);
-    follow(job);
+    changeAttemptIfNeeded(job);
     return drain();
   }
 
@@ -129,11 +129,11 @@ public final class Observations {
       int member = signatures.signer(commit).orElseThrow();
       long attempt = commit.entry().attempt();
       if (job.inWindow(attempt)) {
-        note(job.round(attempt).addCommit(member, commit));
+        reportIfEquivocation(job.round(attempt).addCommit(member, commit));
       }
       if (attempt > job.attempt()) {
         job.sawAttempt(member, attempt);
-        follow(job);
+        changeAttemptIfNeeded(job);
       }
       advance(job, attempt);
     }
@@ -147,7 +147,7 @@ public final class Observations {
       long attempt = reveal.entry().attempt();
       if (job.inWindow(attempt)) {
         int member = signatures.signer(reveal).orElseThrow();
-        note(job.round(attempt).addReveal(member, reveal));
+        reportIfEquivocation(job.round(attempt).addReveal(member, reveal));
         advance(job, attempt);
       }
     }
@@ -156,7 +156,7 @@ public final class Observations {
 
   /** Returns the entries that this epoch's members signed for jobs that are not closed. */
   private <E extends ListedEntry> List<Listed<E>> admitted(int from, List<Listed<E>> entries) {
-    Set<Signed<ObservationList>> strange = new HashSet<>();
+    Set<Signed<ObservationList>> rejectedLists = new HashSet<>();
     List<Listed<E>> admitted = new ArrayList<>(entries.size());
     for (Listed<E> entry : entries) {
       if (entry.epoch() != view.epoch() || isClosed(entry.entry().jobId())) {
@@ -164,7 +164,7 @@ public final class Observations {
       }
       if (signatures.signer(entry).isPresent()) {
         admitted.add(entry);
-      } else if (strange.add(entry.list())) {
+      } else if (rejectedLists.add(entry.list())) {
         refuse(from, "observations signed by no member");
       }
     }
@@ -190,14 +190,14 @@ public final class Observations {
    * member of that quorum may have sent those members a different commitment, and without this node
    * they could never reach 2f+1.
    */
-  private void follow(JobObservations job) {
+  private void changeAttemptIfNeeded(JobObservations job) {
     long reached = job.reachedBy(view.weakQuorum());
     if (reached > job.attempt()) {
-      again(job, reached);
+      startAttempt(job, reached);
     } else if (job.supported().isEmpty()
-        && job.patienceOver
+        && job.attemptTimedOut
         && (job.revealed() || job.reachedBy(1) > job.attempt())) {
-      again(job, job.attempt() + 1);
+      startAttempt(job, job.attempt() + 1);
     }
   }
 
@@ -208,7 +208,7 @@ public final class Observations {
   private void advance(JobObservations job, long attempt) {
     if (!job.revealed() && job.round().mayReveal() && job.own().isPresent()) {
       job.setRevealed();
-      job.patienceOver = false;
+      job.attemptTimedOut = false;
       setAttemptTimer(job);
       reveals.add(revealOf(job.own().get()));
     }
@@ -217,7 +217,7 @@ public final class Observations {
       if (job.supported().isPresent()) {
         announce(job, job.supported().get());
       } else if (job.revealed() && job.round().hopeless()) {
-        again(job, job.attempt() + 1);
+        startAttempt(job, job.attempt() + 1);
       }
     }
   }
@@ -241,7 +241,7 @@ public final class Observations {
     resendLater(job);
   }
 
-  private void again(JobObservations job, long next) {
+  private void startAttempt(JobObservations job, long next) {
     if (job.allowed(next)) {
       job.moveTo(next);
       out.add(new Effect.ObserveAgain(job.jobId, next));
@@ -253,8 +253,8 @@ public final class Observations {
     jobs.find(jobId)
         .filter(job -> job.attempt() == attempt)
         .ifPresent(job -> {
-          job.patienceOver = true;
-          follow(job);
+          job.attemptTimedOut = true;
+          changeAttemptIfNeeded(job);
         });
     return drain();
   }
@@ -272,16 +272,16 @@ public final class Observations {
 
   private void resend(JobObservations job) {
     Optional<JobObservations.Supported> supported = job.supported();
-    if (waitsItsTurn(job, supported)) {
+    if (shouldSkipResend(job, supported)) {
       return;
     }
     ObservationRound round =
         job.round(supported.map(agreed -> agreed.attempt()).orElse(job.attempt()));
     repeat(round, view.self());
     repeat(job.round(), view.self());
-    if (supported.isPresent() && passesOn(job)) {
-      for (Listed<Observation> one : supported.get().agreement().observations()) {
-        repeat(round, signatures.signer(one).orElseThrow());
+    if (supported.isPresent() && shouldRelay(job)) {
+      for (Listed<Observation> observation : supported.get().agreement().observations()) {
+        repeat(round, signatures.signer(observation).orElseThrow());
       }
     }
   }
@@ -291,7 +291,7 @@ public final class Observations {
    * resends, so about three relay at a time. If all always relayed, duplicates would overload a
    * committee that is already behind.
    */
-  private boolean passesOn(JobObservations job) {
+  private boolean shouldRelay(JobObservations job) {
     return Math.floorMod(job.jobId + job.resends + view.self(), view.weakQuorum()) == 0;
   }
 
@@ -301,11 +301,11 @@ public final class Observations {
    * node is the leader. Otherwise only a few are skipped, because a peer may have missed the
    * messages.
    */
-  private boolean waitsItsTurn(JobObservations job, Optional<JobObservations.Supported> supported) {
+  private boolean shouldSkipResend(JobObservations job, Optional<JobObservations.Supported> supported) {
     boolean busy = job.decisionsSeen != decisions;
     job.decisionsSeen = decisions;
-    boolean ours = supported.filter(agreed -> agreed.own().isPresent()).isPresent();
-    return busy && (ours || job.turnsWaited++ < TURNS_MAX);
+    boolean canPropose = supported.filter(agreed -> agreed.own().isPresent()).isPresent();
+    return busy && (canPropose || job.resendsDueWhileBusy++ < SKIPPED_RESENDS_MAX);
   }
 
   private void repeat(ObservationRound round, int member) {
@@ -319,23 +319,23 @@ public final class Observations {
    * delay, because it only waits for a decision and many oracles would resend it.
    */
   private void resendLater(JobObservations job) {
-    int heights = jobs.own() / PackedVerdict.COUNT_MAX;
+    int backlogBatches = jobs.own() / PackedVerdict.COUNT_MAX;
     int extraDoublings =
         Integer.SIZE
-            - Integer.numberOfLeadingZeros(heights)
+            - Integer.numberOfLeadingZeros(backlogBatches)
             + (job.supported().isPresent() ? 2 + view.n() / 14 : view.n() / 10);
     timer(new TimerId.Resend(job.jobId), timings.resend(job.resends + extraDoublings));
   }
 
   /** Ends the batching delay for commitments. */
   public List<Effect> onCommitmentsTimer() {
-    endSilence(commits, new TimerId.Commitments());
+    endBatchingDelay(commits, new TimerId.Commitments());
     return drain();
   }
 
   /** Ends the batching delay for reveals. */
   public List<Effect> onRevealsTimer() {
-    endSilence(reveals, new TimerId.Reveals());
+    endBatchingDelay(reveals, new TimerId.Reveals());
     return drain();
   }
 
@@ -343,52 +343,52 @@ public final class Observations {
    * Ends the batching delay, or restarts it if a busy node has nothing to send. Work arrives in
    * bursts, and the first job of each burst would otherwise be sent in a list of its own.
    */
-  private void endSilence(Outbox<?> outbox, TimerId timer) {
-    outbox.speakAgain();
+  private void endBatchingDelay(Outbox<?> outbox, TimerId timer) {
+    outbox.resume();
     if (!outbox.isDue() && jobs.own() > PackedVerdict.COUNT_MAX) {
-      outbox.beSilent();
+      outbox.pause();
       timer(timer, gatherMs());
     }
   }
 
   /** Broadcasts due commitments. This node counts its own only after signing and emitting them. */
-  private void sayCommitments() {
-    boolean said = false;
+  private void broadcastCommitments() {
+    boolean sent = false;
     while (commits.isDue()) {
       List<Listed<ObservationCommit>> own = commits.takeSigned();
       out.add(
           new Effect.Broadcast(new PeerMessage.Commitments(joined(own, commits.takeRepeated()))));
       for (Listed<ObservationCommit> commit : own) {
-        said(commit)
+        trackedJobOf(commit)
             .ifPresent(job -> {
-              note(job.round(commit.entry().attempt()).addCommit(view.self(), commit));
+              reportIfEquivocation(job.round(commit.entry().attempt()).addCommit(view.self(), commit));
               advance(job, commit.entry().attempt());
             });
       }
-      said = true;
+      sent = true;
     }
-    if (said) {
-      commits.beSilent();
+    if (sent) {
+      commits.pause();
       timer(new TimerId.Commitments(), gatherMs());
     }
   }
 
-  private void sayReveals() {
-    boolean said = false;
+  private void broadcastReveals() {
+    boolean sent = false;
     while (reveals.isDue()) {
       List<Listed<Observation>> own = reveals.takeSigned();
       out.add(new Effect.Broadcast(new PeerMessage.Reveals(joined(own, reveals.takeRepeated()))));
       for (Listed<Observation> reveal : own) {
-        said(reveal)
+        trackedJobOf(reveal)
             .ifPresent(job -> {
-              note(job.round(reveal.entry().attempt()).addReveal(view.self(), reveal));
+              reportIfEquivocation(job.round(reveal.entry().attempt()).addReveal(view.self(), reveal));
               advance(job, reveal.entry().attempt());
             });
       }
-      said = true;
+      sent = true;
     }
-    if (said) {
-      reveals.beSilent();
+    if (sent) {
+      reveals.pause();
       timer(new TimerId.Reveals(), gatherMs());
     }
   }
@@ -404,7 +404,7 @@ public final class Observations {
     return timings.gatherMs() * Math.max(times, view.n() / 7);
   }
 
-  private Optional<JobObservations> said(Listed<?> own) {
+  private Optional<JobObservations> trackedJobOf(Listed<?> own) {
     return jobs.find(own.entry().jobId()).filter(job -> job.inWindow(own.entry().attempt()));
   }
 
@@ -448,7 +448,7 @@ public final class Observations {
     return jobs.all().size();
   }
 
-  private void note(ObservationRound.Added added) {
+  private void reportIfEquivocation(ObservationRound.Added added) {
     if (added instanceof ObservationRound.Added.Contradiction(Effect.Evidence evidence)) {
       out.add(new Effect.Equivocated(evidence));
     }
@@ -463,8 +463,8 @@ public final class Observations {
   }
 
   private List<Effect> drain() {
-    sayCommitments();
-    sayReveals();
+    broadcastCommitments();
+    broadcastReveals();
     List<Effect> effects = out;
     out = new ArrayList<>();
     return effects;

@@ -25,7 +25,7 @@ final class Outbox<E extends ListedEntry> {
   private final Signatures signatures;
   private final Deque<E> fresh = new ArrayDeque<>();
   private final SequencedSet<Listed<E>> repeated = new LinkedHashSet<>();
-  private boolean silent;
+  private boolean paused;
 
   Outbox(CommitteeView view, Signatures signatures) {
     this.view = view;
@@ -45,7 +45,7 @@ final class Outbox<E extends ListedEntry> {
   /** Whether a broadcast is due. */
   boolean isDue() {
     boolean full = fresh.size() >= ObservationList.COUNT_MAX;
-    return full || (!silent && !(fresh.isEmpty() && repeated.isEmpty()));
+    return full || (!paused && !(fresh.isEmpty() && repeated.isEmpty()));
   }
 
   /** Signs and returns the next list of new entries, or an empty list if none are queued. */
@@ -60,19 +60,19 @@ final class Outbox<E extends ListedEntry> {
     return take(repeated, Math.min(ObservationList.COUNT_MAX * 2, REPEATED_MAX / view.n()));
   }
 
-  private static <T> List<T> take(SequencedCollection<T> from, int most) {
+  private static <T> List<T> take(SequencedCollection<T> from, int limit) {
     List<T> taken = new ArrayList<>();
-    while (taken.size() < most && !from.isEmpty()) {
+    while (taken.size() < limit && !from.isEmpty()) {
       taken.add(from.removeFirst());
     }
     return taken;
   }
 
-  void beSilent() {
-    silent = true;
+  void pause() {
+    paused = true;
   }
 
-  void speakAgain() {
-    silent = false;
+  void resume() {
+    paused = false;
   }
 }

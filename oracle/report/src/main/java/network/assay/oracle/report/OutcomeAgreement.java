@@ -35,7 +35,7 @@ public final class OutcomeAgreement {
   private static final int OUTCOMES_MAX = 16;
 
   /** How many times a round's timeout is extended to wait for lagging members. */
-  private static final int WAITS_MAX = 3;
+  private static final int TIMEOUT_EXTENSIONS_MAX = 3;
 
   /** Supplies and validates the values to agree on. Implemented by the log. */
   public interface Values {
@@ -84,7 +84,7 @@ public final class OutcomeAgreement {
   private final long[] helpedAtRound;
 
   private long round;
-  private int waits;
+  private int timeoutExtensions;
   private boolean running;
   private boolean outcomeMissing;
   private Optional<Accepted> accepted = Optional.empty();
@@ -153,7 +153,7 @@ public final class OutcomeAgreement {
       case Durable.Voted(var vote) when Ballots.seq(vote.body()) == seq -> restoreVote(vote);
       case Durable.Locked(var certificate) when certificate.outcome().seq() == seq -> {
         lock = Certificates.higher(lock, Optional.of(certificate));
-        learn(certificate.outcome());
+        cacheOutcome(certificate.outcome());
       }
       default -> {}
     }
@@ -176,10 +176,10 @@ public final class OutcomeAgreement {
     if (ballots.isEmpty() || decision.isPresent()) {
       return ballots.drain();
     }
-    enter(round);
+    enterRound(round);
     ballots
         .of(RoundChange.TYPE.name(), round)
-        .ifPresent(vote -> sayAgain((RoundChange) vote.body(), vote));
+        .ifPresent(vote -> resendRoundChange((RoundChange) vote.body(), vote));
     ballots
         .of(Prepare.TYPE.name(), round)
         .ifPresent(vote ->
@@ -194,14 +194,14 @@ public final class OutcomeAgreement {
     return ballots.drain();
   }
 
-  private void sayAgain(RoundChange body, Signed<? extends TypedStruct> vote) {
-    Optional<PreparedCertificate> shown =
-        lock.filter(held ->
-            held.round() == body.preparedRound()
-                && held.outcome().hash().equals(body.preparedHash()));
-    if (shown.isPresent() || body.preparedHash().isZero()) {
+  private void resendRoundChange(RoundChange body, Signed<? extends TypedStruct> vote) {
+    Optional<PreparedCertificate> certificate =
+        lock.filter(locked ->
+            locked.round() == body.preparedRound()
+                && locked.outcome().hash().equals(body.preparedHash()));
+    if (certificate.isPresent() || body.preparedHash().isZero()) {
       PeerMessage.ChangeRound change =
-          new PeerMessage.ChangeRound(new Signed<>(body, vote.signature()), shown);
+          new PeerMessage.ChangeRound(new Signed<>(body, vote.signature()), certificate);
       changes.add(view.self(), change);
       ballots.broadcast(change);
     }
@@ -211,7 +211,7 @@ public final class OutcomeAgreement {
   public List<Effect> onReady() {
     if (decision.isEmpty()) {
       if (!running) {
-        enter(round);
+        enterRound(round);
       }
       followOrPropose();
     }
@@ -228,25 +228,25 @@ public final class OutcomeAgreement {
       return ballots.drain();
     }
     boolean ahead =
-        round > 0 && changes.othersAt(view.self(), round) < view.quorum() - 1 && waits < WAITS_MAX;
+        round > 0 && changes.othersAt(view.self(), round) < view.quorum() - 1 && timeoutExtensions < TIMEOUT_EXTENSIONS_MAX;
     if (ahead) {
-      waits++;
+      timeoutExtensions++;
       changes.of(view.self(), round).ifPresent(ballots::broadcast);
       setTimer();
     } else {
-      moveTo(roundAfterThis());
+      changeRound(roundAfterThis());
     }
     return ballots.drain();
   }
 
   public List<Effect> onPropose(int from, PeerMessage.Propose message) {
-    if (decision.isEmpty() && authentic(from, message.proposal())) {
-      consider(from, message);
+    if (decision.isEmpty() && isAuthentic(from, message.proposal())) {
+      handleProposal(from, message);
     }
     return ballots.drain();
   }
 
-  private void consider(int from, PeerMessage.Propose message) {
+  private void handleProposal(int from, PeerMessage.Propose message) {
     Proposal body = message.proposal().body();
     if (from != view.leader(seq, body.round())) {
       ballots.refuse(
@@ -296,11 +296,11 @@ public final class OutcomeAgreement {
 
   private void accept(Outcome outcome, long inRound) {
     if (!running || inRound > round) {
-      enter(inRound); // a later round is justified by 2f+1 ROUND-CHANGEs to it
+      enterRound(inRound); // a later round is justified by 2f+1 ROUND-CHANGEs to it
     }
     Bytes32 hash = outcome.hash();
     accepted = Optional.of(new Accepted(outcome, hash));
-    learn(outcome);
+    cacheOutcome(outcome);
     Prepare body = new Prepare(view.epoch(), seq, round, hash);
     Optional<Signed<Prepare>> vote = ballots.cast(body);
     if (vote.isPresent()) {
@@ -313,7 +313,7 @@ public final class OutcomeAgreement {
 
   public List<Effect> onPrepare(int from, PeerMessage.PrepareVote message) {
     Signed<Prepare> vote = message.prepare();
-    if (decision.isEmpty() && authentic(from, vote)) {
+    if (decision.isEmpty() && isAuthentic(from, vote)) {
       Optional<Signed<Prepare>> before = prepares.contradicted(from, vote);
       if (before.isPresent()) {
         ballots.equivocated(from, "two PREPAREs in one round", before.get(), vote);
@@ -329,23 +329,23 @@ public final class OutcomeAgreement {
    * Locks on the value accepted in this round and sends a COMMIT once the value has 2f+1 PREPAREs,
    * including this node's.
    */
-  private void countPrepares(Prepare like) {
-    if (decision.isPresent() || like.round() != round || accepted.isEmpty()) {
+  private void countPrepares(Prepare expected) {
+    if (decision.isPresent() || expected.round() != round || accepted.isEmpty()) {
       return;
     }
-    if (!accepted.get().hash().equals(like.outcomeHash())
+    if (!accepted.get().hash().equals(expected.outcomeHash())
         || ballots.of(Commit.TYPE.name(), round).isPresent()
-        || ballots.of(Prepare.TYPE.name(), round).filter(v -> v.body().equals(like)).isEmpty()) {
+        || ballots.of(Prepare.TYPE.name(), round).filter(v -> v.body().equals(expected)).isEmpty()) {
       return;
     }
-    List<Signed<Prepare>> votes = prepares.like(like);
+    List<Signed<Prepare>> votes = prepares.matching(expected);
     if (votes.size() < view.quorum()) {
       return;
     }
     PreparedCertificate certificate = new PreparedCertificate(accepted.get().outcome(), votes);
     lock = Optional.of(certificate);
     ballots.effect(new Effect.Persist(new Durable.Locked(certificate)));
-    Commit body = new Commit(view.epoch(), seq, round, like.outcomeHash());
+    Commit body = new Commit(view.epoch(), seq, round, expected.outcomeHash());
     Optional<Signed<Commit>> vote = ballots.cast(body);
     if (vote.isPresent()) {
       ballots.broadcast(new PeerMessage.CommitVote(vote.get()));
@@ -356,7 +356,7 @@ public final class OutcomeAgreement {
 
   public List<Effect> onCommit(int from, PeerMessage.CommitVote message) {
     Signed<Commit> vote = message.commit();
-    if (decision.isEmpty() && authentic(from, vote)) {
+    if (decision.isEmpty() && isAuthentic(from, vote)) {
       Optional<Signed<Commit>> before = commits.contradicted(from, vote);
       if (before.isPresent()) {
         ballots.equivocated(from, "two COMMITs in one round", before.get(), vote);
@@ -371,15 +371,15 @@ public final class OutcomeAgreement {
   /**
    * Decides once 2f+1 matching COMMITs of one round exist, even if this node is in another round.
    */
-  private void countCommits(Commit like) {
-    List<Signed<Commit>> votes = commits.like(like);
+  private void countCommits(Commit expected) {
+    List<Signed<Commit>> votes = commits.matching(expected);
     if (decision.isPresent() || votes.size() < view.quorum()) {
       return;
     }
-    Optional<Outcome> outcome = known(like.outcomeHash());
+    Optional<Outcome> outcome = findOutcome(expected.outcomeHash());
     if (outcome.isEmpty()) {
       outcomeMissing = true;
-      commits.members(like).stream()
+      commits.members(expected).stream()
           .filter(member -> member != view.self())
           .findFirst()
           .ifPresent(member -> ballots.effect(new Effect.RequestDecision(member, seq)));
@@ -396,30 +396,30 @@ public final class OutcomeAgreement {
   }
 
   /** Handles a decision from a peer. Its commit certificate alone determines its validity. */
-  public List<Effect> onDecision(int from, Decision shown) {
+  public List<Effect> onDecision(int from, Decision received) {
     if (decision.isEmpty()) {
       Optional<String> objection =
-          shown.seq() == seq
-              ? certificates.objection(shown)
-              : Optional.of("decision of seq " + shown.seq() + ", expected " + seq);
+          received.seq() == seq
+              ? certificates.objection(received)
+              : Optional.of("decision of seq " + received.seq() + ", expected " + seq);
       if (objection.isPresent()) {
         ballots.refuse(from, objection.get());
       } else {
-        decide(shown);
+        decide(received);
       }
     }
     return ballots.drain();
   }
 
-  private void decide(Decision made) {
-    decision = Optional.of(made);
-    ballots.effect(new Effect.Persist(new Durable.Decided(made)));
-    ballots.effect(new Effect.Decide(made));
+  private void decide(Decision decided) {
+    decision = Optional.of(decided);
+    ballots.effect(new Effect.Persist(new Durable.Decided(decided)));
+    ballots.effect(new Effect.Decide(decided));
   }
 
   public List<Effect> onChangeRound(int from, PeerMessage.ChangeRound message) {
     Signed<RoundChange> signed = message.roundChange();
-    if (decision.isPresent() || !authentic(from, signed)) {
+    if (decision.isPresent() || !isAuthentic(from, signed)) {
       return ballots.drain();
     }
     Optional<Signed<RoundChange>> before = changes.contradicted(from, signed);
@@ -428,7 +428,7 @@ public final class OutcomeAgreement {
       return ballots.drain();
     }
     if (signed.body().round() < round) {
-      helpLaggard(from);
+      helpLaggingMember(from);
       return ballots.drain();
     }
     Optional<String> objection = certificates.objection(message, seq);
@@ -437,7 +437,7 @@ public final class OutcomeAgreement {
       return ballots.drain();
     }
     changes.add(from, message);
-    message.prepared().ifPresent(certificate -> learn(certificate.outcome()));
+    message.prepared().ifPresent(certificate -> cacheOutcome(certificate.outcome()));
     followOrPropose();
     return ballots.drain();
   }
@@ -450,9 +450,9 @@ public final class OutcomeAgreement {
   private void followOrPropose() {
     long reached = changes.reachedBy(view.weakQuorum());
     if (reached > round) {
-      moveTo(reached);
+      changeRound(reached);
     } else if (running && accepted.isEmpty() && changes.hasLeft(view.leader(seq, round), round)) {
-      moveTo(roundAfterThis());
+      changeRound(roundAfterThis());
     } else {
       proposeIfLeader();
     }
@@ -462,7 +462,7 @@ public final class OutcomeAgreement {
    * Sends this node's ROUND-CHANGE to a member in a lower round, once per round. That member may
    * have been offline when it was broadcast.
    */
-  private void helpLaggard(int from) {
+  private void helpLaggingMember(int from) {
     if (helpedAtRound[from] < round) {
       helpedAtRound[from] = round;
       changes
@@ -471,10 +471,10 @@ public final class OutcomeAgreement {
     }
   }
 
-  private void enter(long next) {
+  private void enterRound(long next) {
     round = next;
     running = true;
-    waits = 0;
+    timeoutExtensions = 0;
     accepted = Optional.empty();
     setTimer();
   }
@@ -489,11 +489,11 @@ public final class OutcomeAgreement {
    * shortened, and all others get the full, growing timeout.
    */
   private long roundTimeoutMs() {
-    long cutShort = 0;
+    long shortRounds = 0;
     for (long before = 0; before < round && before <= view.f(); before++) {
-      cutShort += isCutShort(before) ? 1 : 0;
+      shortRounds += hasShortTimeout(before) ? 1 : 0;
     }
-    return isCutShort(round) ? timings.hurriedRound() : timings.round(round - cutShort);
+    return hasShortTimeout(round) ? timings.hurriedRound() : timings.round(round - shortRounds);
   }
 
   /**
@@ -503,21 +503,21 @@ public final class OutcomeAgreement {
    */
   private long roundAfterThis() {
     long next = round + 1;
-    while (isCutShort(next)) {
+    while (hasShortTimeout(next)) {
       next++;
     }
     return next;
   }
 
-  private boolean isCutShort(long ofRound) {
+  private boolean hasShortTimeout(long ofRound) {
     return ofRound <= view.f() && values.wasAbsent(view.leader(seq, ofRound));
   }
 
-  private void moveTo(long next) {
-    enter(next);
+  private void changeRound(long next) {
+    enterRound(next);
     RoundChange body =
-        lock.map(held ->
-                new RoundChange(view.epoch(), seq, next, held.round(), held.outcome().hash()))
+        lock.map(locked ->
+                new RoundChange(view.epoch(), seq, next, locked.round(), locked.outcome().hash()))
             .orElseGet(() -> new RoundChange(view.epoch(), seq, next, 0, Bytes32.ZERO));
     Optional<Signed<RoundChange>> vote = ballots.cast(body);
     if (vote.isPresent()) {
@@ -549,7 +549,7 @@ public final class OutcomeAgreement {
     if (candidate.isPresent()) {
       propose(candidate.get(), justification);
     } else if (values.sawOtherwise()) {
-      moveTo(roundAfterThis()); // this node cannot propose, so do not make peers wait
+      changeRound(roundAfterThis()); // this node cannot propose, so do not make peers wait
     }
   }
 
@@ -560,16 +560,16 @@ public final class OutcomeAgreement {
       PeerMessage.Propose message =
           new PeerMessage.Propose(vote.get(), value.outcome(), value.observations(), justification);
       ballots.broadcast(message);
-      consider(view.self(), message);
+      handleProposal(view.self(), message);
     }
   }
 
   /** Whether the vote is for this epoch and height and is signed by its sender. */
-  private boolean authentic(int from, Signed<? extends TypedStruct> vote) {
-    long itsSeq = Ballots.seq(vote.body());
+  private boolean isAuthentic(int from, Signed<? extends TypedStruct> vote) {
+    long voteSeq = Ballots.seq(vote.body());
     String name = vote.body().type().name();
-    if (itsSeq != seq || Ballots.epoch(vote.body()) != view.epoch()) {
-      ballots.refuse(from, name + ": expected seq " + seq + " of this epoch, got seq " + itsSeq);
+    if (voteSeq != seq || Ballots.epoch(vote.body()) != view.epoch()) {
+      ballots.refuse(from, name + ": expected seq " + seq + " of this epoch, got seq " + voteSeq);
       return false;
     }
     if (!signatures.signer(vote).equals(OptionalInt.of(from))) {
@@ -579,18 +579,18 @@ public final class OutcomeAgreement {
     return true;
   }
 
-  private void learn(Outcome outcome) {
+  private void cacheOutcome(Outcome outcome) {
     outcomes.putIfAbsent(outcome.hash(), outcome);
     if (outcomes.size() > OUTCOMES_MAX) {
       outcomes.remove(outcomes.keySet().iterator().next());
     }
   }
 
-  private Optional<Outcome> known(Bytes32 hash) {
+  private Optional<Outcome> findOutcome(Bytes32 hash) {
     if (accepted.isPresent() && accepted.get().hash().equals(hash)) {
       return accepted.map(Accepted::outcome);
     }
     return Optional.ofNullable(outcomes.get(hash))
-        .or(() -> lock.map(PreparedCertificate::outcome).filter(held -> held.hash().equals(hash)));
+        .or(() -> lock.map(PreparedCertificate::outcome).filter(locked -> locked.hash().equals(hash)));
   }
 }

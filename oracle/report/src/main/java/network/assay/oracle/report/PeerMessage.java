@@ -116,17 +116,17 @@ public sealed interface PeerMessage
       long epoch, long nonce, Optional<Signed<? extends TypedStruct>> vote, Optional<Decision> last)
       implements PeerMessage {
     public Recalled {
-      vote.ifPresent(shown -> new Durable.Voted(shown));
+      vote.ifPresent(signed -> new Durable.Voted(signed));
     }
   }
 
   /** One oracle's signature of the Report that follows from the decision of {@code seq}. */
   record ReportShare(long epoch, long seq, Signature signature) implements PeerMessage {}
 
-  private static <T> List<T> bounded(String what, int least, List<T> list) {
-    if (list.size() < least || list.size() > ENTRIES_MAX) {
+  private static <T> List<T> bounded(String what, int minSize, List<T> list) {
+    if (list.size() < minSize || list.size() > ENTRIES_MAX) {
       throw new IllegalArgumentException(
-          what + ": expected " + least + " to " + ENTRIES_MAX + ", got " + list.size());
+          what + ": expected " + minSize + " to " + ENTRIES_MAX + ", got " + list.size());
     }
     return List.copyOf(list);
   }

@@ -34,7 +34,7 @@ public final class ReportSigning {
   /** Extra doublings of the resend delay, because confirming a report takes several blocks. */
   private static final int SHARE_RESEND_DOUBLINGS = 2;
 
-  private static final class Gathering {
+  private static final class PendingReport {
     final Outcome outcome;
     final Report report;
     final Bytes32 digest;
@@ -50,7 +50,7 @@ public final class ReportSigning {
     Optional<Signature> own = Optional.empty();
     long resends;
 
-    Gathering(Outcome outcome, Report report, Bytes32 digest) {
+    PendingReport(Outcome outcome, Report report, Bytes32 digest) {
       this.outcome = outcome;
       this.report = report;
       this.digest = digest;
@@ -63,8 +63,8 @@ public final class ReportSigning {
   private final SignOnce signOnce;
   private final Timings timings;
   private final IntPredicate silent;
-  private final TreeMap<Long, Gathering> open = new TreeMap<>();
-  private final List<TreeMap<Long, Signature>> early = new ArrayList<>();
+  private final TreeMap<Long, PendingReport> open = new TreeMap<>();
+  private final List<TreeMap<Long, Signature>> bufferedShares = new ArrayList<>();
   private Set<Integer> removed = Set.of();
   private long decidedSeq;
   private long chainTimeS;
@@ -90,7 +90,7 @@ public final class ReportSigning {
     this.timings = timings;
     this.silent = silent;
     for (int i = 0; i < view.n(); i++) {
-      early.add(new TreeMap<>());
+      bufferedShares.add(new TreeMap<>());
     }
   }
 
@@ -100,12 +100,12 @@ public final class ReportSigning {
 
   /** Returns this height's report if it has a quorum and is not known to be on chain. */
   public Optional<QuorumReport> complete(long seq) {
-    return Optional.ofNullable(open.get(seq)).flatMap(gathering -> gathering.complete);
+    return Optional.ofNullable(open.get(seq)).flatMap(pending -> pending.complete);
   }
 
   /** Derives and signs the Report of a decision whose certificate has been verified. */
   public List<Effect> onDecided(Decision decision) {
-    gather(decision.outcome());
+    collectSignatures(decision.outcome());
     return drain();
   }
 
@@ -114,34 +114,34 @@ public final class ReportSigning {
    * the earlier {@link SignOnce} claim still permits the signature.
    */
   public List<Effect> onRestored(Outcome outcome) {
-    gather(outcome);
+    collectSignatures(outcome);
     return drain();
   }
 
-  private void gather(Outcome outcome) {
+  private void collectSignatures(Outcome outcome) {
     decidedSeq = Math.max(decidedSeq, outcome.seq());
     if (!expired(outcome) && !open.containsKey(outcome.seq())) {
       Report report = outcome.report();
       Bytes32 digest = signatures.digest(report);
-      Gathering gathering = new Gathering(outcome, report, digest);
-      open.put(outcome.seq(), gathering);
-      signOwn(gathering);
-      takeEarly(gathering);
-      completeIfQuorum(gathering);
+      PendingReport pending = new PendingReport(outcome, report, digest);
+      open.put(outcome.seq(), pending);
+      signOwn(pending);
+      addBufferedShares(pending);
+      completeIfQuorum(pending);
       if (open.size() > OPEN_MAX) {
         open.pollFirstEntry();
       }
     }
   }
 
-  private void signOwn(Gathering gathering) {
-    Report report = gathering.report;
-    switch (signOnce.claim(report.epoch(), report.seq(), gathering.digest)) {
+  private void signOwn(PendingReport pending) {
+    Report report = pending.report;
+    switch (signOnce.claim(report.epoch(), report.seq(), pending.digest)) {
       case SignOnce.Granted granted -> {
-        Signature signature = signer.sign(gathering.digest);
-        gathering.own = Optional.of(signature);
-        add(gathering, view.self(), signature);
-        share(gathering, signature);
+        Signature signature = signer.sign(pending.digest);
+        pending.own = Optional.of(signature);
+        add(pending, view.self(), signature);
+        share(pending, signature);
       }
       case SignOnce.Refused(Bytes32 before) ->
           out.add(
@@ -151,46 +151,46 @@ public final class ReportSigning {
                       + " seq "
                       + report.seq()
                       + ": expected to sign "
-                      + gathering.digest
+                      + pending.digest
                       + ", got a claim for "
                       + before
                       + "; not signed"));
     }
   }
 
-  private void share(Gathering gathering, Signature signature) {
-    Report report = gathering.report;
+  private void share(PendingReport pending, Signature signature) {
+    Report report = pending.report;
     out.add(
         new Effect.Broadcast(new PeerMessage.ReportShare(report.epoch(), report.seq(), signature)));
     out.add(
         new Effect.SetTimer(
             new TimerId.Share(report.seq()),
-            timings.resend(gathering.resends + SHARE_RESEND_DOUBLINGS + crowding())));
+            timings.resend(pending.resends + SHARE_RESEND_DOUBLINGS + loadDoublings())));
   }
 
-  private void takeEarly(Gathering gathering) {
+  private void addBufferedShares(PendingReport pending) {
     for (int member = 0; member < view.n(); member++) {
-      Signature share = early.get(member).remove(gathering.report.seq());
-      early.get(member).headMap(gathering.report.seq()).clear();
+      Signature share = bufferedShares.get(member).remove(pending.report.seq());
+      bufferedShares.get(member).headMap(pending.report.seq()).clear();
       if (share != null) {
-        add(gathering, member, share);
+        add(pending, member, share);
       }
     }
   }
 
   /** Handles a share (one member's signature of a report). The sender must be the signer. */
   public List<Effect> onShare(int from, PeerMessage.ReportShare share) {
-    Gathering gathering = open.get(share.seq());
+    PendingReport pending = open.get(share.seq());
     if (share.epoch() != view.epoch()) {
       refuse(from, "report share of epoch " + share.epoch() + ", expected " + view.epoch());
-    } else if (gathering != null) {
-      add(gathering, from, share.signature());
-      completeIfQuorum(gathering);
+    } else if (pending != null) {
+      add(pending, from, share.signature());
+      completeIfQuorum(pending);
     } else if (share.seq() > decidedSeq) {
-      TreeMap<Long, Signature> kept = early.get(from);
-      kept.putIfAbsent(share.seq(), share.signature());
-      if (kept.size() > EARLY_MAX) {
-        kept.pollLastEntry(); // the lowest heights are needed first, so drop the highest
+      TreeMap<Long, Signature> buffer = bufferedShares.get(from);
+      buffer.putIfAbsent(share.seq(), share.signature());
+      if (buffer.size() > EARLY_MAX) {
+        buffer.pollLastEntry(); // the lowest heights are needed first, so drop the highest
       }
     }
     return drain();
@@ -202,55 +202,55 @@ public final class ReportSigning {
    */
   public List<Effect> onRemoved(Set<Integer> members) {
     removed = Set.copyOf(members);
-    for (Gathering gathering : open.values()) {
-      if (gathering.shares.keySet().removeAll(removed)) {
-        gathering.complete = Optional.empty();
-        Map<Integer, Signature> spare = new TreeMap<>(gathering.spare);
-        gathering.spare.clear();
-        spare.forEach((member, share) -> add(gathering, member, share));
-        completeIfQuorum(gathering);
+    for (PendingReport pending : open.values()) {
+      if (pending.shares.keySet().removeAll(removed)) {
+        pending.complete = Optional.empty();
+        Map<Integer, Signature> spare = new TreeMap<>(pending.spare);
+        pending.spare.clear();
+        spare.forEach((member, share) -> add(pending, member, share));
+        completeIfQuorum(pending);
       }
     }
     return drain();
   }
 
-  private void add(Gathering gathering, int member, Signature share) {
-    if (gathering.shares.containsKey(member) || removed.contains(member)) {
+  private void add(PendingReport pending, int member, Signature share) {
+    if (pending.shares.containsKey(member) || removed.contains(member)) {
       return;
     }
-    if (gathering.shares.size() == view.quorum()) {
-      gathering.spare.put(member, share);
+    if (pending.shares.size() == view.quorum()) {
+      pending.spare.put(member, share);
       return;
     }
-    OptionalInt signedBy = signatures.signer(gathering.digest, share);
+    OptionalInt signedBy = signatures.signer(pending.digest, share);
     if (signedBy.equals(OptionalInt.of(member))) {
-      gathering.shares.put(member, share);
+      pending.shares.put(member, share);
     } else {
       refuse(
           member,
           "report share of seq "
-              + gathering.report.seq()
+              + pending.report.seq()
               + " is not its sender's signature of "
-              + gathering.digest);
+              + pending.digest);
     }
   }
 
-  private void completeIfQuorum(Gathering gathering) {
-    if (gathering.complete.isPresent() || gathering.shares.size() < view.quorum()) {
+  private void completeIfQuorum(PendingReport pending) {
+    if (pending.complete.isPresent() || pending.shares.size() < view.quorum()) {
       return;
     }
     QuorumReport report =
         new QuorumReport(
-            gathering.outcome,
-            gathering.report,
-            QuorumSignatures.pack(view.committee(), gathering.shares));
-    gathering.complete = Optional.of(report);
+            pending.outcome,
+            pending.report,
+            QuorumSignatures.pack(view.committee(), pending.shares));
+    pending.complete = Optional.of(report);
     out.add(new Effect.ReportReady(report));
-    long wait = view.transmissionRank(report.seq(), silent) * (timings.staggerMs() << crowding());
-    if (wait == 0) {
+    long delayMs = view.transmissionRank(report.seq(), silent) * (timings.staggerMs() << loadDoublings());
+    if (delayMs == 0) {
       transmit(report);
     } else {
-      out.add(new Effect.SetTimer(new TimerId.Transmit(report.seq()), wait));
+      out.add(new Effect.SetTimer(new TimerId.Transmit(report.seq()), delayMs));
     }
   }
 
@@ -259,8 +259,8 @@ public final class ReportSigning {
    * full report, otherwise 0. Under that load, senders and the chain are probably slow rather than
    * down, and resending would slow them further and cost gas.
    */
-  private int crowding() {
-    int verdicts = open.values().stream().mapToInt(one -> one.outcome.entries().size()).sum();
+  private int loadDoublings() {
+    int verdicts = open.values().stream().mapToInt(pending -> pending.outcome.entries().size()).sum();
     return verdicts > PackedVerdict.COUNT_MAX ? 1 : 0;
   }
 
@@ -272,9 +272,9 @@ public final class ReportSigning {
 
   /** Transmits the report in this node's turn, unless it is on chain or has expired. */
   public List<Effect> onTransmitTimer(long seq) {
-    Gathering gathering = open.get(seq);
-    if (gathering != null && !dropIfExpired(gathering)) {
-      gathering.complete.ifPresent(this::transmit);
+    PendingReport pending = open.get(seq);
+    if (pending != null && !dropIfExpired(pending)) {
+      pending.complete.ifPresent(this::transmit);
     }
     return drain();
   }
@@ -284,10 +284,10 @@ public final class ReportSigning {
    * chain or expires.
    */
   public List<Effect> onShareTimer(long seq) {
-    Gathering gathering = open.get(seq);
-    if (gathering != null && !dropIfExpired(gathering) && gathering.own.isPresent()) {
-      gathering.resends++;
-      share(gathering, gathering.own.get());
+    PendingReport pending = open.get(seq);
+    if (pending != null && !dropIfExpired(pending) && pending.own.isPresent()) {
+      pending.resends++;
+      share(pending, pending.own.get());
     }
     return drain();
   }
@@ -297,10 +297,10 @@ public final class ReportSigning {
     open.remove(seq);
   }
 
-  private boolean dropIfExpired(Gathering gathering) {
-    boolean expired = expired(gathering.outcome);
+  private boolean dropIfExpired(PendingReport pending) {
+    boolean expired = expired(pending.outcome);
     if (expired) {
-      open.remove(gathering.report.seq());
+      open.remove(pending.report.seq());
     }
     return expired;
   }

@@ -21,7 +21,7 @@ public final class Signatures {
    * Number of cached signatures, about 2 MB. This exceeds the votes and observations of a full
    * batch in a committee of 13.
    */
-  private static final int REMEMBERED_MAX = 16_384;
+  private static final int CACHED_MAX = 16_384;
 
   private static final int LISTS_MAX = 256;
 
@@ -31,7 +31,7 @@ public final class Signatures {
   private final Eip712Domain domain;
   private final Signer signer;
   private final SignatureChecker checker;
-  private final Map<Checked, Integer> remembered = BoundedMap.lru(REMEMBERED_MAX);
+  private final Map<Checked, Integer> signerCache = BoundedMap.lru(CACHED_MAX);
 
   /** Signers of recently checked lists. This node's own proposals refer to them repeatedly. */
   private final IdentityHashMap<Signed<ObservationList>, OptionalInt> listSigners =
@@ -52,7 +52,7 @@ public final class Signatures {
   public <T extends TypedStruct> Signed<T> sign(T body) {
     Bytes32 digest = digest(body);
     Signature signature = signer.sign(digest);
-    remember(new Checked(digest, signature), view.self());
+    cacheSigner(new Checked(digest, signature), view.self());
     return new Signed<>(body, signature);
   }
 
@@ -82,7 +82,7 @@ public final class Signatures {
    */
   public OptionalInt signer(Bytes32 digest, Signature signature) {
     Checked key = new Checked(digest, signature);
-    Integer known = remembered.get(key);
+    Integer known = signerCache.get(key);
     if (known != null) {
       return OptionalInt.of(known);
     }
@@ -91,11 +91,11 @@ public final class Signatures {
     if (index < 0) {
       return OptionalInt.empty();
     }
-    remember(key, index);
+    cacheSigner(key, index);
     return OptionalInt.of(index);
   }
 
-  private void remember(Checked key, int index) {
-    remembered.put(key, index);
+  private void cacheSigner(Checked key, int index) {
+    signerCache.put(key, index);
   }
 }

@@ -20,41 +20,41 @@ final class StoreRollbackCheck {
   private final Signatures signatures;
   private final Certificates certificates;
   private final long height;
-  private final Set<TypedStruct> known;
+  private final Set<TypedStruct> storedVotes;
   private final long nonce;
   private final Set<Integer> answered = new HashSet<>();
   private Optional<Decision> last = Optional.empty();
   private long silentUntil;
   private boolean older;
   private boolean askedAgain;
-  private boolean over;
+  private boolean finished;
 
   /**
    * Creates the check for one start.
    *
    * @param height the height being decided, according to the store
-   * @param known this member's stored votes at that height
-   * @param abstains the persisted height up to which this member must not vote; 0 for none
+   * @param storedVotes this member's stored votes at that height
+   * @param abstainUntil the persisted height up to which this member must not vote; 0 for none
    * @param nonce unique to each start
    */
   StoreRollbackCheck(
       CommitteeView view,
       Signatures signatures,
       long height,
-      Set<TypedStruct> known,
-      long abstains,
+      Set<TypedStruct> storedVotes,
+      long abstainUntil,
       long nonce) {
     this.view = view;
     this.signatures = signatures;
     this.certificates = new Certificates(view, signatures);
     this.height = height;
-    this.known = known;
+    this.storedVotes = storedVotes;
     this.nonce = nonce;
-    this.older = abstains == NOT_KNOWN;
-    this.silentUntil = older ? 0 : abstains;
+    this.older = abstainUntil == NOT_KNOWN;
+    this.silentUntil = older ? 0 : abstainUntil;
   }
 
-  PeerMessage.Recall question() {
+  PeerMessage.Recall request() {
     return new PeerMessage.Recall(view.epoch(), nonce);
   }
 
@@ -63,7 +63,7 @@ final class StoreRollbackCheck {
    * earlier start's request would omit the votes cast since.
    */
   boolean waitsFor(PeerMessage.Recalled answer) {
-    return !over && answer.nonce() == nonce;
+    return !finished && answer.nonce() == nonce;
   }
 
   /** Processes a response. Returns the reason for rejection if it is invalid. */
@@ -79,7 +79,7 @@ final class StoreRollbackCheck {
       }
       long seq = Ballots.seq(vote.body());
       if (Ballots.epoch(vote.body()) == view.epoch()
-          && (seq > height || (seq == height && !known.contains(vote.body())))) {
+          && (seq > height || (seq == height && !storedVotes.contains(vote.body())))) {
         older = true;
         silentUntil = Math.max(silentUntil, seq);
       }
@@ -101,13 +101,13 @@ final class StoreRollbackCheck {
    * Whether enough peers have responded: 2f+1, or 2f after a resend if no rollback was detected.
    * With fewer peers, nothing can be decided anyway.
    */
-  boolean enough() {
+  boolean hasEnoughResponses() {
     int want = askedAgain && !older ? view.quorum() - 1 : view.quorum();
     return answered.size() >= want;
   }
 
   /** Whether a rollback to an older copy of the store was detected. */
-  boolean older() {
+  boolean rollbackDetected() {
     return older;
   }
 
@@ -126,11 +126,11 @@ final class StoreRollbackCheck {
     return last;
   }
 
-  boolean over() {
-    return over;
+  boolean isFinished() {
+    return finished;
   }
 
   void end() {
-    over = true;
+    finished = true;
   }
 }

@@ -54,7 +54,7 @@ final class Votes<T extends TypedStruct> {
   }
 
   /** Returns the votes whose body equals {@code body}, in order of member index. */
-  List<Signed<T>> like(T body) {
+  List<Signed<T>> matching(T body) {
     List<Signed<T>> out = new ArrayList<>();
     for (int i = 0; i < byMember.size(); i++) {
       of(i, round.applyAsLong(body)).filter(vote -> vote.body().equals(body)).ifPresent(out::add);

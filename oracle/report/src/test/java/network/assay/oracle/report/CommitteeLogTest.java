@@ -263,13 +263,13 @@ class CommitteeLogTest {
 
   @Test
   void who_says_nothing_through_two_heights_is_taken_to_be_gone_until_heard_again() {
-    log.heard(2);
+    log.recordActivity(2);
     decide(outcome(1, CHAIN_TIME_S, 1));
     assertThat(log.wasAbsent(2)).isFalse();
     decide(outcome(2, CHAIN_TIME_S, 2));
     assertThat(log.wasAbsent(2)).isTrue();
     assertThat(log.wasAbsent(3)).as("this node itself").isFalse();
-    log.heard(2);
+    log.recordActivity(2);
     assertThat(log.wasAbsent(2)).isFalse();
   }
 
@@ -278,7 +278,7 @@ class CommitteeLogTest {
     int slow = Fixture.view(3).leader(1, 0);
     List<Boolean> hurried = new ArrayList<>();
     for (int seq = 1; hurried.size() < 8; seq++) {
-      log.heard(slow);
+      log.recordActivity(slow);
       boolean leads = Fixture.view(3).leader(seq, 0) == slow;
       var _ = log.onMessage(0, decision(leads ? 1 : 0, outcome(seq, CHAIN_TIME_S, seq), 0, 1, 2));
       if (leads) {

@@ -30,7 +30,7 @@ public record HourTally(
           device, answered, subnet, latencyMs, files.stream().filter(id -> id != file).toList());
     }
 
-    private Echoes then(Echoes later) {
+    private Echoes mergeWith(Echoes later) {
       return new Echoes(
           device,
           answered + later.answered,
@@ -56,7 +56,7 @@ public record HourTally(
   public HourTally withEchoRound(List<Echoes> round) {
     Map<Address, Echoes> all = new LinkedHashMap<>();
     Stream.concat(echoes.stream(), round.stream())
-        .forEach(each -> all.merge(each.device(), each, Echoes::then));
+        .forEach(each -> all.merge(each.device(), each, Echoes::mergeWith));
     return new HourTally(
         hour,
         echoRounds + 1,

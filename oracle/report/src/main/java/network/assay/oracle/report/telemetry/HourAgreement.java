@@ -41,7 +41,7 @@ final class HourAgreement {
   private record Scoring(Manifest manifest, boolean unattested) {}
 
   /** A report that this oracle has signed, and the rank of its manifest's proposer. */
-  private record Signed(Reporter.Draft draft, int rank) {}
+  private record SignedReport(Reporter.Draft draft, int rank) {}
 
   private final Agreement.Parts parts;
   private final long hour;
@@ -50,15 +50,15 @@ final class HourAgreement {
   private final Address self;
   private final int ownRank;
   private final Proposals proposals;
-  private final Map<Scoring, Signed> signed = new LinkedHashMap<>();
+  private final Map<Scoring, SignedReport> signed = new LinkedHashMap<>();
   private final Set<Address> present = new HashSet<>();
   private final long openedS;
   private volatile @Nullable HourStatus status;
   private volatile boolean skipped;
   private Reporter.@Nullable Latest previous;
   private long startedS;
-  private long steppedS;
-  private long workedS;
+  private long lastStepS;
+  private long activeS;
   private long quorumSinceS = NEVER;
 
   HourAgreement(Agreement.Parts parts, long hour, Reporter.Anchor anchor, long nowS) {
@@ -114,7 +114,7 @@ final class HourAgreement {
    * the honest members alone form a quorum, and no peer can speed up this oracle's turns.
    */
   boolean isStalled(long nowS) {
-    long waitedS = present.size() < committee.quorum() ? nowS - openedS : workedS;
+    long waitedS = present.size() < committee.quorum() ? nowS - openedS : activeS;
     return waitedS >= (committee.n() + SPARE_TURNS) * parts.turnS();
   }
 
@@ -125,14 +125,14 @@ final class HourAgreement {
     if (!latest.equals(previous)) {
       previous = latest;
       startedS = nowS;
-      steppedS = nowS;
-      workedS = 0;
+      lastStepS = nowS;
+      activeS = 0;
       quorumSinceS = NEVER;
       signed.clear();
     }
     // A slow round, or a wait for an earlier hour, counts as one turn.
-    workedS += Math.clamp(nowS - steppedS, 0, parts.turnS());
-    steppedS = nowS;
+    activeS += Math.clamp(nowS - lastStepS, 0, parts.turnS());
+    lastStepS = nowS;
     proposals.fetchLists(statuses);
     proposals.fetchManifests(statuses);
     propose(nowS - startedS);
@@ -164,12 +164,12 @@ final class HourAgreement {
   }
 
   private void publish(Proposal proposal) {
-    keep(proposal);
+    store(proposal);
     status =
         status().map(s -> new HourStatus(hour, s.list(), proposal.manifest().hash())).orElse(null);
   }
 
-  private void keep(Proposal proposal) {
+  private void store(Proposal proposal) {
     proposal.lists().forEach(list -> parts.reporter().keep(list.hash(), list.encode()));
     parts.reporter().keep(proposal.manifest().hash(), proposal.manifest().encode());
   }
@@ -180,7 +180,7 @@ final class HourAgreement {
    */
   private boolean signNext(Reporter.Latest latest, long elapsedS) {
     return signNext(latest, elapsedS, false)
-        || (workedS >= (committee.n() + TURNS_BEFORE_UNATTESTED) * parts.turnS()
+        || (activeS >= (committee.n() + TURNS_BEFORE_UNATTESTED) * parts.turnS()
             && signNext(latest, elapsedS, true));
   }
 
@@ -191,13 +191,13 @@ final class HourAgreement {
       if (proposal == null || signed.containsKey(new Scoring(proposal.manifest(), unattested))) {
         continue;
       }
-      keep(proposal);
+      store(proposal);
       Optional<Reporter.Draft> draft =
           unattested
               ? parts.reporter().scoreUnattested(proposal.manifest(), proposal.counted(), latest)
               : parts.reporter().score(proposal.manifest(), proposal.counted(), latest);
       if (draft.isPresent()) {
-        signed.put(new Scoring(proposal.manifest(), unattested), new Signed(draft.get(), rank));
+        signed.put(new Scoring(proposal.manifest(), unattested), new SignedReport(draft.get(), rank));
         return true;
       }
     }
@@ -209,7 +209,7 @@ final class HourAgreement {
    * manifest posts the report at once. Each following member waits half a turn longer to post.
    */
   private boolean post(long nowS) {
-    for (Signed report : signed.values()) {
+    for (SignedReport report : signed.values()) {
       Optional<QuorumSignatures> quorum =
           parts.signer().collect(committee, report.draft().digest());
       if (quorum.isPresent()) {

@@ -127,7 +127,7 @@ final class Proposals {
       fetched.getOrDefault(member, List.of()).forEach(list -> known.put(list.hash(), list));
       List<BatchList> lists =
           manifest.lists().stream().map(known::get).filter(Objects::nonNull).toList();
-      attempt(named -> check(manifest, named), lists).ifPresent(valid -> add(member, valid));
+      applyIfValid(selected -> check(manifest, selected), lists).ifPresent(valid -> add(member, valid));
     });
   }
 
@@ -160,7 +160,7 @@ final class Proposals {
           for (Bytes32 hash : wanted.getOrDefault(member, List.of())) {
             byte[] bytes = inputs.get(hash);
             if (bytes != null && Keccak.hash(bytes).equals(hash)) {
-              attempt(decode, bytes).ifPresent(valid::add);
+              applyIfValid(decode, bytes).ifPresent(valid::add);
             }
           }
           decoded.put(member, valid);
@@ -168,7 +168,7 @@ final class Proposals {
     return decoded;
   }
 
-  private static <A, T> Optional<T> attempt(Function<A, T> check, A untrusted) {
+  private static <A, T> Optional<T> applyIfValid(Function<A, T> check, A untrusted) {
     try {
       return Optional.of(check.apply(untrusted));
     } catch (ProtocolException _) {
