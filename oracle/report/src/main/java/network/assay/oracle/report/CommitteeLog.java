@@ -189,7 +189,10 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
         .ifPresent(decision -> receive(view.self(), decision));
   }
 
-  /** Sends a restarted member the latest vote received from it, and the latest decision. */
+  /**
+   * Sends a restarted member that member's own latest vote, if known, and this node's latest
+   * decision.
+   */
   List<Effect> onRecall(int from, PeerMessage.Recall question) {
     if (answersLeft[from] > 0) {
       answersLeft[from]--;
@@ -334,7 +337,10 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     }
   }
 
-  /** Handles a peer's report share, which implies that the peer has decided this height. */
+  /**
+   * Handles a peer's share (its signature of a report), which implies that the peer has decided
+   * this height.
+   */
   List<Effect> onShareSeen(int from, long seq) {
     if (seq > 0 && seq < Long.MAX_VALUE) {
       sawHeight(from, seq + 1);
@@ -471,8 +477,9 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /**
-   * Whether there is enough work to start consensus on a height. During the batching delay, new
-   * verdicts must fill a batch, because every height has a cost for all members.
+   * Whether there is enough work to start consensus on a height: a new verdict, or one whose report
+   * has expired. During the batching delay, new verdicts must fill a batch, because every height
+   * has a cost for all members.
    */
   private boolean anythingToDecide() {
     int jobsNeeded = batching ? PackedVerdict.COUNT_MAX : 1;
@@ -524,7 +531,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
 
   /**
    * Returns at most one batch of entries from reports that are not on chain and expired more than
-   * {@code marginS} seconds ago.
+   * {@code marginS} seconds ago. Omits the jobs that were decided again at a later height.
    */
   private List<Outcome.Entry> expired(long marginS) {
     List<Outcome.Entry> entries = new ArrayList<>();

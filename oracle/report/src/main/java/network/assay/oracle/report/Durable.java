@@ -46,8 +46,8 @@ public sealed interface Durable {
   record Locked(PreparedCertificate certificate) implements Durable {}
 
   /**
-   * The store was rolled back, so this node must not vote at heights up to {@code seqMax}. The
-   * latest record applies.
+   * The store was rolled back, so this node must not vote at heights up to {@code seqMax}. {@code
+   * Long.MAX_VALUE} means that the last such height is not known yet. The latest record applies.
    */
   record Abstains(long epoch, long seqMax) implements Durable {}
 

@@ -25,7 +25,11 @@ final class JobObservations {
    */
   static final long ATTEMPTS_MAX = 64;
 
-  /** A value that 2f+1 members agree on, with this node's own observation if it matches. */
+  /**
+   * A value that 2f+1 members agree on, with this node's own observation if it matches. {@code
+   * sawOtherwise} is true if this node observed the job in that attempt but has no matching
+   * observation.
+   */
   record Supported(
       long jobId,
       long attempt,
@@ -147,8 +151,8 @@ final class JobObservations {
   }
 
   /**
-   * Checks whether 2f+1 members revealed the same value in this attempt. The first such agreement
-   * suffices to decide the job.
+   * Records the value, if any, that 2f+1 members revealed in the given attempt. The first such
+   * agreement suffices to decide the job.
    */
   void seekSupport(long inAttempt) {
     if (inWindow(inAttempt)) {

@@ -95,7 +95,7 @@ final class JobTable {
     SequencedSet<Long> opened = openedByPeer.get(job.openedBy);
     opened.add(job.jobId);
     if (opened.size() > shareOfAPeer(view)) {
-      jobs.remove(opened.removeFirst()); // evict the oldest; its real observers resend
+      jobs.remove(opened.removeFirst()); // evict the oldest; honest observers will resend
     }
   }
 

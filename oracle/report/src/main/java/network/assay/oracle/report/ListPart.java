@@ -146,7 +146,10 @@ public record ListPart<E extends ListedEntry>(
     return new ListPart<>(list.body().epoch(), count, indexes, entries, others, list.signature());
   }
 
-  /** Collects the hashes that {@link RootCalculator} needs between leaves {@code from} and {@code to}. */
+  /**
+   * Collects the proof hashes that {@link RootCalculator} needs for the leaves from {@code from}
+   * (inclusive) to {@code to} (exclusive).
+   */
   private static <E extends ListedEntry> void collect(
       List<Listed<E>> included, int from, int to, List<Bytes32> others) {
     if (included.size() == to - from) {

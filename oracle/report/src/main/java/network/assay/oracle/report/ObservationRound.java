@@ -180,7 +180,10 @@ public final class ObservationRound {
     return selected;
   }
 
-  /** Whether no value can reach 2f+1, even with all outstanding reveals. */
+  /**
+   * Whether no value can reach 2f+1 reveals, even with all outstanding ones. No further reveal is
+   * expected from a member that has contradicted itself.
+   */
   public boolean hopeless() {
     int outstanding = view.n() - Integer.bitCount(counted | equivocators);
     return outstanding + largestSupport < view.quorum();

@@ -23,7 +23,10 @@ import network.assay.contracts.protocol.consensus.ObservationList;
  * agree.
  */
 public final class Observations {
-  /** Limit on jobs that a node observes at once. It sends no observations for further jobs. */
+  /**
+   * Limit on jobs that a node observes at once. At the limit, the node observes no job that it does
+   * not already track.
+   */
   public static final int JOBS_MAX = 20_000;
 
   /**
@@ -297,9 +300,9 @@ public final class Observations {
 
   /**
    * Whether to skip a job's resend to reduce load while the committee is deciding other jobs. If
-   * this node can propose the job, resends are skipped while decisions continue, at most until this
-   * node is the leader. Otherwise only a few are skipped, because a peer may have missed the
-   * messages.
+   * this node can propose the job, resends are skipped for as long as decisions continue, because
+   * this node will propose the job in its turn as leader. Otherwise at most {@link
+   * #SKIPPED_RESENDS_MAX} are skipped, because a peer may have missed the messages.
    */
   private boolean shouldSkipResend(JobObservations job, Optional<JobObservations.Supported> supported) {
     boolean busy = job.decisionsSeen != decisions;
@@ -340,8 +343,9 @@ public final class Observations {
   }
 
   /**
-   * Ends the batching delay, or restarts it if a busy node has nothing to send. Work arrives in
-   * bursts, and the first job of each burst would otherwise be sent in a list of its own.
+   * Ends the batching delay. Restarts the delay instead if this node has nothing to send but
+   * observes more than one batch of jobs. Work arrives in bursts, and the first job of each burst
+   * would otherwise be sent in a list of its own.
    */
   private void endBatchingDelay(Outbox<?> outbox, TimerId timer) {
     outbox.resume();

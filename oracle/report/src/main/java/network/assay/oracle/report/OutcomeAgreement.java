@@ -219,9 +219,9 @@ public final class OutcomeAgreement {
   }
 
   /**
-   * Handles a round timeout. A node that is ahead of the others extends its round and resends its
-   * ROUND-CHANGE. Timeouts are capped, so nodes that advanced at the same rate would otherwise
-   * never reach the same round.
+   * Handles a round timeout. A node that is ahead of the others extends its round, at most {@link
+   * #TIMEOUT_EXTENSIONS_MAX} times, and resends its ROUND-CHANGE. Timeouts are capped, so nodes
+   * that advanced at the same rate would otherwise never reach the same round.
    */
   public List<Effect> onTimer(long timedRound) {
     if (decision.isPresent() || !running || timedRound != round) {
@@ -443,8 +443,8 @@ public final class OutcomeAgreement {
   }
 
   /**
-   * Advances the round or proposes. Follows f+1 members to a higher round, because one of them is
-   * honest. Moves to the next round if the leader has abandoned the current one, because no
+   * Advances the round or proposes. Follows f+1 members to a higher round, because at least one of
+   * them is honest. Moves to the next round if the leader has abandoned the current one, because no
    * proposal will come. Otherwise proposes if this node leads and the round is justified.
    */
   private void followOrPropose() {
@@ -460,7 +460,7 @@ public final class OutcomeAgreement {
 
   /**
    * Sends this node's ROUND-CHANGE to a member in a lower round, once per round. That member may
-   * have been offline when it was broadcast.
+   * have been offline when the vote was broadcast.
    */
   private void helpLaggingMember(int from) {
     if (helpedAtRound[from] < round) {
@@ -498,8 +498,8 @@ public final class OutcomeAgreement {
 
   /**
    * Returns the next round, skipping those that would get a short timeout. Consecutive absent
-   * leaders therefore cost one timeout in total. A skipped leader still gets round 0 of the heights
-   * that it leads.
+   * leaders in the first f+1 rounds therefore cost one timeout in total. A skipped leader still
+   * gets round 0 of the heights that it leads.
    */
   private long roundAfterThis() {
     long next = round + 1;

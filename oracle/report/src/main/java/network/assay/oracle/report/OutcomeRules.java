@@ -14,8 +14,10 @@ import network.assay.contracts.protocol.consensus.Observation;
 import network.assay.contracts.protocol.consensus.Outcome;
 
 /**
- * The validity rules for a proposed outcome. Except for the two time-dependent rules, all honest
- * nodes reach the same result, because support is judged only by the observations in the proposal.
+ * The validity rules for a proposed outcome. Two rules depend on this node's chain time: the check
+ * of {@code observedAt}, and the expiry of an earlier report. On all other rules, honest nodes
+ * reach the same result, because a verdict's support is counted only from the observations in the
+ * proposal.
  */
 final class OutcomeRules {
   /** Maximum difference between the proposer's chain time and this node's, in either direction. */

@@ -61,7 +61,8 @@ public sealed interface PeerMessage
   /**
    * A leader's proposal.
    *
-   * @param observations the signed observations that support the outcome, at most n per entry
+   * @param observations the signed observations that support the outcome; in total at most the
+   *     committee size times the number of entries
    * @param justification in a round above 0, 2f+1 ROUND-CHANGEs to that round
    */
   record Propose(

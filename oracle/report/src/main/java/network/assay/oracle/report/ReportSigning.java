@@ -197,8 +197,8 @@ public final class ReportSigning {
   }
 
   /**
-   * Sets all members whose keys the chain has removed. The chain rejects a report with such a
-   * signature, so their shares are discarded and replaced by spare shares if available.
+   * Replaces the set of members whose keys the chain has removed. The chain rejects a report with
+   * such a signature, so their shares are discarded and replaced by spare shares if available.
    */
   public List<Effect> onRemoved(Set<Integer> members) {
     removed = Set.copyOf(members);

@@ -33,7 +33,10 @@ public final class Signatures {
   private final SignatureChecker checker;
   private final Map<Checked, Integer> signerCache = BoundedMap.lru(CACHED_MAX);
 
-  /** Signers of recently checked lists. This node's own proposals refer to them repeatedly. */
+  /**
+   * Signers of recently checked observation lists. This node's own proposals refer to these lists
+   * repeatedly.
+   */
   private final IdentityHashMap<Signed<ObservationList>, OptionalInt> listSigners =
       new IdentityHashMap<>();
 

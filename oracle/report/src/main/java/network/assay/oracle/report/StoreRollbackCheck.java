@@ -98,8 +98,8 @@ final class StoreRollbackCheck {
   }
 
   /**
-   * Whether enough peers have responded: 2f+1, or 2f after a resend if no rollback was detected.
-   * With fewer peers, nothing can be decided anyway.
+   * Whether enough peers have responded. Normally 2f+1 are required. After a resend, 2f suffice
+   * unless a rollback was detected. With fewer than 2f peers online, nothing can be decided anyway.
    */
   boolean hasEnoughResponses() {
     int want = askedAgain && !older ? view.quorum() - 1 : view.quorum();
@@ -114,7 +114,8 @@ final class StoreRollbackCheck {
   /**
    * Returns the last height at which this member must not vote: at least the peers' highest decided
    * height, plus two after a rollback. A vote at height h implies that h-1 was decided by 2f+1
-   * members, which had all seen h-2 decided. Any 2f+1 responders include an honest one of them.
+   * members, which had all seen h-2 decided. Any 2f+1 responders include at least one honest member
+   * of that quorum.
    */
   long silentUntil() {
     long decided = last.map(Decision::seq).orElse(0L);

@@ -6,7 +6,8 @@ package network.assay.oracle.report;
  * @param roundMs timeout of round 0 of an agreement; doubles each round up to {@code roundMaxMs}
  * @param resendMs first delay before observations and report signatures are resent; doubles up to
  *     {@code resendMaxMs}
- * @param attemptMs wait for agreement after this node's reveal before a job is observed again
+ * @param attemptMs timeout of an attempt to agree on a job's observation; starts at this node's
+ *     commitment and restarts at its reveal
  * @param catchUpMs delay before a lagging node requests a decision
  * @param staggerMs delay between consecutive oracles' turns to send a report to the chain
  * @param gatherMs batching delay after broadcasting a list of observations and after deciding a

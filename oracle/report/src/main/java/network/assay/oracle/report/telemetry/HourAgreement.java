@@ -95,8 +95,8 @@ final class HourAgreement {
   }
 
   /**
-   * Whether this oracle skips the hour: a valid manifest is empty, or the oracle is not in the
-   * hour's committee.
+   * Whether this oracle skips the hour: a valid manifest qualifies no batch and no measurement, or
+   * the oracle is not in the hour's committee.
    */
   boolean isSkipped() {
     return skipped;
@@ -130,7 +130,7 @@ final class HourAgreement {
       quorumSinceS = NEVER;
       signed.clear();
     }
-    // A slow round, or a wait for an earlier hour, counts as one turn.
+    // A slow round, or a wait for an earlier hour, counts as at most one turn.
     activeS += Math.clamp(nowS - lastStepS, 0, parts.turnS());
     lastStepS = nowS;
     proposals.fetchLists(statuses);

@@ -17,7 +17,8 @@ import network.assay.contracts.protocol.cache.LruCache;
 
 /**
  * Signs digests that this oracle has computed itself, and collects its peers' signatures of them. A
- * peer cannot ask for a signature: it can only read one that exists. Thread-safe.
+ * peer's request never causes signing: the peer can only read a signature that already exists.
+ * Thread-safe.
  */
 public final class QuorumSigner {
   private static final int DIGESTS_MAX = 256;
