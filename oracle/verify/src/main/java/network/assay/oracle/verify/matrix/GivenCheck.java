@@ -40,7 +40,7 @@ final class GivenCheck {
    */
   static Finding check(WorkCommit commit, MatrixInput input, MatrixDraw draw, byte[] opening) {
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(opening))) {
-      return new GivenCheck(commit, input).round(draw.rows().values().iterator().next(), in);
+      return new GivenCheck(commit, input).checkRound(draw.rows().values().iterator().next(), in);
     } catch (ProtocolException refused) {
       return Finding.refused(refused, "the rows that were drawn");
     } catch (IOException e) {

@@ -71,7 +71,7 @@ public final class OpenedRows {
     draws.forEach(draw -> drawn.addAll(draw.rows(commit)));
     for (SignedOpening opening : openings) {
       if (opening.isBy(device, commit, market)) {
-        Finding finding = rows.take(opening, drawn);
+        Finding finding = rows.verifyAndAdd(opening, drawn);
         if (!finding.holds()) {
           return new Result(finding, List.of());
         }
