@@ -31,7 +31,7 @@ import network.assay.oracle.verify.work.ModelRunner;
  * <p>Only decisive checks affect the verdict. It is FRAUD if a check that proves fraud rejects the
  * evidence. Otherwise it is INCONCLUSIVE if a check is inconclusive. Otherwise it is FAILED if
  * another check rejects, as when a replica differs from the majority. Otherwise it is OK, or
- * PARTIAL for a metered job that was ended early.
+ * PARTIAL for a metered job that ran out of time.
  *
  * <p>A fault that a third party could have caused is either refused at intake or inconclusive.
  * FRAUD therefore always rests on counts, roots or an opening that the device signed, or on the
