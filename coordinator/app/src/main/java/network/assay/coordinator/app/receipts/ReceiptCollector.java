@@ -78,7 +78,7 @@ public final class ReceiptCollector {
   }
 
   /**
-   * Builds the missing receipts of up to {@code PENDING_MAX} job attempts whose verdict is on chain.
+   * Builds the missing receipts of up to {@code PENDING_MAX} attempts whose verdict is on chain.
    * Each call tries each receipt once.
    */
   public void step() {
