@@ -54,7 +54,7 @@ library EpochSlots {
 
     /// @notice Records the report sequence number `seq` and returns the updated word. `fresh` is false if `seq` is
     /// already recorded, is 0, exceeds 32 bits, or is more than SEQ_WINDOW behind the highest recorded one.
-    function noteSeq(uint256 word, uint64 seq) internal pure returns (bool fresh, uint256 noted) {
+    function noteSeq(uint256 word, uint64 seq) internal pure returns (bool fresh, uint256 updated) {
         unchecked {
             uint256 highest = (word >> SEQ_SHIFT) & SEQ_MAX;
             uint256 window = (word >> WINDOW_SHIFT) & 0xffff;

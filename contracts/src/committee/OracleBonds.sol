@@ -54,8 +54,8 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
         EIP712(AssayHash.NAME, AssayHash.VERSION)
     {
         if (vault_ == address(0) || insurance_ == address(0)) revert ZeroAddress();
-        uint256 answersS = uint256(IOracleCommittee(committee_).overlapS()) + p.answersAfterS;
-        if (p.unbondingDelayS <= answersS) revert UnbondingTooShort(p.unbondingDelayS, answersS + 1);
+        uint256 slashableS = uint256(IOracleCommittee(committee_).overlapS()) + p.answersAfterS;
+        if (p.unbondingDelayS <= slashableS) revert UnbondingTooShort(p.unbondingDelayS, slashableS + 1);
         vault = vault_;
         committee = committee_;
         insurance = insurance_;
@@ -128,9 +128,9 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
         key = _keys[place];
         if (BOND_MIN == 0 || key == address(0)) return (address(0), address(0));
         Bond storage bond = _bonds[key];
-        bool stood = bond.stoodFrom != 0 && uint256(bond.stoodFrom) + ageS <= openedAt && bond.stoodUntil > openedAt;
-        bool stands = bond.standsFrom != 0 && uint256(bond.standsFrom) + ageS <= openedAt;
-        return stood || stands ? (key, bond.operator) : (address(0), address(0));
+        bool inPrior = bond.stoodFrom != 0 && uint256(bond.stoodFrom) + ageS <= openedAt && bond.stoodUntil > openedAt;
+        bool inCurrent = bond.standsFrom != 0 && uint256(bond.standsFrom) + ageS <= openedAt;
+        return inPrior || inCurrent ? (key, bond.operator) : (address(0), address(0));
     }
 
     function register(OracleRegistration calldata registration, uint96 amount, bytes calldata keySignature) external {
@@ -147,7 +147,7 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
         address signer = ECDSA.recoverCalldata(_hashTypedDataV4(structHash), keySignature);
         if (signer != key) revert WrongKeySignature(signer, key);
         bond.operator = msg.sender;
-        bond.place = _takePlace(key);
+        bond.place = _allocatePlace(key);
         (bond.stoodFrom, bond.stoodUntil, bond.standsFrom) = (0, 0, 0);
         emit OracleRegistered(key, msg.sender);
         _stake(key, bond, amount);
@@ -167,13 +167,13 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
         if (left < BOND_MIN && _isSeatedNow(key)) revert StillSeated(key, left, BOND_MIN);
         // A key that became eligible for appeal panels again must keep bondMin for answersAfterS. Only one previous
         // period of eligibility is stored, and a panel selection in progress may still need that period.
-        uint256 staysUntil = uint256(bond.standsFrom) + ANSWERS_AFTER_S;
-        if (left < BOND_MIN && bond.stoodFrom != 0 && block.timestamp <= staysUntil) {
-            revert TooEarly(block.timestamp, staysUntil + 1);
+        uint256 lockedUntil = uint256(bond.standsFrom) + ANSWERS_AFTER_S;
+        if (left < BOND_MIN && bond.stoodFrom != 0 && block.timestamp <= lockedUntil) {
+            revert TooEarly(block.timestamp, lockedUntil + 1);
         }
         bond.unbonding = amount;
         bond.availableAt = uint40(block.timestamp) + UNBONDING_DELAY_S;
-        _noteStanding(bond, BOND_MIN);
+        _updatePanelEligibility(bond, BOND_MIN);
         emit OracleUnbonding(key, amount, bond.availableAt);
     }
 
@@ -183,7 +183,7 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
         emit OracleUnbondingCancelled(key, bond.unbonding);
         bond.unbonding = 0;
         bond.availableAt = 0;
-        _noteStanding(bond, CANDIDATE_MIN);
+        _updatePanelEligibility(bond, CANDIDATE_MIN);
     }
 
     /// @dev A key that joined the committee after its unbonding request must also keep bondMin. Otherwise the stake
@@ -198,7 +198,7 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
         bond.staked = left;
         bond.unbonding = 0;
         bond.availableAt = 0;
-        if (left == 0) _forget(bond);
+        if (left == 0) _deregister(bond);
         emit OracleUnstaked(key, amount, left);
         ITokenVault(vault).giveCredit(msg.sender, amount);
     }
@@ -214,8 +214,8 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
         if (!_isSeatedNow(key)) revert NotSeated(key);
         uint96 staked = activeStakeOf(key);
         if (staked >= BOND_MIN) revert EnoughStake(key, staked, BOND_MIN);
-        uint256 mendsUntil = uint256(_penalisedAt[key]) + BOND_GRACE_S;
-        if (_penalisedAt[key] != 0 && block.timestamp < mendsUntil) revert TooEarly(block.timestamp, mendsUntil);
+        uint256 graceEndsAt = uint256(_penalisedAt[key]) + BOND_GRACE_S;
+        if (_penalisedAt[key] != 0 && block.timestamp < graceEndsAt) revert TooEarly(block.timestamp, graceEndsAt);
         emit OracleDropped(key, staked);
         IOracleCommittee(committee).removeKey(key);
     }
@@ -228,38 +228,38 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
         bond.staked -= taken;
         if (bond.unbonding > bond.staked) bond.unbonding = bond.staked;
         if (bond.unbonding == 0) bond.availableAt = 0;
-        _noteStanding(bond, CANDIDATE_MIN);
+        _updatePanelEligibility(bond, CANDIDATE_MIN);
         _penalisedAt[key] = uint40(block.timestamp);
         emit OraclePenalised(key, taken);
         ITokenVault(vault).burn(taken);
     }
 
     /// @dev Confiscates the key's whole stake, including the unbonding part, deregisters it and marks it punished.
-    function _takeAll(address key) internal returns (uint96 taken) {
+    function _confiscateStake(address key) internal returns (uint96 taken) {
         Bond storage bond = _bonds[key];
         taken = bond.staked;
         bond.staked = 0;
         bond.unbonding = 0;
         bond.availableAt = 0;
-        if (bond.place != 0) _forget(bond);
+        if (bond.place != 0) _deregister(bond);
         bond.punished = true;
     }
 
     function _isSeatedNow(address key) internal view returns (bool) {
-        IOracleCommittee asked = IOracleCommittee(committee);
-        return asked.isSeated(asked.currentEpoch(), key) && !asked.isRemoved(key);
+        IOracleCommittee oracles = IOracleCommittee(committee);
+        return oracles.isSeated(oracles.currentEpoch(), key) && !oracles.isRemoved(key);
     }
 
     function _stake(address key, Bond storage bond, uint96 amount) private {
         uint256 staked = uint256(bond.staked) + amount;
         if (staked > type(uint96).max) revert StakeTooLarge(staked, type(uint96).max);
         bond.staked = uint96(staked);
-        _noteStanding(bond, CANDIDATE_MIN);
+        _updatePanelEligibility(bond, CANDIDATE_MIN);
         emit OracleStaked(key, amount, uint96(staked));
         ITokenVault(vault).takeCredit(msg.sender, amount);
     }
 
-    function _takePlace(address key) private returns (uint16 place) {
+    function _allocatePlace(address key) private returns (uint16 place) {
         uint256 free = _freePlaces.length;
         if (free == 0) {
             _keys.push(key);
@@ -270,7 +270,7 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
         _keys[place - 1] = key;
     }
 
-    function _forget(Bond storage bond) private {
+    function _deregister(Bond storage bond) private {
         uint16 place = bond.place;
         _keys[place - 1] = address(0);
         _freePlaces.push(place);
@@ -280,10 +280,10 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
 
     /// @dev Records the start or end of the key's eligibility for appeal panels after its active stake changes.
     /// @param keepMin the minimum active stake that an already eligible key needs to stay eligible
-    function _noteStanding(Bond storage bond, uint96 keepMin) private {
-        bool stands = bond.staked - bond.unbonding >= (bond.standsFrom == 0 ? BOND_MIN : keepMin);
-        if (stands == (bond.standsFrom != 0)) return;
-        if (stands) {
+    function _updatePanelEligibility(Bond storage bond, uint96 keepMin) private {
+        bool isEligible = bond.staked - bond.unbonding >= (bond.standsFrom == 0 ? BOND_MIN : keepMin);
+        if (isEligible == (bond.standsFrom != 0)) return;
+        if (isEligible) {
             bond.standsFrom = uint32(block.timestamp);
         } else {
             (bond.stoodFrom, bond.stoodUntil, bond.standsFrom) = (bond.standsFrom, uint32(block.timestamp), 0);

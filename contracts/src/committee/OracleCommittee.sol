@@ -67,7 +67,7 @@ contract OracleCommittee is IOracleCommittee {
             _slots[i] = EpochSlots.UNUSED;
         }
         uint256 n = keys.length;
-        bytes memory frame = _frame(n, pins.length);
+        bytes memory frame = _allocateFrame(n, pins.length);
         assembly ("memory-safe") {
             let to := add(frame, add(32, HEAD_BYTES))
             for { let i := 0 } lt(i, n) { i := add(i, 1) } {
@@ -76,12 +76,12 @@ contract OracleCommittee is IOracleCommittee {
             }
             mcopy(to, add(pins, 32), mul(n, PIN_BYTES))
         }
-        _begin(SCHEME_ECDSA, frame, n);
+        _beginEpoch(SCHEME_ECDSA, frame, n);
     }
 
     function rotate(address[] calldata keys, bytes32[] calldata pins) external onlyGovernor returns (uint64 epoch) {
         uint256 n = keys.length;
-        bytes memory frame = _frame(n, pins.length);
+        bytes memory frame = _allocateFrame(n, pins.length);
         assembly ("memory-safe") {
             let to := add(frame, add(32, HEAD_BYTES))
             for { let i := 0 } lt(i, n) { i := add(i, 1) } {
@@ -91,7 +91,7 @@ contract OracleCommittee is IOracleCommittee {
             }
             calldatacopy(to, pins.offset, mul(n, PIN_BYTES))
         }
-        epoch = _begin(SCHEME_ECDSA, frame, n);
+        epoch = _beginEpoch(SCHEME_ECDSA, frame, n);
         _announce(epoch);
     }
 
@@ -103,13 +103,13 @@ contract OracleCommittee is IOracleCommittee {
         if (scheme != SCHEME_ECDSA) revert UnknownScheme(scheme);
         if (keys.length % KEY_BYTES != 0) revert WrongKeyBytes(keys.length);
         uint256 n = keys.length / KEY_BYTES;
-        bytes memory frame = _frame(n, pins.length);
+        bytes memory frame = _allocateFrame(n, pins.length);
         assembly ("memory-safe") {
             let to := add(frame, add(32, HEAD_BYTES))
             calldatacopy(to, keys.offset, keys.length)
             calldatacopy(add(to, keys.length), pins.offset, mul(n, PIN_BYTES))
         }
-        epoch = _begin(scheme, frame, n);
+        epoch = _beginEpoch(scheme, frame, n);
         _announce(epoch);
     }
 
@@ -144,8 +144,8 @@ contract OracleCommittee is IOracleCommittee {
         uint256 place = 0;
         uint256 count = _listeners.length;
         while (place < count && _listeners[place] != listener) ++place;
-        bool isTold = place < count || listener == LISTENER || listener == SECOND_LISTENER;
-        if (isTold == told || (isTold && place == count)) revert NothingToChange(listener);
+        bool isListener = place < count || listener == LISTENER || listener == SECOND_LISTENER;
+        if (isListener == told || (isListener && place == count)) revert NothingToChange(listener);
         emit ListenerChanged(listener, told);
         if (told) {
             if (count == LISTENERS_MAX) revert TooManyListeners(count + 1, LISTENERS_MAX);
@@ -160,25 +160,25 @@ contract OracleCommittee is IOracleCommittee {
     }
 
     function verify(uint64 epoch, bytes32 digest, uint256 bitmask, bytes calldata signatures) external view {
-        _requireQuorum(_answerable(epoch), epoch, digest, bitmask, signatures);
+        _requireQuorum(_requireUnretired(epoch), epoch, digest, bitmask, signatures);
     }
 
     function approveReport(uint64 epoch, uint64 seq, bytes32 digest, uint256 bitmask, bytes calldata signatures)
         external
     {
         if (msg.sender != settlement && !_laterReporters[msg.sender]) revert NotReporter(msg.sender);
-        uint256 word = _answerable(epoch);
+        uint256 word = _requireUnretired(epoch);
         uint256 points = _requireQuorum(word, epoch, digest, bitmask, signatures);
-        (bool fresh, uint256 noted) = word.noteSeq(seq);
+        (bool fresh, uint256 updated) = word.noteSeq(seq);
         if (!fresh) return;
         unchecked {
-            noted += points; // no lane was full
+            updated += points; // no lane was full
         }
-        if (noted.isAnyFull(points)) {
-            _carryPoints(epoch, noted);
-            noted = noted.withoutPoints();
+        if (updated.isAnyFull(points)) {
+            _carryPoints(epoch, updated);
+            updated = updated.withoutPoints();
         }
-        _setSlot(epoch, noted);
+        _setSlot(epoch, updated);
     }
 
     function isReporter(address reporter) public view returns (bool) {
@@ -253,14 +253,14 @@ contract OracleCommittee is IOracleCommittee {
 
     /// @dev Validates the numbers of keys and pins, and allocates the frame: a buffer for the epoch digest's header,
     /// the keys, the pins and the scheme byte.
-    function _frame(uint256 n, uint256 pins) private pure returns (bytes memory) {
+    function _allocateFrame(uint256 n, uint256 pins) private pure returns (bytes memory) {
         if (n < SIZE_MIN || n > SIZE_MAX || n % 3 != 1) revert WrongCommitteeSize(n);
         if (pins != n) revert WrongPinCount(pins, n);
         return new bytes(HEAD_BYTES + n * (KEY_BYTES + PIN_BYTES) + 1);
     }
 
-    function _begin(uint8 scheme, bytes memory frame, uint256 n) private returns (uint64 epoch) {
-        _requireUsable(frame, n);
+    function _beginEpoch(uint8 scheme, bytes memory frame, uint256 n) private returns (uint64 epoch) {
+        _requireValidKeys(frame, n);
         uint64 old = currentEpoch;
         epoch = old + 1;
         uint256 replaced = _slotOf(epoch);
@@ -313,7 +313,7 @@ contract OracleCommittee is IOracleCommittee {
         }
     }
 
-    function _answerable(uint64 epoch) private view returns (uint256 word) {
+    function _requireUnretired(uint64 epoch) private view returns (uint256 word) {
         word = _slotOf(epoch);
         bool known = word.epochOf() == epoch && epoch != 0;
         if (known && block.timestamp <= word.untilOf()) return word;
@@ -343,46 +343,46 @@ contract OracleCommittee is IOracleCommittee {
         bytes memory keys = _keysOf(epoch, n);
         uint256 removed = bitmask & word.removedOf();
         if (removed != 0) revert RemovedKey(_keyAt(keys, _lowestBit(removed)));
-        bool right;
-        (right, points) = _recover(keys, digest, bitmask, signatures, EpochSlots.widthOf(n));
-        if (!right) _revertWithWhatIsWrong(keys, digest, bitmask, signatures);
+        bool valid;
+        (valid, points) = _recover(keys, digest, bitmask, signatures, EpochSlots.widthOf(n));
+        if (!valid) _revertWithCause(keys, digest, bitmask, signatures);
     }
 
     /// @dev ecrecover returns no data for an invalid (r, s). Memory word 0 then still holds the previous signer, or 0
     /// for the first signature. Keys are distinct and non-zero, so neither value matches the expected key.
-    /// @return right whether the numbers of signers and signatures are equal and each signature matches its key
+    /// @return valid whether the numbers of signers and signatures are equal and each signature matches its key
     function _recover(bytes memory keys, bytes32 digest, uint256 bitmask, bytes calldata signatures, uint256 laneBits)
         private
         view
-        returns (bool right, uint256 points)
+        returns (bool valid, uint256 points)
     {
-        uint256 wrong = 0; // a mismatch sets some of its lower 160 bits
+        uint256 mismatch = 0; // a mismatch sets some of its lower 160 bits
         assembly ("memory-safe") {
             let input := mload(0x40)
             mstore(input, digest)
             mstore(add(input, 32), V)
-            let both := add(input, 64)
+            let rAndS := add(input, 64)
             mstore(0, 0)
             let place := signatures.offset
             let key := add(keys, KEY_BYTES) // a word whose lower 20 bytes are key 0
-            let one := 1
+            let laneUnit := 1
             for { let rest := bitmask } rest { rest := shr(1, rest) } {
                 if and(rest, 1) {
-                    calldatacopy(both, place, SIGNATURE_BYTES)
+                    calldatacopy(rAndS, place, SIGNATURE_BYTES)
                     pop(staticcall(gas(), 1, input, 128, 0, 32))
-                    wrong := or(wrong, xor(mload(0), mload(key)))
-                    points := or(points, one)
+                    mismatch := or(mismatch, xor(mload(0), mload(key)))
+                    points := or(points, laneUnit)
                     place := add(place, SIGNATURE_BYTES)
                 }
-                one := shl(laneBits, one)
+                laneUnit := shl(laneBits, laneUnit)
                 key := add(key, KEY_BYTES)
             }
-            right := and(iszero(shl(96, wrong)), eq(place, add(signatures.offset, signatures.length)))
+            valid := and(iszero(shl(96, mismatch)), eq(place, add(signatures.offset, signatures.length)))
         }
     }
 
     /// @dev Repeats the checks of `_recover` one by one, to revert with the specific error.
-    function _revertWithWhatIsWrong(bytes memory keys, bytes32 digest, uint256 bitmask, bytes calldata signatures)
+    function _revertWithCause(bytes memory keys, bytes32 digest, uint256 bitmask, bytes calldata signatures)
         private
         pure
     {
@@ -400,7 +400,7 @@ contract OracleCommittee is IOracleCommittee {
         }
     }
 
-    function _requireUsable(bytes memory frame, uint256 n) private view {
+    function _requireValidKeys(bytes memory frame, uint256 n) private view {
         uint256 bad = 0; // index + 1 of the first key that is zero or a duplicate
         address key;
         assembly ("memory-safe") {
@@ -409,8 +409,8 @@ contract OracleCommittee is IOracleCommittee {
             for { let i := 0 } lt(i, n) { i := add(i, 1) } {
                 let word := mload(place)
                 if iszero(shr(96, word)) { bad := add(i, 1) }
-                for { let before := first } lt(before, place) { before := add(before, KEY_BYTES) } {
-                    if iszero(shr(96, xor(mload(before), word))) { bad := add(i, 1) }
+                for { let earlier := first } lt(earlier, place) { earlier := add(earlier, KEY_BYTES) } {
+                    if iszero(shr(96, xor(mload(earlier), word))) { bad := add(i, 1) }
                 }
                 if bad {
                     key := shr(96, word)

@@ -8,7 +8,7 @@ import {OracleBonds} from "./OracleBonds.sol";
 /// @title Shares fees among oracles in proportion to the reports that each signed
 abstract contract OraclePay is OracleBonds {
     /// @dev One epoch's oracle keys and each key's payable points. A point is one accepted report that the key signed.
-    struct Share {
+    struct EpochPoints {
         uint64 epoch;
         address[] keys;
         uint64[] points;
@@ -30,7 +30,7 @@ abstract contract OraclePay is OracleBonds {
         if (block.timestamp < payableFrom()) revert TooEarly(block.timestamp, payableFrom());
         _paidAt = uint40(block.timestamp);
         uint256 funds = ITokenVault(vault).creditOf(address(this));
-        (Share[] memory shares, uint256 total) = _takeShares();
+        (EpochPoints[] memory shares, uint256 total) = _takeShares();
         if (total == 0 || funds < total) revert NothingToPay(funds, total);
         // The sum cannot exceed the funds, because every share is rounded down.
         ITokenVault(vault).takeCredit(address(this), _sum(shares, funds, total));
@@ -39,7 +39,7 @@ abstract contract OraclePay is OracleBonds {
         }
     }
 
-    function _payOut(Share memory share, uint256 funds, uint256 total) private {
+    function _payOut(EpochPoints memory share, uint256 funds, uint256 total) private {
         for (uint256 i = 0; i < share.keys.length; ++i) {
             uint256 amount = funds * share.points[i] / total;
             if (amount == 0) continue;
@@ -51,26 +51,26 @@ abstract contract OraclePay is OracleBonds {
         }
     }
 
-    function _takeShares() private returns (Share[] memory shares, uint256 total) {
-        IOracleCommittee asked = IOracleCommittee(committee);
-        uint64 oldest = asked.oldestEpoch();
-        shares = new Share[](asked.currentEpoch() - oldest + 1);
+    function _takeShares() private returns (EpochPoints[] memory shares, uint256 total) {
+        IOracleCommittee oracles = IOracleCommittee(committee);
+        uint64 oldest = oracles.oldestEpoch();
+        shares = new EpochPoints[](oracles.currentEpoch() - oldest + 1);
         for (uint256 i = 0; i < shares.length; ++i) {
             uint64 epoch = oldest + uint64(i);
-            (,, address[] memory keys,) = asked.committeeOf(epoch);
-            shares[i] = Share(epoch, keys, asked.pointsOf(epoch));
-            total += _takeEpoch(shares[i]);
+            (,, address[] memory keys,) = oracles.committeeOf(epoch);
+            shares[i] = EpochPoints(epoch, keys, oracles.pointsOf(epoch));
+            total += _markEpochPaid(shares[i]);
         }
     }
 
     /// @dev Marks all of the epoch's points as paid, and reduces `share.points` to those payable in this call.
-    function _takeEpoch(Share memory share) private returns (uint256 total) {
+    function _markEpochPaid(EpochPoints memory share) private returns (uint256 total) {
         uint256 word = 0;
         for (uint256 i = 0; i < share.keys.length; ++i) {
-            uint64 all = share.points[i];
-            share.points[i] = _mayEarn(share.keys[i]) ? all - paidPointsOf(share.epoch, i) : 0;
+            uint64 earned = share.points[i];
+            share.points[i] = _mayEarn(share.keys[i]) ? earned - paidPointsOf(share.epoch, i) : 0;
             total += share.points[i];
-            word |= uint256(all) << (64 * (i % 4));
+            word |= uint256(earned) << (64 * (i % 4));
             if (i % 4 == 3 || i == share.keys.length - 1) {
                 if (word != 0) _paidPoints[share.epoch][i / 4] = word;
                 word = 0;
@@ -82,7 +82,7 @@ abstract contract OraclePay is OracleBonds {
         return !_bonds[key].punished && !IOracleCommittee(committee).isRemoved(key);
     }
 
-    function _sum(Share[] memory shares, uint256 funds, uint256 total) private pure returns (uint256 sum) {
+    function _sum(EpochPoints[] memory shares, uint256 funds, uint256 total) private pure returns (uint256 sum) {
         for (uint256 i = 0; i < shares.length; ++i) {
             for (uint256 j = 0; j < shares[i].points.length; ++j) {
                 sum += funds * shares[i].points[j] / total;

@@ -45,10 +45,10 @@ contract OracleStake is OraclePay {
         _punish(key, first.report.epoch, second.report.epoch);
     }
 
-    function _verdictOf(SignedVerdict calldata shown) private pure returns (PackedVerdicts.Verdict memory verdict) {
-        bytes32 hash = keccak256(shown.verdicts);
-        if (hash != shown.report.verdictsHash) revert WrongVerdictsHash(hash, shown.report.verdictsHash);
-        verdict = PackedVerdicts.read(shown.verdicts, shown.index);
+    function _verdictOf(SignedVerdict calldata signed) private pure returns (PackedVerdicts.Verdict memory verdict) {
+        bytes32 hash = keccak256(signed.verdicts);
+        if (hash != signed.report.verdictsHash) revert WrongVerdictsHash(hash, signed.report.verdictsHash);
+        verdict = PackedVerdicts.read(signed.verdicts, signed.index);
         if (!PackedVerdicts.isKnownCode(verdict.code)) revert NotTerminal(verdict.code);
     }
 
@@ -81,7 +81,7 @@ contract OracleStake is OraclePay {
         if (_bonds[key].punished) revert Punished(key);
         bool isOracle = _bonds[key].place != 0 || _wasSeated(firstEpoch, key) || _wasSeated(secondEpoch, key);
         if (key == address(0) || !isOracle) revert UnknownOracle(key);
-        uint96 taken = _takeAll(key);
+        uint96 taken = _confiscateStake(key);
         uint96 reward = uint96(taken / REWARD_SHARE < REWARD_CAP ? taken / REWARD_SHARE : REWARD_CAP);
         uint96 toInsurance = (taken - reward) / 2;
         uint96 burnt = taken - reward - toInsurance;
@@ -95,17 +95,17 @@ contract OracleStake is OraclePay {
     /// @dev Whether the key is in one of the last eight committees and not yet removed. `_punish` removes only such
     /// keys, because third parties could otherwise fill the committee's bounded list of removed keys.
     function _isAnswerable(address key) private view returns (bool) {
-        IOracleCommittee asked = IOracleCommittee(committee);
-        if (asked.isRemoved(key)) return false;
-        uint64 current = asked.currentEpoch();
-        for (uint64 epoch = asked.oldestEpoch(); epoch <= current; ++epoch) {
-            if (asked.isSeated(epoch, key)) return true;
+        IOracleCommittee oracles = IOracleCommittee(committee);
+        if (oracles.isRemoved(key)) return false;
+        uint64 current = oracles.currentEpoch();
+        for (uint64 epoch = oracles.oldestEpoch(); epoch <= current; ++epoch) {
+            if (oracles.isSeated(epoch, key)) return true;
         }
         return false;
     }
 
     function _wasSeated(uint64 epoch, address key) private view returns (bool) {
-        IOracleCommittee asked = IOracleCommittee(committee);
-        return epoch != 0 && epoch <= asked.currentEpoch() && asked.isSeated(epoch, key);
+        IOracleCommittee oracles = IOracleCommittee(committee);
+        return epoch != 0 && epoch <= oracles.currentEpoch() && oracles.isSeated(epoch, key);
     }
 }

@@ -125,10 +125,10 @@ contract DeviceRegistry is IDeviceRegistry, EIP712 {
     function _bind(address device, bytes32 platformId, bool confirmed) private {
         if (platformId == 0) revert ZeroPlatform();
         if (!_devices[device].active) revert AlreadyDeactivated(device);
-        bytes32 before = platformOf[device];
-        if (before != 0 && before != platformId && _platforms[before].device == device) {
-            if (_platforms[before].confirmed && !confirmed) revert PlatformTaken(before, device);
-            delete _platforms[before];
+        bytes32 previous = platformOf[device];
+        if (previous != 0 && previous != platformId && _platforms[previous].device == device) {
+            if (_platforms[previous].confirmed && !confirmed) revert PlatformTaken(previous, device);
+            delete _platforms[previous];
         }
         _platforms[platformId] = Platform(device, confirmed);
         platformOf[device] = platformId;

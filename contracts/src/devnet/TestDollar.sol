@@ -78,7 +78,7 @@ contract TestDollar is ERC20Permit {
         bytes32 typehash = TRANSFER_WITH_AUTHORIZATION_TYPEHASH;
         bytes32 digest = _authorizationDigest(typehash, from, to, value, validAfter, validBefore, nonce);
         _requireSigner(from, digest, v, r, s);
-        _move(from, to, value, validAfter, validBefore, nonce);
+        _execute(from, to, value, validAfter, validBefore, nonce);
     }
 
     /// @notice Like the overload above, with the signature as bytes. `from` may be an ERC-1271 wallet.
@@ -94,7 +94,7 @@ contract TestDollar is ERC20Permit {
         bytes32 typehash = TRANSFER_WITH_AUTHORIZATION_TYPEHASH;
         bytes32 digest = _authorizationDigest(typehash, from, to, value, validAfter, validBefore, nonce);
         _requireSigner(from, digest, signature);
-        _move(from, to, value, validAfter, validBefore, nonce);
+        _execute(from, to, value, validAfter, validBefore, nonce);
     }
 
     /// @notice Like `transferWithAuthorization`, but with its own EIP-712 type, and only `to` may call it.
@@ -113,7 +113,7 @@ contract TestDollar is ERC20Permit {
         bytes32 typehash = RECEIVE_WITH_AUTHORIZATION_TYPEHASH;
         bytes32 digest = _authorizationDigest(typehash, from, to, value, validAfter, validBefore, nonce);
         _requireSigner(from, digest, v, r, s);
-        _move(from, to, value, validAfter, validBefore, nonce);
+        _execute(from, to, value, validAfter, validBefore, nonce);
     }
 
     /// @notice Like the overload above, with the signature as bytes. `from` may be an ERC-1271 wallet.
@@ -130,7 +130,7 @@ contract TestDollar is ERC20Permit {
         bytes32 typehash = RECEIVE_WITH_AUTHORIZATION_TYPEHASH;
         bytes32 digest = _authorizationDigest(typehash, from, to, value, validAfter, validBefore, nonce);
         _requireSigner(from, digest, signature);
-        _move(from, to, value, validAfter, validBefore, nonce);
+        _execute(from, to, value, validAfter, validBefore, nonce);
     }
 
     /// @notice Cancels a nonce with the authorizer's signature. Anyone may call it. Reverts if the signature is invalid
@@ -146,22 +146,22 @@ contract TestDollar is ERC20Permit {
         _cancel(authorizer, nonce);
     }
 
-    function _move(address from, address to, uint256 value, uint256 validAfter, uint256 validBefore, bytes32 nonce)
+    function _execute(address from, address to, uint256 value, uint256 validAfter, uint256 validBefore, bytes32 nonce)
         private
     {
         if (block.timestamp <= validAfter) revert AuthorizationNotYetValid(block.timestamp, validAfter);
         if (block.timestamp >= validBefore) revert AuthorizationExpired(block.timestamp, validBefore);
-        _consume(from, nonce);
+        _useAuthorization(from, nonce);
         emit AuthorizationUsed(from, nonce);
         _transfer(from, to, value);
     }
 
     function _cancel(address authorizer, bytes32 nonce) private {
-        _consume(authorizer, nonce);
+        _useAuthorization(authorizer, nonce);
         emit AuthorizationCanceled(authorizer, nonce);
     }
 
-    function _consume(address authorizer, bytes32 nonce) private {
+    function _useAuthorization(address authorizer, bytes32 nonce) private {
         if (authorizationState[authorizer][nonce]) revert AuthorizationAlreadyUsed(authorizer, nonce);
         authorizationState[authorizer][nonce] = true;
     }

@@ -19,19 +19,19 @@ contract Governance is IGovernance {
         if (p.timelockDelayS == 0 || p.rotationDelayS == 0) revert ZeroDelay();
         if (p.proposers.length == 0) revert NoProposer();
         if (p.committee == address(0) || p.rewards == address(0)) revert ZeroAddress();
-        AccessManager made = new AccessManager(address(this));
+        AccessManager access = new AccessManager(address(this));
         address[] memory anyone = new address[](1); // executor address(0): anyone may execute a ready proposal
-        manager = address(made);
+        manager = address(access);
         timelock = address(new TimelockController(p.timelockDelayS, p.proposers, anyone, address(0)));
-        uint64 admin = made.ADMIN_ROLE();
-        made.grantRole(admin, timelock, 0);
-        _appoint(made, p);
-        made.renounceRole(admin, address(this));
-        (bool isMember,) = made.hasRole(admin, address(this));
+        uint64 admin = access.ADMIN_ROLE();
+        access.grantRole(admin, timelock, 0);
+        _configureRoles(access, p);
+        access.renounceRole(admin, address(this));
+        (bool isMember,) = access.hasRole(admin, address(this));
         if (isMember) revert StillAdmin(address(this));
     }
 
-    function _appoint(AccessManager made, Params memory p) private {
+    function _configureRoles(AccessManager access, Params memory p) private {
         bytes4[] memory rotations = new bytes4[](2);
         rotations[0] = IOracleCommittee.rotate.selector;
         rotations[1] = IOracleCommittee.rotateScheme.selector;
@@ -39,17 +39,17 @@ contract Governance is IGovernance {
         removals[0] = IOracleCommittee.removeKey.selector;
         bytes4[] memory vetoes = new bytes4[](1);
         vetoes[0] = IRewardDistributor.veto.selector;
-        made.labelRole(ROTATOR_ROLE, "rotator");
-        made.labelRole(EMERGENCY_ROLE, "emergency");
-        made.setTargetFunctionRole(p.committee, rotations, ROTATOR_ROLE);
-        made.setTargetFunctionRole(p.committee, removals, EMERGENCY_ROLE);
+        access.labelRole(ROTATOR_ROLE, "rotator");
+        access.labelRole(EMERGENCY_ROLE, "emergency");
+        access.setTargetFunctionRole(p.committee, rotations, ROTATOR_ROLE);
+        access.setTargetFunctionRole(p.committee, removals, EMERGENCY_ROLE);
         // A veto cannot wait for the timelock, because a reward root becomes claimable before that delay ends.
-        made.setTargetFunctionRole(p.rewards, vetoes, EMERGENCY_ROLE);
-        made.setRoleGuardian(ROTATOR_ROLE, EMERGENCY_ROLE);
+        access.setTargetFunctionRole(p.rewards, vetoes, EMERGENCY_ROLE);
+        access.setRoleGuardian(ROTATOR_ROLE, EMERGENCY_ROLE);
         // The timelock enforces its own delay, so its roles have no execution delay.
-        made.grantRole(ROTATOR_ROLE, timelock, 0);
-        made.grantRole(EMERGENCY_ROLE, timelock, 0);
-        if (p.rotator != address(0)) made.grantRole(ROTATOR_ROLE, p.rotator, p.rotationDelayS);
-        if (p.emergency != address(0)) made.grantRole(EMERGENCY_ROLE, p.emergency, 0);
+        access.grantRole(ROTATOR_ROLE, timelock, 0);
+        access.grantRole(EMERGENCY_ROLE, timelock, 0);
+        if (p.rotator != address(0)) access.grantRole(ROTATOR_ROLE, p.rotator, p.rotationDelayS);
+        if (p.emergency != address(0)) access.grantRole(EMERGENCY_ROLE, p.emergency, 0);
     }
 }

@@ -37,7 +37,7 @@ contract Guardian is IGuardian {
     }
 
     function isMarket(address market) public view returns (bool) {
-        return _placeOf(market) < _markets.length;
+        return _indexOf(market) < _markets.length;
     }
 
     function stop(address market) external onlyKeeper {
@@ -66,9 +66,9 @@ contract Guardian is IGuardian {
         if (known) {
             _add(market);
         } else {
-            uint256 place = _placeOf(market);
-            if (place == _markets.length) revert NothingToChange(market);
-            _markets[place] = _markets[_markets.length - 1];
+            uint256 index = _indexOf(market);
+            if (index == _markets.length) revert NothingToChange(market);
+            _markets[index] = _markets[_markets.length - 1];
             _markets.pop();
             emit MarketChanged(market, false);
         }
@@ -82,8 +82,8 @@ contract Guardian is IGuardian {
         emit MarketChanged(market, true);
     }
 
-    function _placeOf(address market) private view returns (uint256 place) {
+    function _indexOf(address market) private view returns (uint256 index) {
         uint256 count = _markets.length;
-        while (place < count && _markets[place] != market) ++place;
+        while (index < count && _markets[index] != market) ++index;
     }
 }

@@ -24,9 +24,9 @@ abstract contract InferenceAccounts is InferenceBook, IInferenceMarket {
         _requireInRange("voteS", p.voteS, 1, type(uint32).max);
         _requireInRange("noticeS", p.noticeS, 1, type(uint32).max);
         // The committee in whose epoch a session opened must stay valid until its last response is judged.
-        uint256 life = uint256(p.sessionMaxS) + p.noticeS + p.holdS + p.answerS + p.voteS;
+        uint256 lifetimeS = uint256(p.sessionMaxS) + p.noticeS + p.holdS + p.answerS + p.voteS;
         _requireInRange(
-            "sessionMaxS + noticeS + holdS + answerS + voteS", life, 1, IOracleCommittee(w.committee).overlapS()
+            "sessionMaxS + noticeS + holdS + answerS + voteS", lifetimeS, 1, IOracleCommittee(w.committee).overlapS()
         );
         _params = p;
         _fees = f;

@@ -136,12 +136,12 @@ abstract contract InferenceBook {
         id = _digest(InferenceHash.ofSession(terms));
         _requirePhase(id, _sessions[id].phase, IInferenceMarket.Phase.OPEN);
         bytes32 digest = _digest(InferenceHash.ofClose(id));
-        if (!_consents(terms.signer, digest, signature) && !_consents(terms.consumer, digest, signature)) {
+        if (!_isApprovedBy(terms.signer, digest, signature) && !_isApprovedBy(terms.consumer, digest, signature)) {
             revert IInferenceMarket.WrongCloseSignature(id);
         }
     }
 
-    function _consents(address account, bytes32 digest, bytes calldata signature) internal view returns (bool) {
+    function _isApprovedBy(address account, bytes32 digest, bytes calldata signature) internal view returns (bool) {
         return msg.sender == account || SignatureChecker.isValidSignatureNowCalldata(account, digest, signature);
     }
 
@@ -161,7 +161,7 @@ abstract contract InferenceBook {
         if (block.timestamp <= time) revert IInferenceMarket.NotYetDue(block.timestamp, time);
     }
 
-    function _requireUpTo(uint256 time) internal view {
+    function _requireNotAfter(uint256 time) internal view {
         if (block.timestamp > time) revert IInferenceMarket.NoLongerDue(block.timestamp, time);
     }
 

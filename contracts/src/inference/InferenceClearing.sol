@@ -112,7 +112,7 @@ contract InferenceClearing is InferenceBook, IInferenceClearing {
         bytes32 id = _requireCloseRequest(terms, closeSignature);
         Session storage session = _sessions[id];
         if (session.settled) revert AlreadySettled(id);
-        _requireUpTo(_chargeableUntil(session));
+        _requireNotAfter(_chargeableUntil(session));
         if (_signer(InferenceHash.ofFinal(id, total), finalSignature) != terms.device) {
             revert WrongFinalSignature(id);
         }

@@ -59,7 +59,7 @@ contract InferenceMarket is InferenceWindows {
         uint256 bitmask,
         bytes calldata signatures
     ) external {
-        Window storage window = _heldWindow(failure.window);
+        Window storage window = _requireHeldWindow(failure.window);
         // The failure kind depends on the accusing oracle's seed, so an oracle that colludes with the provider could
         // submit the cheaper kind first. ROUNDED_UP may therefore follow REQUESTED.
         uint8 earlier = failureOf[response.request];
@@ -77,7 +77,7 @@ contract InferenceMarket is InferenceWindows {
         // A consumer's prompt can make the re-run of an honest response fail. Only withheld and invalid responses count
         // towards suspension, because the device alone controls those.
         bool withheld = (failure.kind == SAMPLED || failure.kind == ROUNDED_UP) && failure.promptTag == 0;
-        if (withheld || failure.kind == INVALID) _count(provider, terms.model);
+        if (withheld || failure.kind == INVALID) _raiseFailureScore(provider, terms.model);
         _forfeit(provider, response, failure, _penalty(failure.kind, response.amount, window, terms.attestation != 0));
         if (failure.kind == CONTRADICTION) _slash(provider, response.request);
     }
@@ -100,7 +100,7 @@ contract InferenceMarket is InferenceWindows {
         bytes32 key = keccak256(abi.encode(device, first.request));
         if (_contradicted[key]) revert AlreadyFailed(first.request);
         _contradicted[key] = true;
-        _requireUpTo(_chargeableUntil(_sessions[first.session]) + CONTRADICT_S);
+        _requireNotAfter(_chargeableUntil(_sessions[first.session]) + CONTRADICT_S);
         address provider = _providerOf(device);
         _requireBonded(provider);
         _slash(provider, first.request);
@@ -135,7 +135,7 @@ contract InferenceMarket is InferenceWindows {
 
     /// @dev Adds a failure to the provider's score for the model. At SCORE_MAX it suspends the provider and resets the
     /// score.
-    function _count(address provider, bytes32 model) private {
+    function _raiseFailureScore(address provider, bytes32 model) private {
         uint256 score = scoreOf[provider][model] + SCORE_PER_FAILURE;
         scoreOf[provider][model] = score < SCORE_MAX ? score : 0;
         if (score >= SCORE_MAX) _suspend(provider);

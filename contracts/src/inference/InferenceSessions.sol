@@ -22,11 +22,11 @@ abstract contract InferenceSessions is InferenceAccounts {
 
     function open(InferenceSession calldata terms, Payment calldata payment) external returns (bytes32 id) {
         bytes32 structHash = InferenceHash.ofSession(terms);
-        id = _begin(terms, structHash);
+        id = _createSession(terms, structHash);
         if (terms.lane == Lanes.EIP3009 || terms.lane == Lanes.DEPOSIT) {
             ITokenVault(vault).collect(terms.lane, structHash, terms.consumer, terms.budget, payment);
         } else if (terms.lane == Lanes.PRIOR_BALANCE) {
-            if (!_consents(terms.consumer, id, payment.signature)) revert WrongConsumerSignature(terms.consumer);
+            if (!_isApprovedBy(terms.consumer, id, payment.signature)) revert WrongConsumerSignature(terms.consumer);
             ITokenVault(vault).takeCredit(terms.consumer, terms.budget);
         } else {
             revert UnsupportedLane(terms.lane);
@@ -39,7 +39,7 @@ abstract contract InferenceSessions is InferenceAccounts {
     {
         if (terms.lane != Lanes.DEPOSIT) revert UnsupportedLane(terms.lane);
         bytes32 structHash = InferenceHash.ofSession(terms);
-        id = _begin(terms, structHash);
+        id = _createSession(terms, structHash);
         _sessions[id].balance += spare;
         emit SpareAdded(id, spare);
         ITokenVault(vault).collect(Lanes.DEPOSIT, structHash, terms.consumer, terms.budget + spare, payment);
@@ -51,13 +51,13 @@ abstract contract InferenceSessions is InferenceAccounts {
     {
         bytes32 from = _digest(InferenceHash.ofSession(terms));
         Session storage session = _sessions[from];
-        id = _begin(next, InferenceHash.ofSession(next));
+        id = _createSession(next, InferenceHash.ofSession(next));
         // The replaced device may have served uncharged requests, so its remaining budget stays reserved.
-        uint256 promised = terms.budget - _min(terms.budget, session.charged);
+        uint256 reserved = terms.budget - _min(terms.budget, session.charged);
         if (
-            session.settled || promised + next.budget > session.balance || next.consumer != terms.consumer
+            session.settled || reserved + next.budget > session.balance || next.consumer != terms.consumer
                 || next.signer != terms.signer || next.model != terms.model || next.expiry != terms.expiry
-                || next.salt != uint256(terms.salt) + 1 || !_consents(terms.signer, id, signature)
+                || next.salt != uint256(terms.salt) + 1 || !_isApprovedBy(terms.signer, id, signature)
         ) revert WrongFailover(from);
         session.balance -= next.budget;
         emit SpareMoved(from, id, next.budget);
@@ -85,8 +85,8 @@ abstract contract InferenceSessions is InferenceAccounts {
     function pauseNewJobs() external {
         if (msg.sender != governor) {
             if (msg.sender != guardian) revert MayNotPause(msg.sender);
-            uint256 free = uint256(pausedUntil) + PAUSE_S;
-            if (block.timestamp <= free) revert PausedTooRecently(block.timestamp, free);
+            uint256 cooldownEndsAt = uint256(pausedUntil) + PAUSE_S;
+            if (block.timestamp <= cooldownEndsAt) revert PausedTooRecently(block.timestamp, cooldownEndsAt);
         }
         pausedUntil = uint40(block.timestamp) + PAUSE_S;
         emit NewJobsPaused(pausedUntil);
@@ -99,7 +99,7 @@ abstract contract InferenceSessions is InferenceAccounts {
     }
 
     /// @dev Records a session, which the caller must fund.
-    function _begin(InferenceSession calldata terms, bytes32 structHash) private returns (bytes32 id) {
+    function _createSession(InferenceSession calldata terms, bytes32 structHash) private returns (bytes32 id) {
         if (block.timestamp <= pausedUntil) revert NewJobsArePaused();
         id = _digest(structHash);
         Session storage session = _sessions[id];

@@ -21,9 +21,9 @@ abstract contract InferenceWindows is InferenceSessions {
 
     function windowOf(bytes32 id) external view returns (Phase, uint40, uint40, uint96, uint96, bytes32) {
         Window storage w = _windows[id];
-        uint256 holds = w.phase == Phase.NONE ? 0 : 1;
-        if (w.phase == Phase.OPEN && !_isCleared(w)) holds += (block.timestamp - w.committedAt) / _params.holdS;
-        uint40 holdUntil = uint40(w.committedAt + holds * _params.holdS);
+        uint256 holdPeriods = w.phase == Phase.NONE ? 0 : 1;
+        if (w.phase == Phase.OPEN && !_isCleared(w)) holdPeriods += (block.timestamp - w.committedAt) / _params.holdS;
+        uint40 holdUntil = uint40(w.committedAt + holdPeriods * _params.holdS);
         return (w.phase, w.committedAt, holdUntil, _payOf(w), w.cover, w.certificateHash);
     }
 
@@ -63,7 +63,7 @@ abstract contract InferenceWindows is InferenceSessions {
     }
 
     function demand(bytes32 id, bytes32[] calldata seedHashes, bytes32 seed) external {
-        Window storage window = _heldWindow(id);
+        Window storage window = _requireHeldWindow(id);
         if (_isCleared(window)) revert AlreadyCleared(id);
         if (
             keccak256(abi.encodePacked(seedHashes)) != window.certificateHash
@@ -76,7 +76,7 @@ abstract contract InferenceWindows is InferenceSessions {
     }
 
     function release(bytes32 id) external {
-        Window storage window = _heldWindow(id);
+        Window storage window = _requireHeldWindow(id);
         _requireAfter(releasableAfter(id));
         address provider = _providerOf(window.device);
         Account storage account = _accounts[provider];
@@ -112,7 +112,7 @@ abstract contract InferenceWindows is InferenceSessions {
         _burn(amount);
     }
 
-    function _heldWindow(bytes32 id) internal view returns (Window storage window) {
+    function _requireHeldWindow(bytes32 id) internal view returns (Window storage window) {
         window = _windows[id];
         _requirePhase(id, window.phase, Phase.OPEN);
     }
@@ -150,7 +150,7 @@ abstract contract InferenceWindows is InferenceSessions {
             session.balance -= amount;
             session.charged += amount;
             total += amount;
-            _addPayee(_windows[id], session.coordinator);
+            _mergeCoordinator(_windows[id], session.coordinator);
             emit SessionCharged(sessionId, id, amount);
             _closeIfSpent(sessionId, session);
         }
@@ -158,7 +158,7 @@ abstract contract InferenceWindows is InferenceSessions {
 
     /// @dev If a window's sessions have different coordinators, the fee goes to the default coordinator. Otherwise a
     /// provider could take the fee by adding one session of its own.
-    function _addPayee(Window storage window, address payee) private {
+    function _mergeCoordinator(Window storage window, address payee) private {
         if (window.coordinator == address(0)) window.coordinator = payee;
         else if (window.coordinator != payee) window.coordinator = _coordinatorOf(address(0));
     }
@@ -176,7 +176,7 @@ abstract contract InferenceWindows is InferenceSessions {
         IOracleCommittee oracles = IOracleCommittee(committee);
         (, uint256 quorum, address[] memory keys,) = oracles.committeeOf(epoch);
         if (seedHashes.length != quorum || signatures.length != quorum * SIGNATURE_BYTES) revert WrongCertificate();
-        _requireUpTo(oracles.answersUntil(epoch));
+        _requireNotAfter(oracles.answersUntil(epoch));
         address previous = address(0);
         for (uint256 i = 0; i < quorum; ++i) {
             address key = _signer(InferenceHash.ofAck(id, seedHashes[i]), signatures[:SIGNATURE_BYTES]);

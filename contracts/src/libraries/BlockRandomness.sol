@@ -22,8 +22,8 @@ library BlockRandomness {
         if (number >= block.number) return 0;
         bytes32 recent = blockhash(number);
         if (recent != 0) return recent;
-        (bool known, bytes memory answer) = HISTORY.staticcall(abi.encode(number));
-        return known && answer.length == 32 ? bytes32(answer) : bytes32(0);
+        (bool success, bytes memory result) = HISTORY.staticcall(abi.encode(number));
+        return success && result.length == 32 ? bytes32(result) : bytes32(0);
     }
 
     /// @notice Returns the header's mixHash: the beacon chain's RANDAO value, which the block's builder cannot change.
@@ -33,21 +33,21 @@ library BlockRandomness {
     function mixOf(bytes32 hash, bytes calldata header) internal pure returns (bytes32) {
         bytes32 got = keccak256(header);
         if (got != hash) revert HeaderNotOfBlock(got, hash);
-        uint256 place = FIXED_BYTES;
+        uint256 cursor = FIXED_BYTES;
         if (header.length < FIXED_BYTES || uint8(header[0]) != LONG_LIST) revert NoMixHash();
         for (uint256 k = 0; k < FIELDS_BEFORE_MIX; ++k) {
-            place = _afterField(header, place);
+            cursor = _afterField(header, cursor);
         }
-        if (header.length < place + 33 || uint8(header[place]) != HASH_FIELD) revert NoMixHash();
-        return bytes32(header[place + 1:place + 33]);
+        if (header.length < cursor + 33 || uint8(header[cursor]) != HASH_FIELD) revert NoMixHash();
+        return bytes32(header[cursor + 1:cursor + 33]);
     }
 
-    /// @dev Returns the offset after the RLP string at `place`. Supports at most 55 bytes, enough for these fields.
-    function _afterField(bytes calldata header, uint256 place) private pure returns (uint256) {
-        if (place >= header.length) revert NoMixHash();
-        uint256 first = uint8(header[place]);
-        if (first < 0x80) return place + 1;
+    /// @dev Returns the offset after the RLP string at `cursor`. Supports at most 55 bytes, enough for these fields.
+    function _afterField(bytes calldata header, uint256 cursor) private pure returns (uint256) {
+        if (cursor >= header.length) revert NoMixHash();
+        uint256 first = uint8(header[cursor]);
+        if (first < 0x80) return cursor + 1;
         if (first >= 0xb8) revert NoMixHash();
-        return place + 1 + first - 0x80;
+        return cursor + 1 + first - 0x80;
     }
 }

@@ -15,11 +15,11 @@ library CodeBlob {
         // returns everything after these ten bytes. RETURNDATASIZE pushes 0, because the code has made no call.
         uint256 prefix = 0x61 << 80 | (size + 1) << 64 | 0x80600a3d393df300; // eleven bytes, with the STOP
         assembly ("memory-safe") {
-            let place := add(add(frame, 32), sub(head, 11))
-            let kept := mload(place)
-            mstore(place, or(shl(168, prefix), shr(88, shl(88, kept))))
-            blob := create(0, place, add(size, 11))
-            mstore(place, shr(88, shl(88, kept)))
+            let start := add(add(frame, 32), sub(head, 11))
+            let original := mload(start)
+            mstore(start, or(shl(168, prefix), shr(88, shl(88, original))))
+            blob := create(0, start, add(size, 11))
+            mstore(start, shr(88, shl(88, original)))
         }
         if (blob == address(0)) revert BlobNotCreated(size);
     }

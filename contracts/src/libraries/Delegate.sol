@@ -8,9 +8,9 @@ library Delegate {
         assembly ("memory-safe") {
             let free := mload(0x40)
             calldatacopy(free, 0, calldatasize())
-            let done := delegatecall(gas(), code, free, calldatasize(), 0, 0)
+            let success := delegatecall(gas(), code, free, calldatasize(), 0, 0)
             returndatacopy(free, 0, returndatasize())
-            if iszero(done) { revert(free, returndatasize()) }
+            if iszero(success) { revert(free, returndatasize()) }
             return(free, returndatasize())
         }
     }

@@ -18,10 +18,10 @@ library Faults {
     /// reverts if the call started below AMPLE_GAS and failed with almost no gas left.
     function note(address insurance, uint64 jobId, address consumer, uint96 contributed) internal {
         if (insurance.code.length == 0) return;
-        uint256 before = gasleft();
+        uint256 gasBefore = gasleft();
         try IInsurancePool(insurance).noteFault(jobId, consumer, contributed) {}
         catch {
-            if (before < AMPLE_GAS && gasleft() <= before / 16) revert NotEnoughGas(before, AMPLE_GAS);
+            if (gasBefore < AMPLE_GAS && gasleft() <= gasBefore / 16) revert NotEnoughGas(gasBefore, AMPLE_GAS);
         }
     }
 }

@@ -42,7 +42,7 @@ library GemmEntry {
         if (!isSize(n)) revert WrongSize(n);
         bytes32 key = sha256(abi.encodePacked("assay/gemm/v1", matrix, seed, row));
         packed = new bytes(n / 2);
-        bool done = true;
+        bool success = true;
         assembly ("memory-safe") {
             // In scratch space: key, then the counter in the next four bytes.
             mstore(0, key)
@@ -50,11 +50,11 @@ library GemmEntry {
             let digests := shr(6, n)
             for { let c := 0 } lt(c, digests) { c := add(c, 1) } {
                 mstore(32, shl(224, c))
-                done := and(done, staticcall(gas(), 2, 0, 36, to, 32))
+                success := and(success, staticcall(gas(), 2, 0, 36, to, 32))
                 to := add(to, 32)
             }
         }
-        if (!done) revert HashFailed();
+        if (!success) revert HashFailed();
     }
 
     /// @dev Returns the dot product of two packed rows. Processes sixteen digits at a time, each in a 16-bit lane. With
@@ -67,8 +67,8 @@ library GemmEntry {
         if (b.length != length) revert WrongRowBytes(b.length, length);
         if (!isSize(length * 2)) revert WrongSize(length * 2);
         uint256 products = 0;
-        uint256 sums = 0;
-        uint256 more = 0;
+        uint256 sumsOfA = 0;
+        uint256 sumsOfB = 0;
         assembly ("memory-safe") {
             let offset := 32
             for { let end := add(length, 32) } lt(offset, end) { offset := add(offset, 32) } {
@@ -82,29 +82,29 @@ library GemmEntry {
                 let p := and(x, DIGITS)
                 let q := and(y, DIGITS)
                 let product := mul(p, q)
-                let sum := p
-                let other := q
+                let sumOfA := p
+                let sumOfB := q
 
                 p := and(shr(4, x), DIGITS)
                 q := and(shr(4, y), DIGITS)
                 product := add(product, mul(p, q))
-                sum := add(sum, p)
-                other := add(other, q)
+                sumOfA := add(sumOfA, p)
+                sumOfB := add(sumOfB, q)
 
                 p := and(shr(8, x), DIGITS)
                 q := and(shr(8, y), DIGITS)
                 product := add(product, mul(p, q))
-                sum := add(sum, p)
-                other := add(other, q)
+                sumOfA := add(sumOfA, p)
+                sumOfB := add(sumOfB, q)
 
                 p := and(shr(12, x), DIGITS)
                 q := and(shr(12, y), DIGITS)
                 products := add(products, shr(240, add(product, mul(p, q))))
-                sums := add(sums, add(sum, p))
-                more := add(more, add(other, q))
+                sumsOfA := add(sumsOfA, add(sumOfA, p))
+                sumsOfB := add(sumsOfB, add(sumOfB, q))
             }
         }
-        uint256 digits = _sumOfLanes(sums) + _sumOfLanes(more);
+        uint256 digits = _sumOfLanes(sumsOfA) + _sumOfLanes(sumsOfB);
         return int256(products + 64 * (length * 2)) - int256(8 * digits);
     }
 

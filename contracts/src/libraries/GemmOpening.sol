@@ -45,7 +45,7 @@ library GemmOpening {
         returns (int256 got, int256 want)
     {
         uint256 n = commit.rows;
-        _requireUnder(commit.workRoot, opening.roundRoot, round, commit.units, opening.roundPath, "round");
+        _requireRound(commit.workRoot, opening.roundRoot, round, commit.units, opening.roundPath, "round");
         if (!Merkle.isIncluded(opening.roundRoot, opening.rowRoot, i, n, opening.rowPath)) {
             revert IDisputeCourt.WrongPath("row");
         }
@@ -59,7 +59,7 @@ library GemmOpening {
         uint256 offset = (j % CHUNK_ENTRIES) * 4;
         got = int32(uint32(bytes4(opening.chunk[offset:offset + 4])));
         want = commit.seed == OPERANDS_GIVEN
-            ? _ofGiven(commit, i, j, opening)
+            ? _entryOfOperands(commit, i, j, opening)
             : GemmEntry.ofSeed(_seedOf(commit, round, opening), n, i, j);
     }
 
@@ -69,13 +69,13 @@ library GemmOpening {
         returns (bytes32)
     {
         if (round == 0) return commit.seed;
-        _requireUnder(commit.workRoot, opening.previousRoot, round - 1, commit.units, opening.previousPath, "previous");
+        _requireRound(commit.workRoot, opening.previousRoot, round - 1, commit.units, opening.previousPath, "previous");
         return nextSeed(opening.previousRoot);
     }
 
     /// @dev Recomputes the entry from operands that the consumer supplied. The leaves of operandRoot are the n packed
     /// rows of A, followed by the n packed rows of Bᵀ.
-    function _ofGiven(WorkCommit calldata commit, uint32 i, uint32 j, EntryOpening calldata opening)
+    function _entryOfOperands(WorkCommit calldata commit, uint32 i, uint32 j, EntryOpening calldata opening)
         private
         pure
         returns (int256)
@@ -94,7 +94,7 @@ library GemmOpening {
         return GemmEntry.dot(rowA, rowB);
     }
 
-    function _requireUnder(
+    function _requireRound(
         bytes32 workRoot,
         bytes32 roundRoot,
         uint256 round,

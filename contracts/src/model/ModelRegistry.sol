@@ -37,7 +37,7 @@ contract ModelRegistry is IModelRegistry {
     }
 
     function modelOf(address registrar, bytes32 id) external view returns (Model memory) {
-        return _known(registrar, id);
+        return _requireModel(registrar, id);
     }
 
     function isListed(address registrar, bytes32 id) external view returns (bool) {
@@ -81,7 +81,7 @@ contract ModelRegistry is IModelRegistry {
 
     function revoke(address registrar, bytes32 id, bytes32 reason) external {
         if (msg.sender != governor) revert NotGovernor(msg.sender, governor);
-        Model storage model = _known(registrar, id);
+        Model storage model = _requireModel(registrar, id);
         if (model.revoked) revert AlreadyRevoked(registrar, id);
         model.revoked = true;
         uint96 burnt = model.bonded ? bond : 0;
@@ -91,7 +91,7 @@ contract ModelRegistry is IModelRegistry {
     }
 
     function returnBond(address registrar, bytes32 id) external {
-        Model storage model = _known(registrar, id);
+        Model storage model = _requireModel(registrar, id);
         if (!model.bonded) revert NoBond(registrar, id);
         if (block.timestamp <= model.bondUntil) revert BondStillAnswers(block.timestamp, model.bondUntil);
         model.bonded = false;
@@ -117,22 +117,22 @@ contract ModelRegistry is IModelRegistry {
         Model storage model = _models[registrar][id];
         if (model.version != 0) revert AlreadyRegistered(registrar, id);
         _versions[registrar][family].push(id);
-        uint96 held = registrar == governor ? 0 : bond;
+        uint96 deposit = registrar == governor ? 0 : bond;
         model.family = family;
         model.version = uint32(_versions[registrar][family].length);
         model.bandPpb = bandPpb;
         model.margin = margin;
         model.registeredAt = uint40(block.timestamp);
-        model.bondUntil = held == 0 ? 0 : uint40(block.timestamp) + bondS;
-        model.bonded = held != 0;
+        model.bondUntil = deposit == 0 ? 0 : uint40(block.timestamp) + bondS;
+        model.bonded = deposit != 0;
         model.weightsHash = weightsHash;
         model.tokenizerHash = tokenizerHash;
         model.profile = profile;
-        _announce(registrar, id, model, held);
-        if (held != 0) ITokenVault(vault).takeCredit(registrar, held);
+        _emitRegistered(registrar, id, model, deposit);
+        if (deposit != 0) ITokenVault(vault).takeCredit(registrar, deposit);
     }
 
-    function _announce(address registrar, bytes32 id, Model storage model, uint96 held) private {
+    function _emitRegistered(address registrar, bytes32 id, Model storage model, uint96 deposit) private {
         emit ModelRegistered(
             registrar,
             id,
@@ -143,11 +143,11 @@ contract ModelRegistry is IModelRegistry {
             model.profile,
             model.bandPpb,
             model.margin,
-            held
+            deposit
         );
     }
 
-    function _known(address registrar, bytes32 id) private view returns (Model storage model) {
+    function _requireModel(address registrar, bytes32 id) private view returns (Model storage model) {
         model = _models[registrar][id];
         if (model.version == 0) revert UnknownModel(registrar, id);
     }

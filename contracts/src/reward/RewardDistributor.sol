@@ -19,7 +19,7 @@ contract RewardDistributor is IRewardDistributor {
     }
 
     uint16 public constant EMISSION_BPS_MAX = 9_000;
-    uint64 private constant EPOCHS_AT_A_TIME = 64;
+    uint64 private constant EPOCHS_PER_ROOT_MAX = 64;
 
     address public immutable vault;
     address public immutable governor;
@@ -125,7 +125,7 @@ contract RewardDistributor is IRewardDistributor {
 
     function _feesUpTo(uint64 epoch) private view returns (uint256 fees) {
         uint64 first = _current.epoch + 1;
-        uint64 last = uint64(Math.min(IFeeRouter(feeRouter).currentEpoch() - 1, first + EPOCHS_AT_A_TIME - 1));
+        uint64 last = uint64(Math.min(IFeeRouter(feeRouter).currentEpoch() - 1, first + EPOCHS_PER_ROOT_MAX - 1));
         if (epoch < first || epoch > last) revert WrongEpoch(epoch, first, last);
         for (uint64 e = first; e <= epoch; ++e) {
             fees += IFeeRouter(feeRouter).feesOf(e);

@@ -70,9 +70,9 @@ contract SponsorPool is ISponsorPool {
 
     function veto() external {
         if (msg.sender != governor) {
-            (bool atOnce,) =
+            (bool immediate,) =
                 AuthorityUtils.canCallWithDelay(governor, msg.sender, rewards, IRewardDistributor.veto.selector);
-            if (!atOnce) revert MayNotVeto(msg.sender);
+            if (!immediate) revert MayNotVeto(msg.sender);
         }
         IRewardDistributor(distributor).veto();
     }

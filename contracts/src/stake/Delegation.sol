@@ -18,7 +18,7 @@ abstract contract Delegation is SelfStake {
         if (amount == 0) revert ZeroAmount();
         if (provider == msg.sender) revert SelfDelegation(provider);
         Account memory account = _accounts[provider];
-        uint96 self = _selfOf(provider, account);
+        uint96 self = _ownStakeOf(provider, account);
         SharePool.Pool memory pool = _delegated[provider];
         uint256 sum = uint256(pool.tokens) + amount;
         if (sum > uint256(self) * DELEGATION_MULTIPLE) {
@@ -28,7 +28,7 @@ abstract contract Delegation is SelfStake {
         shares = pool.mint(amount);
         if (shares == 0) revert ZeroAmount();
         _delegated[provider] = pool;
-        _saveSelf(provider, account, self);
+        _saveOwnStake(provider, account, self);
         SharePool.Holding memory holding = _holdings[provider][msg.sender];
         _holdings[provider][msg.sender] = SharePool.Holding(pool.sharesOf(holding) + shares, pool.generation);
         emit Delegated(provider, msg.sender, amount, shares);
@@ -45,7 +45,7 @@ abstract contract Delegation is SelfStake {
         if (amount == 0) revert ZeroAmount();
         _delegated[provider] = pool;
         Account memory account = _accounts[provider];
-        _saveSelf(provider, account, _selfOf(provider, account));
+        _saveOwnStake(provider, account, _ownStakeOf(provider, account));
 
         SharePool.Pool memory leaving = _leaving[provider];
         uint40 epoch = _unbondingEpoch();
@@ -75,10 +75,10 @@ abstract contract Delegation is SelfStake {
         if (pool.shares == 0) revert NoDelegators(provider);
         (uint16 bps,,) = commissionOf(provider);
         uint96 commission = Bps.down(amount, bps);
-        pool.tokens = _fits(uint256(pool.tokens) + amount - commission);
+        pool.tokens = _toUint96(uint256(pool.tokens) + amount - commission);
         _delegated[provider] = pool;
         Account memory account = _accounts[provider];
-        _saveSelf(provider, account, _selfOf(provider, account));
+        _saveOwnStake(provider, account, _ownStakeOf(provider, account));
         emit DelegatorsRewarded(provider, msg.sender, amount - commission, commission);
         ITokenVault(vault).takeCredit(msg.sender, amount);
         if (commission > 0) ITokenVault(vault).giveCredit(provider, commission);

@@ -28,11 +28,11 @@ abstract contract SelfStake is StakeBook {
     function requestUnbonding(uint96 amount) external {
         if (amount == 0) revert ZeroAmount();
         Account memory account = _accounts[msg.sender];
-        uint96 self = _selfOf(msg.sender, account);
+        uint96 self = _ownStakeOf(msg.sender, account);
         if (self < amount) revert FreeStakeTooSmall(msg.sender, self, amount);
-        uint96 free = _free(account);
+        uint96 free = _freeStake(account);
         account.unbonds = true;
-        _saveSelf(msg.sender, account, self - amount);
+        _saveOwnStake(msg.sender, account, self - amount);
         if (account.bond < account.locked) revert FreeStakeTooSmall(msg.sender, free, amount);
 
         SharePool.Pool memory pool = _unbonding[msg.sender];
@@ -51,7 +51,7 @@ abstract contract SelfStake is StakeBook {
         _unbonding[msg.sender] = pool;
         Account memory account = _accounts[msg.sender];
         account.unbonds = false;
-        _saveSelf(msg.sender, account, _selfOf(msg.sender, account) + amount);
+        _saveOwnStake(msg.sender, account, _ownStakeOf(msg.sender, account) + amount);
         emit UnbondingCancelled(msg.sender, amount);
     }
 
@@ -73,16 +73,16 @@ abstract contract SelfStake is StakeBook {
             _accounts[msg.sender] = account;
         }
         _unbonding[msg.sender] = pool;
-        emit Unstaked(msg.sender, amount, _selfOf(msg.sender, account) + pool.tokens);
+        emit Unstaked(msg.sender, amount, _ownStakeOf(msg.sender, account) + pool.tokens);
         ITokenVault(vault).giveCredit(msg.sender, amount);
     }
 
     function _addStake(address provider, uint96 amount) private {
         if (amount == 0) revert ZeroAmount();
         Account memory account = _accounts[provider];
-        uint96 self = _fits(uint256(_selfOf(provider, account)) + amount);
-        _saveSelf(provider, account, self);
+        uint96 self = _toUint96(uint256(_ownStakeOf(provider, account)) + amount);
+        _saveOwnStake(provider, account, self);
         uint96 unbonding = account.unbonds ? _unbonding[provider].tokens : 0;
-        emit Staked(provider, amount, _fits(uint256(self) + unbonding));
+        emit Staked(provider, amount, _toUint96(uint256(self) + unbonding));
     }
 }

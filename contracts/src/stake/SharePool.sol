@@ -47,7 +47,7 @@ library SharePool {
     /// @notice Takes `amount` from all holders, in proportion.
     function cut(Pool memory pool, uint96 amount) internal pure {
         pool.tokens -= amount;
-        if (pool.tokens == 0 && pool.shares != 0) _renew(pool);
+        if (pool.tokens == 0 && pool.shares != 0) _startNewGeneration(pool);
     }
 
     /// @notice Empties the pool if a slash left only dust, and returns that dust. Otherwise later deposits could
@@ -55,7 +55,7 @@ library SharePool {
     function sweep(Pool memory pool) internal pure returns (uint96 dust) {
         if (pool.shares <= pool.tokens * DUST_RATIO) return 0;
         dust = pool.tokens;
-        _renew(pool);
+        _startNewGeneration(pool);
     }
 
     function worth(Pool memory pool, uint128 shares) internal pure returns (uint96) {
@@ -66,7 +66,7 @@ library SharePool {
         return holding.generation == pool.generation ? holding.shares : 0;
     }
 
-    function _renew(Pool memory pool) private pure {
+    function _startNewGeneration(Pool memory pool) private pure {
         pool.tokens = 0;
         pool.shares = 0;
         pool.generation += 1;

@@ -80,12 +80,12 @@ abstract contract Slashing is StakeModules {
     }
 
     function flushSlashed() external {
-        Slashed memory waiting = _slashed;
-        if (waiting.toBurn == 0 && waiting.toInsurance == 0) revert ZeroAmount();
+        Slashed memory pending = _slashed;
+        if (pending.toBurn == 0 && pending.toInsurance == 0) revert ZeroAmount();
         delete _slashed;
-        emit SlashedFlushed(waiting.toBurn, waiting.toInsurance);
-        if (waiting.toBurn > 0) ITokenVault(vault).burn(waiting.toBurn);
-        if (waiting.toInsurance > 0) ITokenVault(vault).giveCredit(insurance, waiting.toInsurance);
+        emit SlashedFlushed(pending.toBurn, pending.toInsurance);
+        if (pending.toBurn > 0) ITokenVault(vault).burn(pending.toBurn);
+        if (pending.toInsurance > 0) ITokenVault(vault).giveCredit(insurance, pending.toInsurance);
     }
 
     struct Taken {
@@ -99,45 +99,45 @@ abstract contract Slashing is StakeModules {
     function _take(address provider, uint96 locked, uint96 amount) private returns (Taken memory t) {
         Account memory account = _accounts[provider];
         _subtractLock(account, provider, locked);
-        Money memory money;
-        money.self = _selfOf(provider, account);
-        if (account.unbonds) money.unbonding = _unbonding[provider];
-        if (account.hasDelegators) (money.delegated, money.leaving) = (_delegated[provider], _leaving[provider]);
-        uint256 own = uint256(money.self) + money.unbonding.tokens;
-        uint256 sum = own + money.delegated.tokens + money.leaving.tokens;
+        Balances memory balances;
+        balances.self = _ownStakeOf(provider, account);
+        if (account.unbonds) balances.unbonding = _unbonding[provider];
+        if (account.hasDelegators) (balances.delegated, balances.leaving) = (_delegated[provider], _leaving[provider]);
+        uint256 own = uint256(balances.self) + balances.unbonding.tokens;
+        uint256 sum = own + balances.delegated.tokens + balances.leaving.tokens;
         uint256 taken = Math.min(amount, Math.saturatingSub(sum, account.locked));
         t.fromSelf = uint96(Math.min(taken, own));
         t.fromDelegators = uint96(taken) - t.fromSelf;
-        if (t.fromDelegators > 0) t.fromDelegators = _cutDelegators(provider, money, t.fromDelegators);
-        _cutSelf(provider, account, money, t.fromSelf);
-        t.staked = money.self + money.unbonding.tokens;
+        if (t.fromDelegators > 0) t.fromDelegators = _slashDelegators(provider, balances, t.fromDelegators);
+        _slashOwnStake(provider, account, balances, t.fromSelf);
+        t.staked = balances.self + balances.unbonding.tokens;
     }
 
     /// @return taken `amount` plus any dust swept from the two pools
-    function _cutDelegators(address provider, Money memory money, uint96 amount) private returns (uint96 taken) {
-        uint256 sum = uint256(money.delegated.tokens) + money.leaving.tokens;
-        uint96 ofLeaving = uint96(uint256(amount) * money.leaving.tokens / sum);
-        money.delegated.cut(amount - ofLeaving);
-        money.leaving.cut(ofLeaving);
-        taken = amount + money.delegated.sweep() + money.leaving.sweep();
-        _delegated[provider] = money.delegated;
-        _leaving[provider] = money.leaving;
-        emit DelegatorsSlashed(provider, taken, money.delegated.tokens, money.leaving.tokens);
+    function _slashDelegators(address provider, Balances memory balances, uint96 amount) private returns (uint96 taken) {
+        uint256 sum = uint256(balances.delegated.tokens) + balances.leaving.tokens;
+        uint96 fromLeaving = uint96(uint256(amount) * balances.leaving.tokens / sum);
+        balances.delegated.cut(amount - fromLeaving);
+        balances.leaving.cut(fromLeaving);
+        taken = amount + balances.delegated.sweep() + balances.leaving.sweep();
+        _delegated[provider] = balances.delegated;
+        _leaving[provider] = balances.leaving;
+        emit DelegatorsSlashed(provider, taken, balances.delegated.tokens, balances.leaving.tokens);
     }
 
-    function _cutSelf(address provider, Account memory account, Money memory money, uint96 amount) private {
+    function _slashOwnStake(address provider, Account memory account, Balances memory balances, uint96 amount) private {
         // The own stake that must stay bonded to back the locks of other jobs.
-        uint256 kept = Math.saturatingSub(account.locked, money.delegated.tokens);
-        uint96 ofSelf = uint96(Math.min(amount, Math.saturatingSub(money.self, kept)));
-        uint96 ofUnbonding = uint96(Math.min(amount - ofSelf, money.unbonding.tokens));
-        ofSelf = amount - ofUnbonding;
-        if (ofUnbonding > 0) {
-            money.unbonding.cut(ofUnbonding);
-            account.unbonds = money.unbonding.tokens > 0;
-            _unbonding[provider] = money.unbonding;
+        uint256 kept = Math.saturatingSub(account.locked, balances.delegated.tokens);
+        uint96 fromBonded = uint96(Math.min(amount, Math.saturatingSub(balances.self, kept)));
+        uint96 fromUnbonding = uint96(Math.min(amount - fromBonded, balances.unbonding.tokens));
+        fromBonded = amount - fromUnbonding;
+        if (fromUnbonding > 0) {
+            balances.unbonding.cut(fromUnbonding);
+            account.unbonds = balances.unbonding.tokens > 0;
+            _unbonding[provider] = balances.unbonding;
         }
-        money.self -= ofSelf;
-        _saveSelf(provider, account, money.self);
+        balances.self -= fromBonded;
+        _saveOwnStake(provider, account, balances.self);
     }
 
     /// @dev Only the provider's own stake funds payouts. The victim gets at most half of the own stake taken, because
@@ -156,10 +156,10 @@ abstract contract Slashing is StakeModules {
         reward = uint96(Math.min(Math.min(rewardMax, challengerRewardMax), half / 2));
         insuranceAmount = half - reward;
         burnedAmount = rest - half + t.fromDelegators;
-        Slashed memory waiting = _slashed;
-        waiting.toBurn += burnedAmount;
-        waiting.toInsurance += insuranceAmount;
-        _slashed = waiting;
+        Slashed memory pending = _slashed;
+        pending.toBurn += burnedAmount;
+        pending.toInsurance += insuranceAmount;
+        _slashed = pending;
         uint96 taken = t.fromSelf + t.fromDelegators;
         emit StakeSlashed(provider, taken, compensation, burnedAmount, insuranceAmount, t.staked);
         if (compensation > 0) ITokenVault(vault).giveCredit(victim, compensation);

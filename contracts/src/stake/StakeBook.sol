@@ -28,7 +28,7 @@ abstract contract StakeBook is IStakeManager {
     }
 
     /// @dev An in-memory copy of all stake that backs a provider.
-    struct Money {
+    struct Balances {
         uint96 self;
         SharePool.Pool unbonding; // the provider's own unbonding stake
         SharePool.Pool delegated;
@@ -68,11 +68,11 @@ abstract contract StakeBook is IStakeManager {
         Account memory account = _accounts[provider];
         SharePool.Pool memory pool = _unbonding[provider];
         (, availableAt) = _queues[provider].sum(pool.generation, unbondingEpochS);
-        return (_selfOf(provider, account) + pool.tokens, account.locked, pool.tokens, availableAt);
+        return (_ownStakeOf(provider, account) + pool.tokens, account.locked, pool.tokens, availableAt);
     }
 
     function freeStakeOf(address provider) external view returns (uint96) {
-        return _free(_accounts[provider]);
+        return _freeStake(_accounts[provider]);
     }
 
     function backingOf(address provider)
@@ -81,7 +81,7 @@ abstract contract StakeBook is IStakeManager {
         returns (uint96 self, uint96 delegated, uint96 leaving, uint96 bond)
     {
         Account memory account = _accounts[provider];
-        return (_selfOf(provider, account), _delegated[provider].tokens, _leaving[provider].tokens, account.bond);
+        return (_ownStakeOf(provider, account), _delegated[provider].tokens, _leaving[provider].tokens, account.bond);
     }
 
     function delegationOf(address provider, address delegator)
@@ -120,16 +120,16 @@ abstract contract StakeBook is IStakeManager {
         if (detectionBps == 0 || detectionBps > 10_000) revert RateOutOfRange(detectionBps, 10_000);
     }
 
-    function _selfOf(address provider, Account memory account) internal view returns (uint96) {
+    function _ownStakeOf(address provider, Account memory account) internal view returns (uint96) {
         return account.hasDelegators ? _backings[provider].self : account.bond;
     }
 
-    function _free(Account memory account) internal pure returns (uint96) {
+    function _freeStake(Account memory account) internal pure returns (uint96) {
         return account.bond > account.locked ? account.bond - account.locked : 0;
     }
 
     /// @dev Stores the account with the provider's own stake and the recomputed bond.
-    function _saveSelf(address provider, Account memory account, uint96 self) internal {
+    function _saveOwnStake(address provider, Account memory account, uint96 self) internal {
         account.bond = self;
         if (account.hasDelegators) {
             _backings[provider].self = self;
@@ -140,10 +140,10 @@ abstract contract StakeBook is IStakeManager {
 
     function _bondOf(uint96 self, uint96 delegated) internal pure returns (uint96) {
         uint256 counted = Math.min(delegated, uint256(self) * DELEGATION_MULTIPLE);
-        return _fits(self + counted);
+        return _toUint96(self + counted);
     }
 
-    function _fits(uint256 amount) internal pure returns (uint96) {
+    function _toUint96(uint256 amount) internal pure returns (uint96) {
         if (amount > type(uint96).max) revert StakeTooLarge(amount, type(uint96).max);
         return uint96(amount);
     }

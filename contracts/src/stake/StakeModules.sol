@@ -48,10 +48,10 @@ abstract contract StakeModules is StakeBook {
         emit StakeModuleAdded(module, role, activeFrom);
     }
 
-    function _requireMarket(bool locks) internal view {
+    function _requireMarket(bool rejectRetired) internal view {
         if (msg.sender == market) return;
         Module memory found = _modules[msg.sender];
-        if (!_works(found, StakeRole.MARKET) || (locks && found.retired)) revert NotMarket(msg.sender, market);
+        if (!_works(found, StakeRole.MARKET) || (rejectRetired && found.retired)) revert NotMarket(msg.sender, market);
     }
 
     function _requireSettlement() internal view {

@@ -29,7 +29,7 @@ library UnbondingQueue {
     function add(Queue storage queue, uint40 epoch, uint128 shares, uint32 generation) internal {
         Entry memory entry = queue.waiting[epoch % SLOTS];
         if (entry.epoch != epoch) {
-            if (entry.shares != 0) _bank(queue, entry);
+            if (entry.shares != 0) _mergeIntoBank(queue, entry);
             entry = Entry(0, generation, epoch);
         } else if (entry.generation != generation) {
             entry = Entry(0, generation, epoch);
@@ -72,7 +72,7 @@ library UnbondingQueue {
     }
 
     /// @dev Merges a matured entry into `bank`. If their generations differ, the older one is void and is dropped.
-    function _bank(Queue storage queue, Entry memory entry) private {
+    function _mergeIntoBank(Queue storage queue, Entry memory entry) private {
         Entry memory bank = queue.bank;
         if (bank.shares == 0 || bank.generation < entry.generation) {
             queue.bank = entry;
