@@ -173,12 +173,12 @@ abstract contract JobBook is IJobBook, EIP712 {
         if (got < min || got > max) revert ParamOutOfRange(what, got, min, max);
     }
 
-    function _after(uint32 seconds_) internal view returns (uint40) {
+    function _nowPlus(uint32 seconds_) internal view returns (uint40) {
         return uint40(block.timestamp) + seconds_;
     }
 
     /// @dev Frees one of the device's concurrent job slots.
-    function _release(uint40 deviceIndex) internal {
+    function _freeSlot(uint40 deviceIndex) internal {
         _devices[deviceIndex].active -= 1;
     }
 
@@ -242,7 +242,7 @@ abstract contract JobBook is IJobBook, EIP712 {
             emit LockHeld(jobId, until);
         }
         _jobs[jobId] = word.withState(JobState.REFUNDED);
-        _release(deviceIndex);
+        _freeSlot(deviceIndex);
     }
 
     function _requireExpired(uint256 deadline) internal view {

@@ -13,7 +13,7 @@ abstract contract JobDisputes is JobBook, ISettledMarket {
     using JobWord for uint256;
 
     function disputedJob(bytes calldata shown) external view returns (DisputedJob memory) {
-        (uint64 jobId, JobCard memory card, JobOutcome memory outcome) = _read(shown);
+        (uint64 jobId, JobCard memory card, JobOutcome memory outcome) = _decode(shown);
         uint256 word = _jobs[jobId];
         JobState state = word.stateOf();
         if (state != JobState.REPORTED && state != JobState.DISPUTED) revert WrongState(jobId, state);
@@ -32,7 +32,7 @@ abstract contract JobDisputes is JobBook, ISettledMarket {
         onlySettlement
         returns (DisputedJob memory)
     {
-        (uint64 jobId, JobCard memory card, JobOutcome memory outcome) = _read(shown);
+        (uint64 jobId, JobCard memory card, JobOutcome memory outcome) = _decode(shown);
         uint256 word = _loadReported(jobId, card, outcome, JobState.REPORTED);
         _requireInTime(word.deadlineOf());
         if (resolveUntil <= outcome.challengeUntil) revert ResolveTooEarly(resolveUntil, outcome.challengeUntil);
@@ -45,7 +45,7 @@ abstract contract JobDisputes is JobBook, ISettledMarket {
         onlySettlement
         returns (DisputedJob memory)
     {
-        (uint64 jobId, JobCard memory card, JobOutcome memory outcome) = _read(shown);
+        (uint64 jobId, JobCard memory card, JobOutcome memory outcome) = _decode(shown);
         uint256 word = _loadReported(jobId, card, outcome, JobState.DISPUTED);
         if (overdue) {
             if (block.timestamp <= word.deadlineOf()) revert DeadlineNotPassed(block.timestamp, word.deadlineOf());
@@ -68,7 +68,7 @@ abstract contract JobDisputes is JobBook, ISettledMarket {
         return _describe(jobId, JobState.REPORTED, word, card, outcome);
     }
 
-    function _read(bytes calldata shown) private pure returns (uint64, JobCard memory, JobOutcome memory) {
+    function _decode(bytes calldata shown) private pure returns (uint64, JobCard memory, JobOutcome memory) {
         return abi.decode(shown, (uint64, JobCard, JobOutcome));
     }
 

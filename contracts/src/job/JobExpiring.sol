@@ -27,9 +27,9 @@ abstract contract JobExpiring is JobBook, IJobEntry {
             _endUnaccepted(jobId, word, card);
         } else if (from == JobState.ASSIGNED) {
             // Third parties must wait out the grace period, which gives `retry` priority. The consumer need not wait.
-            bool waits = word.has(JobWord.RETRYABLE) && msg.sender != card.consumer;
-            _requireExpired(waits ? uint256(deadline) + RETRY_GRACE_S : deadline);
-            _release(card.deviceIndex);
+            bool graceApplies = word.has(JobWord.RETRYABLE) && msg.sender != card.consumer;
+            _requireExpired(graceApplies ? uint256(deadline) + RETRY_GRACE_S : deadline);
+            _freeSlot(card.deviceIndex);
             _endUnaccepted(jobId, word, card);
         } else if (from == JobState.RUNNING) {
             _requireExpired(deadline);

@@ -68,12 +68,12 @@ contract JobMarket is JobOpening, JobExpiring {
                 applied |= 1 << i;
                 uint256 index = uint40(tail >> 96);
                 if (index != device) {
-                    _releaseMany(device, ended);
+                    _freeSlots(device, ended);
                     (device, ended) = (index, 0);
                 }
                 ++ended;
             }
-            _releaseMany(device, ended);
+            _freeSlots(device, ended);
         }
     }
 
@@ -115,7 +115,7 @@ contract JobMarket is JobOpening, JobExpiring {
         returns (uint256 reported)
     {
         uint8 code = uint8(front >> 184);
-        uint40 challengeUntil = _after(_challengeWindowOf(price));
+        uint40 challengeUntil = _nowPlus(_challengeWindowOf(price));
         uint256 cardBytes = JobWord.CARD_BYTES;
         uint256 size = PackedVerdicts.SIZE;
         bytes32 resultHash;
@@ -161,7 +161,7 @@ contract JobMarket is JobOpening, JobExpiring {
         return SkipReason.NONE;
     }
 
-    function _releaseMany(uint256 deviceIndex, uint256 count) private {
+    function _freeSlots(uint256 deviceIndex, uint256 count) private {
         if (count != 0) _devices[uint40(deviceIndex)].active -= uint32(count);
     }
 }

@@ -61,7 +61,7 @@ abstract contract JobOpening is JobPaying, IJobEntry {
         card.terms = JobWord.termsOf(orderHash, offerHash);
         card.amount = offer.price;
         _jobs[jobId] =
-            JobWord.pack(JobState.ASSIGNED, word.flagsOf(), _after(order.acceptWindowS), 0, JobWord.bindingOf(card));
+            JobWord.pack(JobState.ASSIGNED, word.flagsOf(), _nowPlus(order.acceptWindowS), 0, JobWord.bindingOf(card));
         _emitAssigned(jobId, offerHash, order, offer, card);
         if (amount > offer.price) _refund(jobId, order.consumer, amount - offer.price);
     }
@@ -82,11 +82,11 @@ abstract contract JobOpening is JobPaying, IJobEntry {
         _jobs[jobId] = JobWord.pack(
             JobState.ASSIGNED,
             retryable ? JobWord.RETRYABLE : 0,
-            _after(order.acceptWindowS),
+            _nowPlus(order.acceptWindowS),
             0,
             JobWord.bindingOf(card)
         );
-        uint96 taken = _takenOf(order, offer.price);
+        uint96 taken = _amountDue(order, offer.price);
         emit JobFunded(jobId, hashes.order, order.consumer, taken, 1, order.orderDeadline);
         _emitAssigned(jobId, hashes.offer, order, offer, card);
         _pay(order, hashes, taken, offer.price, payment);
@@ -107,8 +107,8 @@ abstract contract JobOpening is JobPaying, IJobEntry {
         _requireAccepted(hashes, inputRoot, acceptSignature, offer.device);
         JobCard memory card = _cardOf(order, offer, hashes);
         _reserve(card.deviceIndex, offer);
-        _run(order, offer, hashes, card, gate.epoch, inputRoot);
-        _pay(order, hashes, _takenOf(order, offer.price), offer.price, payment);
+        _storeRunning(order, offer, hashes, card, gate.epoch, inputRoot);
+        _pay(order, hashes, _amountDue(order, offer.price), offer.price, payment);
         IStakeManager(stake).lock(card.provider, _lockOf(offer.price));
     }
 
@@ -132,8 +132,8 @@ abstract contract JobOpening is JobPaying, IJobEntry {
             hashes.offer = offerHash;
             _requireAccepted(hashes, item.inputRoot, item.acceptSignature, offer.device);
             if (
-                _jobs[hashes.jobId] != 0 || !_hasRoom(slot, offer)
-                    || !_isConsumers(consumer, hashes.order, item.orderSignature) || !_tryTakeCredit(consumer, price)
+                _jobs[hashes.jobId] != 0 || !_hasCapacity(slot, offer)
+                    || !_isAuthorised(consumer, hashes.order, item.orderSignature) || !_tryTakeCredit(consumer, price)
             ) {
                 emit OrderSkipped(hashes.jobId);
                 continue;
@@ -145,7 +145,7 @@ abstract contract JobOpening is JobPaying, IJobEntry {
             }
             JobCard memory card =
                 JobCard(JobWord.termsOf(hashes.order, offerHash), consumer, provider, deviceIndex, price);
-            _run(order, offer, hashes, card, gate.epoch, item.inputRoot);
+            _storeRunning(order, offer, hashes, card, gate.epoch, item.inputRoot);
         }
         _devices[deviceIndex] = slot;
         if (opened > 0) IStakeManager(stake).lock(provider, uint96(opened * _lockOf(price)));
@@ -169,7 +169,7 @@ abstract contract JobOpening is JobPaying, IJobEntry {
         if (!_requireDevice(device, card.deviceIndex)) revert DeviceNotActive(device);
 
         uint24 epoch_ = _gate.epoch;
-        uint40 runUntil = _after(order.runWindowS);
+        uint40 runUntil = _nowPlus(order.runWindowS);
         uint96 lock = _lockOf(card.amount);
         _jobs[jobId] = JobWord.pack(JobState.RUNNING, word.flagsOf(), runUntil, epoch_, word.bindingOf());
         emit JobAccepted(jobId, device, epoch_, lock, runUntil, inputRoot);
@@ -177,7 +177,7 @@ abstract contract JobOpening is JobPaying, IJobEntry {
     }
 
     /// @dev Stores the job as RUNNING. The caller is responsible for the payment and the stake lock.
-    function _run(
+    function _storeRunning(
         Order calldata order,
         Offer calldata offer,
         Hashes memory hashes,
@@ -185,7 +185,7 @@ abstract contract JobOpening is JobPaying, IJobEntry {
         uint24 epoch_,
         bytes32 inputRoot
     ) private {
-        uint40 runUntil = _after(order.runWindowS);
+        uint40 runUntil = _nowPlus(order.runWindowS);
         _jobs[hashes.jobId] = JobWord.pack(JobState.RUNNING, 0, runUntil, epoch_, JobWord.bindingOf(card));
         emit JobOpened(
             hashes.jobId,
@@ -211,7 +211,7 @@ abstract contract JobOpening is JobPaying, IJobEntry {
 
     /// @dev Returns the amount to collect from the consumer. The payment methods PRIOR_BALANCE and DEPOSIT collect only
     /// the price. The others collect the Order's full amount, because the payment signature covers that amount.
-    function _takenOf(Order calldata order, uint96 price) private pure returns (uint96) {
+    function _amountDue(Order calldata order, uint96 price) private pure returns (uint96) {
         uint8 lane = order.lane;
         return lane == Lanes.PRIOR_BALANCE || lane == Lanes.DEPOSIT ? price : order.amount;
     }
@@ -249,7 +249,7 @@ abstract contract JobOpening is JobPaying, IJobEntry {
         JobCard memory card
     ) private {
         emit JobAssigned(
-            jobId, offerHash, offer.device, card.provider, card.deviceIndex, card.amount, _after(order.acceptWindowS)
+            jobId, offerHash, offer.device, card.provider, card.deviceIndex, card.amount, _nowPlus(order.acceptWindowS)
         );
     }
 
@@ -257,7 +257,7 @@ abstract contract JobOpening is JobPaying, IJobEntry {
     function _reserve(uint40 deviceIndex, Offer calldata offer) private {
         DeviceSlot memory slot = _devices[deviceIndex];
         if (offer.nonce < slot.nonceFloor) revert OfferWithdrawn(offer.nonce, slot.nonceFloor);
-        if (!_hasRoom(slot, offer)) {
+        if (!_hasCapacity(slot, offer)) {
             if (slot.active >= offer.concurrentMax) revert DeviceBusy(uint256(slot.active) + 1, offer.concurrentMax);
             revert OfferVolumeExceeded(uint256(slot.volume) + offer.price, offer.volumeMax);
         }
@@ -268,7 +268,7 @@ abstract contract JobOpening is JobPaying, IJobEntry {
         _devices[deviceIndex] = slot;
     }
 
-    function _hasRoom(DeviceSlot memory slot, Offer calldata offer) private pure returns (bool) {
+    function _hasCapacity(DeviceSlot memory slot, Offer calldata offer) private pure returns (bool) {
         unchecked {
             return slot.active < offer.word(OfferWords.CONCURRENT_MAX)
                 && uint256(slot.volume) + offer.word(OfferWords.PRICE) <= offer.word(OfferWords.VOLUME_MAX);

@@ -25,21 +25,21 @@ abstract contract JobPaying is JobBook {
         address consumer = order.consumer;
         uint8 lane = order.lane;
         if (lane == Lanes.PRIOR_BALANCE) {
-            if (!_isConsumers(consumer, orderHash, payment.signature)) revert WrongConsumerSignature(consumer);
+            if (!_isAuthorised(consumer, orderHash, payment.signature)) revert WrongConsumerSignature(consumer);
             ITokenVault(vault).takeCredit(consumer, amount);
             return;
         }
         if (lane > Lanes.DEPOSIT) revert UnsupportedLane(lane);
         if (lane == Lanes.EIP2612) {
-            bytes calldata both = payment.signature;
-            bytes calldata signature = both.length < PERMIT_BYTES ? both : both[PERMIT_BYTES:];
-            if (!_isConsumers(consumer, orderHash, signature)) revert WrongConsumerSignature(consumer);
+            bytes calldata combined = payment.signature;
+            bytes calldata signature = combined.length < PERMIT_BYTES ? combined : combined[PERMIT_BYTES:];
+            if (!_isAuthorised(consumer, orderHash, signature)) revert WrongConsumerSignature(consumer);
         }
         ITokenVault(vault).collect(lane, structHash, consumer, amount, payment);
     }
 
     /// @dev Returns whether the consumer is the caller or signed the Order.
-    function _isConsumers(address consumer, bytes32 orderHash, bytes calldata signature) internal view returns (bool) {
+    function _isAuthorised(address consumer, bytes32 orderHash, bytes calldata signature) internal view returns (bool) {
         return msg.sender == consumer || SignatureChecker.isValidSignatureNowCalldata(consumer, orderHash, signature);
     }
 

@@ -30,7 +30,7 @@ abstract contract JobRunning is JobBook, IJobExits {
         if (device != message.device) revert WrongSigner(device, message.device);
         _requireDevice(device, card.deviceIndex);
 
-        uint40 reportUntil = _after(order.reportWindowS);
+        uint40 reportUntil = _nowPlus(order.reportWindowS);
         _jobs[jobId] = word.withState(JobState.COMMITTED).withDeadline(reportUntil);
         emit WorkCommitted(
             jobId, device, digest, message.workRoot, message.plaintextRoot, message.ciphertextRoot, reportUntil
@@ -66,7 +66,7 @@ abstract contract JobRunning is JobBook, IJobExits {
         if (from != JobState.FUNDED && from != JobState.ASSIGNED) revert WrongState(jobId, from);
         if (msg.sender != card.consumer) revert NotConsumer(msg.sender, card.consumer);
         _requireInTime(word.deadlineOf());
-        if (from == JobState.ASSIGNED) _release(card.deviceIndex);
+        if (from == JobState.ASSIGNED) _freeSlot(card.deviceIndex);
         _jobs[jobId] = word.withState(JobState.CANCELLED);
         emit JobCancelled(jobId);
         _refund(jobId, card.consumer, card.amount);
@@ -85,7 +85,7 @@ abstract contract JobRunning is JobBook, IJobExits {
         _requireInTime(order.orderDeadline);
 
         _jobs[jobId] = word.withState(JobState.EXPIRED);
-        _release(card.deviceIndex);
+        _freeSlot(card.deviceIndex);
         emit JobExpired(jobId, JobState.ASSIGNED);
         emit JobRefunded(jobId, card.consumer, card.amount);
         uint8 next = attempt + 1;

@@ -28,8 +28,8 @@ abstract contract JobSwitches is JobBook, IJobExits, IEpochListener {
     function pauseNewJobs() external {
         if (msg.sender != governor) {
             if (msg.sender != guardian) revert MayNotPause(msg.sender);
-            uint256 free = uint256(_gate.pausedUntil) + PAUSE_S;
-            if (block.timestamp <= free) revert PausedTooRecently(block.timestamp, free);
+            uint256 cooldownEnd = uint256(_gate.pausedUntil) + PAUSE_S;
+            if (block.timestamp <= cooldownEnd) revert PausedTooRecently(block.timestamp, cooldownEnd);
         }
         uint40 until = uint40(block.timestamp) + PAUSE_S;
         _gate.pausedUntil = until;

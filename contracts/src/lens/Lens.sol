@@ -115,13 +115,13 @@ contract Lens is ILens {
         shown.digest = committee.epochDigest(epoch);
         uint64[] memory points = committee.pointsOf(epoch);
         shown.oracles = new OracleView[](keys.length);
-        uint256 able = 0;
+        uint256 remainingKeys = 0;
         for (uint256 i = 0; i < keys.length; ++i) {
             bool removed = committee.isRemoved(keys[i]);
             shown.oracles[i] = OracleView(keys[i], pins[i], removed, points[i]);
-            if (!removed) ++able;
+            if (!removed) ++remainingKeys;
         }
-        shown.canReport = able >= shown.q && block.timestamp <= shown.answersUntil;
+        shown.canReport = remainingKeys >= shown.q && block.timestamp <= shown.answersUntil;
     }
 
     function committees() external view returns (CommitteeView[] memory shown) {

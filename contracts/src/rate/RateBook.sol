@@ -142,8 +142,8 @@ abstract contract RateBook is IRateBook {
         closesAt = uint256(word.deadlineOf())
             + ChallengeWindow.secondsFor(funded, CLOSE_WINDOW_S, CLOSE_WINDOW_MAX_S, CLOSE_VALUE);
         if (word.stateOf() != JobState.CHECKPOINTED) return closesAt;
-        uint256 held = _held[jobId].until;
-        return held > closesAt ? held : closesAt;
+        uint256 challengeUntil = _held[jobId].until;
+        return challengeUntil > closesAt ? challengeUntil : closesAt;
     }
 
     function _liableUntil(uint64 jobId, uint256 word) internal view returns (uint40 until) {
@@ -167,7 +167,7 @@ abstract contract RateBook is IRateBook {
         return IJobMarket(market).lockOf(amount);
     }
 
-    function _release(uint40 deviceIndex) internal {
+    function _freeSlot(uint40 deviceIndex) internal {
         _devices[deviceIndex].active -= 1;
     }
 

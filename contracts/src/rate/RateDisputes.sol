@@ -35,8 +35,8 @@ abstract contract RateDisputes is RateEnding, IMeteredMarket {
     }
 
     function disputedJob(bytes calldata shown) external view returns (DisputedJob memory) {
-        Shown calldata s = _read(shown);
-        uint256 word = _loadShown(s.jobId, s.card, s.outcome);
+        Shown calldata s = _decode(shown);
+        uint256 word = _loadReported(s.jobId, s.card, s.outcome);
         JobState state = JobState.REPORTED;
         if (word.stateOf() == JobState.DISPUTED) state = JobState.DISPUTED;
         else if (block.timestamp > _held[s.jobId].until) state = JobState.FINAL;
@@ -52,8 +52,8 @@ abstract contract RateDisputes is RateEnding, IMeteredMarket {
         onlySettlement
         returns (DisputedJob memory)
     {
-        Shown calldata s = _read(shown);
-        uint256 word = _loadShown(s.jobId, s.card, s.outcome);
+        Shown calldata s = _decode(shown);
+        uint256 word = _loadReported(s.jobId, s.card, s.outcome);
         JobState state = word.stateOf();
         uint40 until = s.outcome.challengeUntil;
         if (state != JobState.CHECKPOINTED && state != JobState.REPORTED) revert WrongState(s.jobId, state);
@@ -70,8 +70,8 @@ abstract contract RateDisputes is RateEnding, IMeteredMarket {
         onlySettlement
         returns (DisputedJob memory job_)
     {
-        Shown calldata s = _read(shown);
-        uint256 word = _loadShown(s.jobId, s.card, s.outcome);
+        Shown calldata s = _decode(shown);
+        uint256 word = _loadReported(s.jobId, s.card, s.outcome);
         if (word.stateOf() != JobState.DISPUTED) revert WrongState(s.jobId, word.stateOf());
         uint40 until = _held[s.jobId].until;
         if (overdue && block.timestamp <= until) revert DeadlineNotPassed(block.timestamp, until);
@@ -88,9 +88,9 @@ abstract contract RateDisputes is RateEnding, IMeteredMarket {
     }
 
     function takeFraud(bytes calldata shown) external onlySettlement returns (DisputedJob memory) {
-        Shown calldata s = _read(shown);
+        Shown calldata s = _decode(shown);
         uint64 jobId = s.jobId;
-        uint256 word = _loadShown(jobId, s.card, s.outcome);
+        uint256 word = _loadReported(jobId, s.card, s.outcome);
         if (word.stateOf() != JobState.REPORTED) revert WrongState(jobId, word.stateOf());
         if (s.outcome.code != PackedVerdicts.FRAUD) revert NotFraud(jobId);
         if (block.timestamp <= s.outcome.challengeUntil) {
@@ -118,7 +118,7 @@ abstract contract RateDisputes is RateEnding, IMeteredMarket {
         _held[jobId] = Held(
             0,
             ruled.challengeUntil,
-            _shownOf(RateOutcome(ruled.code, ruled.paid, ruled.price, resultHash, ruled.challengeUntil, true))
+            _hashOutcome(RateOutcome(ruled.code, ruled.paid, ruled.price, resultHash, ruled.challengeUntil, true))
         );
         _jobs[jobId] = word.withState(JobState.REPORTED);
         if (s.outcome.last) {
@@ -141,7 +141,7 @@ abstract contract RateDisputes is RateEnding, IMeteredMarket {
         Faults.note(IStakeManager(stake).insurance(), jobId, card.consumer, insured);
     }
 
-    function _loadShown(uint64 jobId, JobCard calldata card, RateOutcome calldata outcome)
+    function _loadReported(uint64 jobId, JobCard calldata card, RateOutcome calldata outcome)
         private
         view
         returns (uint256 word)
@@ -170,7 +170,7 @@ abstract contract RateDisputes is RateEnding, IMeteredMarket {
         job_.challengeUntil = s.outcome.challengeUntil;
     }
 
-    function _read(bytes calldata shown) private pure returns (Shown calldata s) {
+    function _decode(bytes calldata shown) private pure returns (Shown calldata s) {
         if (shown.length != SHOWN_BYTES) revert WrongShownBytes(shown.length, SHOWN_BYTES);
         assembly ("memory-safe") {
             s := shown.offset
@@ -181,16 +181,16 @@ abstract contract RateDisputes is RateEnding, IMeteredMarket {
     /// only with `paid < price`.
     function _codeFor(RateOutcome calldata outcome) private pure returns (uint8) {
         uint8 code = outcome.code;
-        if (!_pays(code) && code != PackedVerdicts.CHECKPOINT) return code;
+        if (!_isPayingCode(code) && code != PackedVerdicts.CHECKPOINT) return code;
         return outcome.paid == outcome.price ? PackedVerdicts.OK : PackedVerdicts.PARTIAL;
     }
 
     /// @dev The truncated hash of an outcome. It is never 0, so no outcome matches a job without a verdict.
-    function _shownOf(RateOutcome memory outcome) internal pure returns (uint120) {
+    function _hashOutcome(RateOutcome memory outcome) internal pure returns (uint120) {
         return uint120(uint256(keccak256(abi.encode(outcome)))) | 1;
     }
 
-    function _pays(uint8 code) internal pure returns (bool) {
+    function _isPayingCode(uint8 code) internal pure returns (bool) {
         return code == PackedVerdicts.OK || code == PackedVerdicts.PARTIAL;
     }
 }

@@ -84,12 +84,12 @@ abstract contract RateEnding is RateBook, IRateExits {
 
     /// @dev Refunds the remaining escrow, unlocks `locked` (the whole lock, or 0) and releases the device's job slot.
     function _endEscrow(uint64 jobId, JobCard calldata card, Funds memory funds, uint96 locked) internal {
-        uint96 rest = funds.funded - funds.paid;
-        if (rest > 0) _funds[jobId].funded = funds.paid;
+        uint96 remaining = funds.funded - funds.paid;
+        if (remaining > 0) _funds[jobId].funded = funds.paid;
         if (locked > 0) _held[jobId].locked = 0;
-        _release(card.deviceIndex);
+        _freeSlot(card.deviceIndex);
         if (locked > 0) IStakeManager(stake).unlock(card.provider, locked);
-        _refund(jobId, card.consumer, rest);
+        _refund(jobId, card.consumer, remaining);
     }
 
     function raiseNonceFloor(address device, uint64 floor) external {
@@ -104,8 +104,8 @@ abstract contract RateEnding is RateBook, IRateExits {
     function pauseNewJobs() external {
         if (msg.sender != governor) {
             if (msg.sender != guardian) revert MayNotPause(msg.sender);
-            uint256 free = uint256(pausedUntil) + PAUSE_S;
-            if (block.timestamp <= free) revert PausedTooRecently(block.timestamp, free);
+            uint256 cooldownEnd = uint256(pausedUntil) + PAUSE_S;
+            if (block.timestamp <= cooldownEnd) revert PausedTooRecently(block.timestamp, cooldownEnd);
         }
         pausedUntil = uint40(block.timestamp) + PAUSE_S;
         emit NewJobsPaused(pausedUntil);

@@ -54,7 +54,7 @@ contract RateExits is RateDisputes {
         funds.checkpoints += 1;
         _funds[verdict.jobId] = funds;
         _jobs[verdict.jobId] = _jobs[verdict.jobId].withState(JobState.CHECKPOINTED);
-        _hold(verdict, moved, false, _held[verdict.jobId].locked - lock);
+        _saveOutcome(verdict, moved, false, _held[verdict.jobId].locked - lock);
     }
 
     /// @dev Splits the remaining escrow into pay and refund. The lock is released with them, except after FRAUD, when
@@ -63,7 +63,7 @@ contract RateExits is RateDisputes {
         Funds memory funds = _funds[verdict.jobId];
         bool closed = _jobs[verdict.jobId].has(JobWord.LIABLE);
         uint96 price = closed ? _liabilities[verdict.jobId].refunded : funds.funded - funds.paid;
-        uint96 pay = _pays(verdict.code) ? verdict.paid - funds.paid : 0;
+        uint96 pay = _isPayingCode(verdict.code) ? verdict.paid - funds.paid : 0;
         uint96 lock = _lockOf(price);
         bool fraud = verdict.code == PackedVerdicts.FRAUD;
         moved = Moved(card.consumer, card.provider, pay, price - pay, fraud ? 0 : lock, price);
@@ -77,16 +77,16 @@ contract RateExits is RateDisputes {
         _funds[verdict.jobId] = funds;
         _jobs[verdict.jobId] = _jobs[verdict.jobId].withState(JobState.REPORTED);
         delete _liabilities[verdict.jobId];
-        _hold(verdict, moved, true, fraud ? locked - spare : 0);
+        _saveOutcome(verdict, moved, true, fraud ? locked - spare : 0);
         if (closed) moved.refunded = 0; // `close` has already refunded the escrow and freed the device's job slot
-        else _release(card.deviceIndex);
+        else _freeSlot(card.deviceIndex);
         if (spare > 0) IStakeManager(stake).unlock(card.provider, spare);
     }
 
-    function _hold(PackedVerdicts.Verdict memory verdict, Moved memory moved, bool last, uint96 locked) private {
+    function _saveOutcome(PackedVerdicts.Verdict memory verdict, Moved memory moved, bool last, uint96 locked) private {
         uint40 until = uint40(block.timestamp) + IJobMarket(market).challengeWindowOf(moved.value);
         RateOutcome memory outcome = RateOutcome(verdict.code, moved.paid, moved.value, verdict.resultHash, until, last);
-        _held[verdict.jobId] = Held(locked, until, _shownOf(outcome));
+        _held[verdict.jobId] = Held(locked, until, _hashOutcome(outcome));
         emit RateVerdict(
             verdict.jobId,
             verdict.code,
@@ -137,25 +137,25 @@ contract RateExits is RateDisputes {
         returns (bool)
     {
         bool checkpoint = verdict.code == PackedVerdicts.CHECKPOINT;
-        if (!checkpoint && !_pays(verdict.code)) return verdict.paid == 0;
-        uint256 ran = (block.timestamp < runUntil ? block.timestamp : runUntil) - funds.startedAt;
+        if (!checkpoint && !_isPayingCode(verdict.code)) return verdict.paid == 0;
+        uint256 elapsedS = (block.timestamp < runUntil ? block.timestamp : runUntil) - funds.startedAt;
         // An amount that vouchers paid in advance stays valid, even above the price of the elapsed time.
-        if (verdict.paid > funds.funded || (verdict.paid > ran * price && verdict.paid > funds.paid)) return false;
+        if (verdict.paid > funds.funded || (verdict.paid > elapsedS * price && verdict.paid > funds.paid)) return false;
         return checkpoint ? verdict.paid > funds.paid : verdict.paid >= funds.paid;
     }
 
     /// @dev Decodes packed card `i`, except `terms`, which this contract does not read.
     function _cardAt(bytes calldata cards, uint256 i) private pure returns (JobCard memory card) {
-        uint256 parties;
+        uint256 consumer;
         uint256 provider;
         uint256 tail;
         assembly ("memory-safe") {
             let start := add(cards.offset, mul(i, 89))
-            parties := calldataload(add(start, 32))
+            consumer := calldataload(add(start, 32))
             provider := calldataload(add(start, 52))
             tail := calldataload(add(start, 57))
         }
-        card.consumer = address(uint160(parties >> 96));
+        card.consumer = address(uint160(consumer >> 96));
         card.provider = address(uint160(provider >> 96));
         card.deviceIndex = uint40(tail >> 96);
         card.amount = uint96(tail);

@@ -29,7 +29,7 @@ contract RateMarket is RateOpening {
     }
 
     function claim(VoucherClaim calldata voucher) external {
-        (uint96 pay, uint96 fee) = _book(voucher);
+        (uint96 pay, uint96 fee) = _redeem(voucher);
         if (pay == 0) revert NothingToClaim(voucher.jobId, voucher.cumulative, _funds[voucher.jobId].paid);
         _payOut(voucher.card.provider, pay, fee);
     }
@@ -37,23 +37,23 @@ contract RateMarket is RateOpening {
     /// @dev Consecutive vouchers of the same provider are paid in one vault call.
     function claimBatch(VoucherClaim[] calldata vouchers) external returns (uint256 paid) {
         address provider = address(0);
-        uint256 pays = 0;
+        uint256 providerPay = 0;
         uint256 fees = 0;
         for (uint256 i = 0; i < vouchers.length; ++i) {
-            (uint96 pay, uint96 fee) = _book(vouchers[i]);
+            (uint96 pay, uint96 fee) = _redeem(vouchers[i]);
             if (pay == 0) {
                 emit VoucherSkipped(vouchers[i].jobId);
                 continue;
             }
             if (vouchers[i].card.provider != provider) {
-                _payOut(provider, pays, 0);
-                (provider, pays) = (vouchers[i].card.provider, 0);
+                _payOut(provider, providerPay, 0);
+                (provider, providerPay) = (vouchers[i].card.provider, 0);
             }
-            pays += pay;
+            providerPay += pay;
             fees += fee;
             ++paid;
         }
-        _payOut(provider, pays, fees);
+        _payOut(provider, providerPay, fees);
     }
 
     function params() external view returns (Params memory) {
@@ -125,7 +125,7 @@ contract RateMarket is RateOpening {
     /// checkpoint is disputed.
     /// @return pay the provider's share; 0 if the voucher pays nothing
     /// @return fee the fee receiver's share
-    function _book(VoucherClaim calldata voucher) private returns (uint96 pay, uint96 fee) {
+    function _redeem(VoucherClaim calldata voucher) private returns (uint96 pay, uint96 fee) {
         uint64 jobId = voucher.jobId;
         uint256 word = _jobs[jobId];
         Funds memory funds = _funds[jobId];
@@ -136,7 +136,7 @@ contract RateMarket is RateOpening {
         }
         if (word.bindingOf() != _bindingOf(voucher.card)) return (0, 0);
         bytes32 digest = hashVoucher(jobId, voucher.card.provider, voucher.cumulative);
-        if (!_isConsumers(voucher.card.consumer, digest, voucher.signature)) return (0, 0);
+        if (!_isSignedBy(voucher.card.consumer, digest, voucher.signature)) return (0, 0);
         uint96 amount = cumulative - funds.paid;
         fee = Bps.down(amount, FEE_BPS);
         pay = amount - fee;

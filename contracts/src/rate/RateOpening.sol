@@ -37,13 +37,13 @@ abstract contract RateOpening is RateSigning, IRateEntry {
         if (_jobs[jobId] != 0) revert OrderConsumed(jobId);
         _requireMayJoin(order, offerHash);
         _requireFits(order, offer);
-        bytes32 accepted = _digest(AssayHash.hashAccept(jobId, orderHash, offerHash, inputRoot));
-        address signer = ECDSA.recoverCalldata(accepted, acceptSignature);
+        bytes32 acceptDigest = _digest(AssayHash.hashAccept(jobId, orderHash, offerHash, inputRoot));
+        address signer = ECDSA.recoverCalldata(acceptDigest, acceptSignature);
         if (signer != offer.device) revert WrongSigner(signer, offer.device);
 
         JobCard memory card = _cardOf(order, offer, JobWord.termsOf(orderHash, offerHash));
         _reserve(card.deviceIndex, offer, order.amount);
-        uint96 lock = _begin(jobId, order, offer, card);
+        uint96 lock = _storeRunning(jobId, order, offer, card);
         _emitOpened(jobId, orderHash, offerHash, order, offer, card, lock, inputRoot);
         _collect(order.consumer, structHash, order.amount, order.lane, payment);
         if (lock > 0) IStakeManager(stake).lock(card.provider, lock);
@@ -81,7 +81,7 @@ abstract contract RateOpening is RateSigning, IRateEntry {
     }
 
     /// @return lock the provider's stake to lock; 0 for a session
-    function _begin(uint64 jobId, Order calldata order, Offer calldata offer, JobCard memory card)
+    function _storeRunning(uint64 jobId, Order calldata order, Offer calldata offer, JobCard memory card)
         private
         returns (uint96 lock)
     {
@@ -174,7 +174,7 @@ abstract contract RateOpening is RateSigning, IRateEntry {
         if (lane == Lanes.PRIOR_BALANCE || lane == Lanes.EIP2612) {
             bytes calldata signature = payment.signature;
             if (lane == Lanes.EIP2612 && signature.length >= PERMIT_BYTES) signature = signature[PERMIT_BYTES:];
-            if (msg.sender != consumer && !_isConsumers(consumer, _digest(structHash), signature)) {
+            if (msg.sender != consumer && !_isSignedBy(consumer, _digest(structHash), signature)) {
                 revert WrongConsumerSignature(consumer);
             }
         }

@@ -27,7 +27,7 @@ abstract contract RateSigning is RateBook {
 
     /// @dev Returns whether the consumer signed `digest`. ECDSA is tried before ERC-1271. Otherwise a consumer could be
     /// served, and then delegate its account (EIP-7702) to code that rejects its own vouchers.
-    function _isConsumers(address consumer, bytes32 digest, bytes calldata signature) internal view returns (bool) {
+    function _isSignedBy(address consumer, bytes32 digest, bytes calldata signature) internal view returns (bool) {
         (address signer, ECDSA.RecoverError failure,) = ECDSA.tryRecoverCalldata(digest, signature);
         if (failure == ECDSA.RecoverError.NoError && signer == consumer) return true;
         return SignatureChecker.isValidERC1271SignatureNowCalldata(consumer, digest, signature);

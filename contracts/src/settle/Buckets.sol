@@ -50,8 +50,8 @@ library Buckets {
     }
 
     /// @notice Removes an amount and a lock from a bucket that has not matured.
-    /// @return held false, with nothing changed, if the bucket holds less than `amount` or `lock`
-    function remove(Account storage account, uint256 index, uint256 amount, uint256 lock) internal returns (bool held) {
+    /// @return ok false, with nothing changed, if the bucket holds less than `amount` or `lock`
+    function remove(Account storage account, uint256 index, uint256 amount, uint256 lock) internal returns (bool ok) {
         uint256 slot = account.waiting[index & 1];
         if (slot >> INDEX_SHIFT != index) return amount == 0 && lock == 0;
         if ((slot >> PART_BITS) & PART_MAX < amount || slot & PART_MAX < lock) return false;

@@ -85,7 +85,7 @@ abstract contract Disputes is Accounts, IDisputable {
         DisputedJob memory before = _marketOf(shown).disputedJob(shown);
         DisputedJob memory job = _marketOf(shown).resolveDispute(shown, ruling.code, ruling.paid, false);
         bool upheld = job.code == before.code && job.paid == before.paid;
-        _putBack(job);
+        _restoreToBuckets(job);
         emit DisputeResolved(job.jobId, job.code, job.paid, upheld);
         // The market has already marked the job as slashed, so the slash must happen here.
         if (!upheld && job.code == PackedVerdicts.FRAUD) {
@@ -95,11 +95,11 @@ abstract contract Disputes is Accounts, IDisputable {
 
     function expireDispute(bytes calldata shown) external {
         DisputedJob memory job = _marketOf(shown).resolveDispute(shown, 0, 0, true);
-        _putBack(job);
+        _restoreToBuckets(job);
         emit DisputeResolved(job.jobId, job.code, job.paid, true);
     }
 
-    function _putBack(DisputedJob memory job) private {
+    function _restoreToBuckets(DisputedJob memory job) private {
         uint256 index = Math.max(Buckets.indexOf(job.challengeUntil, bucketS), _indexAfter(0));
         uint256 fee = Bps.down(job.paid, feeBps);
         (uint256 refund, uint256 lock) = _refundAndLockOf(job);
@@ -141,7 +141,7 @@ abstract contract Disputes is Accounts, IDisputable {
         Faults.note(INSURANCE, jobId, consumer, insuranceAmount);
     }
 
-    function _windowOf(uint256 price) internal view returns (uint256) {
+    function _challengeWindowOf(uint256 price) internal view returns (uint256) {
         return ChallengeWindow.secondsFor(price, CHALLENGE_WINDOW_S, CHALLENGE_WINDOW_MAX_S, CHALLENGE_VALUE);
     }
 

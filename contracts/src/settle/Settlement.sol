@@ -54,7 +54,7 @@ contract Settlement is Disputes, EIP712 {
         uint256 bitmask,
         bytes calldata signatures
     ) external {
-        uint256 count = _requireSound(report, verdicts, cards);
+        uint256 count = _validateReport(report, verdicts, cards);
         bytes32 digest = hashReport(report);
         uint64 epoch = report.epoch;
         uint64 seq = report.seq;
@@ -91,7 +91,7 @@ contract Settlement is Disputes, EIP712 {
         private
         returns (uint256 wrongCards)
     {
-        uint256 split = _meteredFrom(verdicts, count);
+        uint256 split = _firstMeteredIndex(verdicts, count);
         if (split > 0) wrongCards = _settleFixed(epoch, verdicts, cards, split);
         if (split < count) wrongCards |= _settleMetered(epoch, verdicts, cards, split) << split;
     }
@@ -108,7 +108,7 @@ contract Settlement is Disputes, EIP712 {
         tally.firstIndex = _indexAfter(0);
         unchecked {
             for (uint256 i = 0; i < count; ++i) {
-                if ((applied >> i) & 1 != 0) _tally(tally, verdicts, cards, i);
+                if ((applied >> i) & 1 != 0) _accrueFixed(tally, verdicts, cards, i);
             }
         }
         _closeTally(tally);
@@ -125,13 +125,13 @@ contract Settlement is Disputes, EIP712 {
         Tally memory tally;
         tally.firstIndex = _indexAfter(0);
         for (uint256 i = 0; i < moved.length; ++i) {
-            IMeteredMarket.Moved memory one = moved[i];
-            _count(tally, one.provider, one.consumer, one.paid, one.refunded, one.lock, one.value);
+            IMeteredMarket.Moved memory entry = moved[i];
+            _accrue(tally, entry.provider, entry.consumer, entry.paid, entry.refunded, entry.lock, entry.value);
         }
         _closeTally(tally);
     }
 
-    function _tally(Tally memory tally, bytes calldata verdicts, bytes calldata cards, uint256 i) private {
+    function _accrueFixed(Tally memory tally, bytes calldata verdicts, bytes calldata cards, uint256 i) private {
         uint256 front = PackedVerdicts.frontAt(verdicts, i);
         address consumer;
         address provider;
@@ -146,11 +146,11 @@ contract Settlement is Disputes, EIP712 {
         unchecked {
             // Computes the lock like Bps.up, without the overflow check, which passed when the job was accepted.
             uint256 lock = uint8(front >> 184) == PackedVerdicts.FRAUD ? 0 : (price * LOCK_BPS + Bps.ONE - 1) / Bps.ONE;
-            _count(tally, provider, consumer, paid, price - paid, lock, price); // the market checked paid ≤ price
+            _accrue(tally, provider, consumer, paid, price - paid, lock, price); // the market checked paid ≤ price
         }
     }
 
-    function _count(
+    function _accrue(
         Tally memory tally,
         address provider,
         address consumer,
@@ -160,7 +160,7 @@ contract Settlement is Disputes, EIP712 {
         uint256 value
     ) private {
         unchecked {
-            uint256 index = _indexAfter(_windowOf(value));
+            uint256 index = _indexAfter(_challengeWindowOf(value));
             uint256 fee = paid * feeBps / Bps.ONE;
             if (index == tally.firstIndex) tally.firstFees += fee;
             else tally.secondFees += fee;
@@ -187,7 +187,7 @@ contract Settlement is Disputes, EIP712 {
 
     /// @dev Returns the index at which the trailing metered verdicts begin. The committee sorts verdicts by job id, so
     /// metered jobs come last. A metered verdict that precedes a fixed-price one is skipped.
-    function _meteredFrom(bytes calldata verdicts, uint256 count) private pure returns (uint256 split) {
+    function _firstMeteredIndex(bytes calldata verdicts, uint256 count) private pure returns (uint256 split) {
         split = count;
         while (split > 0 && PackedVerdicts.frontAt(verdicts, split - 1) & METERED_BIT != 0) --split;
     }
@@ -195,7 +195,7 @@ contract Settlement is Disputes, EIP712 {
     /// @dev Reads whole calldata words (ReportWords) without range checks. A value that overflows its field gives a
     /// hash that no quorum signs. `settle` reads epoch and seq with their declared types.
     /// @return count the number of verdicts
-    function _requireSound(Report calldata report, bytes calldata verdicts, bytes calldata cards)
+    function _validateReport(Report calldata report, bytes calldata verdicts, bytes calldata cards)
         private
         view
         returns (uint256 count)

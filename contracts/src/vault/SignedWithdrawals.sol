@@ -30,8 +30,8 @@ contract SignedWithdrawals is ISignedWithdrawals {
     ) external {
         if (block.timestamp > deadline) revert WithdrawalExpired(deadline);
         if (isUsed[account][nonce]) revert WithdrawalNonceUsed(account, nonce);
-        _requireOutsider(account);
-        if (recipient != account) _requireOutsider(recipient);
+        _requireNotNetworkContract(account);
+        if (recipient != account) _requireNotNetworkContract(recipient);
         _requireSigned(
             account, keccak256(abi.encode(TYPE_HASH, account, recipient, amount, nonce, deadline)), signature
         );
@@ -46,7 +46,7 @@ contract SignedWithdrawals is ISignedWithdrawals {
 
     /// @dev Rejects the token, the vault and its modules. A module's credit belongs to its users, and tokens that are
     /// sent to any of these contracts are lost.
-    function _requireOutsider(address party) private view {
+    function _requireNotNetworkContract(address party) private view {
         (ModuleState state,) = ITokenVault(vault).moduleOf(party);
         if (state != ModuleState.NONE || party == vault || party == ITokenVault(vault).token()) {
             revert NetworkContract(party);

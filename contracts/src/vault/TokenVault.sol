@@ -77,14 +77,14 @@ contract TokenVault is VaultLanes, ReentrancyGuardTransient {
         external
         nonReentrant
     {
-        _addFrom(from, amount);
+        _addToCallerLedger(from, amount);
         bytes32 digest = _digest(msg.sender, structHash);
         _receive(lane, digest, structHash, from, amount, payment);
         emit Collected(msg.sender, from, digest, amount);
     }
 
     function takeCredit(address account, uint256 amount) external {
-        _addFrom(account, amount);
+        _addToCallerLedger(account, amount);
         _subtractCredit(account, amount);
         emit CreditTaken(msg.sender, account, amount);
     }
@@ -98,7 +98,7 @@ contract TokenVault is VaultLanes, ReentrancyGuardTransient {
 
     function moveLedger(address to, uint256 amount) external {
         _subtractLedger(amount);
-        _addFromModule(to, amount);
+        _addToLedger(to, amount);
         emit LedgerMoved(msg.sender, to, amount);
     }
 

@@ -85,7 +85,7 @@ abstract contract VaultModules is ITokenVault {
 
     /// @dev Adds to the caller's ledger. Only an ACTIVE module may take another account's funds. A retired module may
     /// still take its own credit.
-    function _addFrom(address account, uint256 amount) internal {
+    function _addToCallerLedger(address account, uint256 amount) internal {
         Ledger memory ledger = _ledgers[msg.sender];
         if (ledger.retired && account != msg.sender) revert ModuleIsRetired(msg.sender);
         _requireStarted(msg.sender, ledger.activeFrom);
@@ -102,7 +102,7 @@ abstract contract VaultModules is ITokenVault {
         _ledgers[msg.sender] = ledger;
     }
 
-    function _addFromModule(address to, uint256 amount) internal {
+    function _addToLedger(address to, uint256 amount) internal {
         Ledger memory ledger = _ledgers[to];
         _requireStarted(to, ledger.activeFrom);
         ledger.amount += uint192(amount); // fits, because it came from another ledger
