@@ -41,14 +41,15 @@ interface IDisputable {
     /// @notice The dispute ended with this verdict.
     event DisputeResolved(uint64 indexed jobId, uint8 code, uint96 paid, bool upheld);
 
-    /// @notice Returns the only account that may call `openDispute` and `resolveDispute`.
+    /// @notice Returns the only account that may call `openDispute` and `resolveDispute`, or 0 if disputes are
+    /// disabled.
     function court() external view returns (address);
 
     /// @notice Returns the job that `shown` describes. Reverts if there is no such job or it is not reported.
     function disputedJob(bytes calldata shown) external view returns (DisputedJob memory);
 
-    /// @notice Marks a job DISPUTED until `resolveUntil`, and removes the provider's pay, the consumer's refund and the
-    /// stake lock from the amounts that await finality. Only the court may call it.
+    /// @notice Marks a job DISPUTED until `resolveUntil`, and removes the provider's pay, the consumer's refund, the
+    /// fee and the stake lock from the amounts that await finality. Only the court may call it.
     /// @dev Reverts unless the job is REPORTED (or CHECKPOINTED, if metered) and now ≤ challengeUntil < resolveUntil.
     function openDispute(bytes calldata shown, uint40 resolveUntil) external returns (DisputedJob memory);
 

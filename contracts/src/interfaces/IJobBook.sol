@@ -221,7 +221,7 @@ interface IJobBook {
     /// @notice A running job timed out, and `taken` was deducted from the provider's stake.
     event JobPenalised(uint64 indexed jobId, address indexed provider, uint96 taken);
     /// @notice The job ended without a verdict. Up to and including `liableUntil`, the provider's stake stays locked
-    /// and a FRAUD verdict is still accepted. Such a verdict moves no escrow, because the consumer was already
+    /// and a FRAUD verdict is still accepted. A FRAUD verdict then moves no escrow, because the consumer was already
     /// refunded.
     event LockHeld(uint64 indexed jobId, uint40 liableUntil);
     /// @notice The liability window passed without a FRAUD verdict, and the stake lock was freed.

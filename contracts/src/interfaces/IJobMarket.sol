@@ -200,9 +200,9 @@ interface IJobExits is IJobBook {
 /// uint256(attempt)))`, so it is known before the transaction. A used id records that the Order was consumed. Ids with
 /// bit 63 set belong to the market for metered jobs.
 ///
-/// Every unfinished state has one deadline and one timeout transition. Up to and including the deadline, only regular
-/// transitions are allowed. After it, only the timeout is allowed, and anyone may trigger it. The one exception is a
-/// FRAUD verdict, which a provider cannot avoid by ending the job: see `liableUntil`.
+/// Every unfinished state has one deadline. Up to and including the deadline, only regular transitions are allowed.
+/// After the deadline, only a timeout transition (`expire` or `retry`) is allowed, and anyone may trigger it. The one
+/// exception is a FRAUD verdict, which a provider cannot avoid by ending the job: see `liableUntil`.
 ///
 /// A job occupies one storage slot: state, flags, deadline, epoch and a *binding*. The binding is 176 bits of the hash
 /// of the JobCard (packed, 89 bytes), or from REPORTED on, of the card and the JobOutcome (packed, 139 bytes). Callers

@@ -116,8 +116,8 @@ interface INetworkReports {
     /// @notice The marker for a missing feed value: the minimum of int64.
     function NO_VALUE() external view returns (int256);
 
-    /// @notice The hour in which the epoch's committee was replaced: far in the future for the current epoch, and 0 for
-    /// one older than the last eight. Reverts if the epoch is 0 or in the future.
+    /// @notice The hour in which the epoch's committee was replaced. The result is far in the future for the current
+    /// epoch, and 0 for an epoch older than the last eight. Reverts if the epoch is 0 or in the future.
     function lastHourOf(uint64 epoch) external view returns (uint64);
     /// @notice Stores a quorum-signed report as the next round. Hours may be skipped. Anyone may call. Reverts if the
     /// report does not extend the latest one, its hour has not ended or is not after the latest report's, the quorum is
@@ -146,8 +146,8 @@ interface INetworkReports {
     /// @notice Publishes a device class, or a new version of one, and adds its new feeds. Only the governor may call.
     /// Reverts if the file is empty or above 24,000 bytes, a feed's decimals would change, or there would be more than
     /// 255 feeds.
-    /// @param fromHour the first hour in which this version applies; an hour that has begun is replaced by the next
-    /// hour from the current time
+    /// @param fromHour the first hour in which this version applies; if that hour has already begun, the version
+    /// applies from the hour after the current one
     function publishClass(ClassSpec calldata spec, uint64 fromHour) external;
     /// @notice The total number of published versions, over all device classes.
     function classCount() external view returns (uint32);

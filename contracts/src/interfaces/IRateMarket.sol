@@ -12,7 +12,7 @@ struct VoucherClaim {
     bytes signature; // ECDSA, or the format of the consumer's ERC-1271 wallet
 }
 
-/// @notice The outcome of a verdict on a metered job. A dispute must supply it again.
+/// @notice The outcome of a verdict on a metered job. Only its hash is stored, so a dispute must supply the outcome.
 struct RateOutcome {
     uint8 code;
     uint96 paid; // the provider's pay from this verdict alone, before the fee
@@ -199,8 +199,8 @@ interface IRateBook {
     /// the verdict moved.
     event RateJobSlashed(uint64 indexed jobId, address indexed provider, uint96 taken);
     /// @notice The job was closed without a final verdict. The provider's stake stays locked, and a FRAUD verdict is
-    /// accepted, up to and including `liableUntil`. A verdict that follows this event moves no money: the consumer has
-    /// had its refund.
+    /// accepted, up to and including `liableUntil`. A later FRAUD verdict moves no escrow, because the consumer was
+    /// already refunded.
     event LockHeld(uint64 indexed jobId, uint40 liableUntil);
     /// @notice The liability window passed without a FRAUD verdict, and the stake lock was freed.
     event LockReleased(uint64 indexed jobId);
@@ -258,9 +258,10 @@ interface IRateEntry is IRateBook {
     /// @notice Escrows all of Order.amount and starts the job (RUNNING) with the device's Accept. Anyone may call it if
     /// the Order names an Offer; otherwise only Order.matcher may.
     /// Reverts under the conditions of JobMarket.open, with these differences. The unit must be RATE or REQUEST, the
-    /// callback must be 0, and the price must be positive and at most the amount. The accept and report windows are
-    /// ignored. The duration (amount / price for RATE, runWindowS for REQUEST) must be within the bounds of the Offer
-    /// and the market. A RATE job requires enough free stake.
+    /// callback must be 0, and the price must be positive and at most the amount. The Order's attemptsMax and its
+    /// accept and report windows are ignored. The grade need only be included in the Offer. The duration (amount /
+    /// price for RATE, runWindowS for REQUEST) must be within the bounds of the Offer and the market. A RATE job
+    /// requires enough free stake.
     function open(
         Order calldata order,
         Payment calldata payment,
@@ -330,7 +331,7 @@ interface IRateExits is IRateBook {
 /// @title Jobs that are paid by the unit: by the second (RATE), or by the request (sessions)
 /// @notice A job joins one Order with one Offer of unit 1 (RATE, price per second) or 2 (REQUEST, price per request).
 /// It is opened in one transaction with the device's Accept, so its first state is RUNNING. Its id has bit 63 set. The
-/// escrow is *funded − paid*. It is reserved for one provider, the *acceptor*, until the job ends: neither another
+/// escrow is *funded − paid*, and is reserved for one provider, the *acceptor*, until the job ends: neither another
 /// session nor a withdrawal by the consumer can use it.
 ///
 /// Funds leave the escrow in three ways:

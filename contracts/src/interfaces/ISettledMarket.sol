@@ -22,10 +22,10 @@ interface ISettledMarket {
 
     /// @notice Ends a dispute. If the code and pay are unchanged, or with `overdue`, the verdict is upheld and the job
     /// returns to its earlier state. Otherwise the job is REPORTED with the ruling, which is final immediately
-    /// (challengeUntil = now − 1). A FRAUD ruling is marked as slashed, and the caller must slash it in the same call.
-    /// An overturned FRAUD of a refunded job becomes FAILED, regardless of the ruling.
-    /// Only Settlement may call it. Reverts unless `shown` matches, the job is DISPUTED, an overturning `code` is valid
-    /// with `paid`, and, with `overdue`, now > resolveUntil.
+    /// (challengeUntil = now − 1). If the ruling overturns the verdict to FRAUD, the job is marked as slashed, and the
+    /// caller must slash the provider in the same call. An overturned FRAUD of a refunded job becomes FAILED,
+    /// regardless of the ruling. Only Settlement may call it. Reverts unless `shown` matches, the job is DISPUTED, an
+    /// overturning `code` is valid with `paid`, and, with `overdue`, now > resolveUntil.
     /// @return job the job with the resulting verdict
     function resolveDispute(bytes calldata shown, uint8 code, uint96 paid, bool overdue)
         external
@@ -51,8 +51,8 @@ interface IMeteredMarket is ISettledMarket {
         external
         returns (Moved[] memory moved, uint256 wrongCards);
 
-    /// @notice Marks a FRAUD verdict as slashed. The caller must then slash it like a fixed-price job, with the lock
-    /// from `collateralOf`. Only Settlement may call it. Reverts unless `shown` matches, the job is REPORTED as FRAUD,
-    /// challengeUntil has passed, and the job has not been slashed.
+    /// @notice Marks a FRAUD verdict as slashed. The caller must then slash the provider as for a fixed-price job, with
+    /// the lock from `collateralOf`. Only Settlement may call it. Reverts unless `shown` matches, the job is REPORTED
+    /// as FRAUD, challengeUntil has passed, and the job has not been slashed.
     function takeFraud(bytes calldata shown) external returns (DisputedJob memory job);
 }

@@ -12,8 +12,8 @@ import {JobCard, JobOutcome, Report} from "./AssayTypes.sol";
 /// Verdicts whose job id has bit 63 set go to the metered market, and all others to the JobMarket.
 ///
 /// Constructor: `Settlement(address stake, address market, address committee, address feeReceiver, address
-/// meteredMarket, address court)`. A zero meteredMarket disables metered jobs, and a zero court disables disputes. It
-/// reverts if the StakeManager or the JobMarket is not wired to this contract.
+/// meteredMarket, address court)`. A zero meteredMarket disables metered jobs, and a zero court disables disputes. The
+/// constructor reverts if the StakeManager or the JobMarket is not configured with this contract's address.
 interface ISettlement {
     /// @notice The deployment is misconfigured: the contract `what` points to `got` instead of `want`.
     error WrongWiring(string what, address got, address want);
@@ -48,7 +48,8 @@ interface ISettlement {
     event ReportIncomplete(uint64 indexed epoch, uint64 indexed seq, bytes32 digest, uint256 wrongCards);
     /// @notice `amount` became the account's vault credit and `lock` of its stake was freed.
     event Claimed(address indexed account, uint256 amount, uint256 lock);
-    /// @notice A provider was slashed for fraud: taken = compensation + burned + insurance.
+    /// @notice A provider was slashed for fraud. `taken` is the total, which includes `compensation`, `burned`,
+    /// `insurance` and any challenger's reward.
     event JobSlashed(
         uint64 indexed jobId,
         address indexed provider,

@@ -189,8 +189,8 @@ abstract contract JobBook is IJobBook, EIP712 {
         ITokenVault(vault).giveCredit(consumer, amount);
     }
 
-    /// @dev Stores a new FUNDED job for this attempt at the Order. The stored job also prevents a replay of the Order,
-    /// regardless of the payment method.
+    /// @dev Stores a new FUNDED job for attempt number `attempt` of the Order. The stored job also prevents a replay of
+    /// the Order, regardless of the payment method.
     function _openAttempt(
         uint64 jobId,
         bytes32 orderHash,
@@ -232,7 +232,7 @@ abstract contract JobBook is IJobBook, EIP712 {
     }
 
     /// @dev Ends an accepted job without a verdict. The provider may already know which samples the oracles check, so
-    /// it stays liable for fraud until `liabilityWindowS` after `endedAt`.
+    /// the provider stays liable for fraud until `liabilityWindowS` after `endedAt`.
     /// @return held false if the liability window has already passed, in which case the caller must free the lock
     function _endAccepted(uint64 jobId, uint256 word, uint40 deviceIndex, uint40 endedAt) internal returns (bool held) {
         uint40 until = endedAt + liabilityWindowS;

@@ -108,7 +108,8 @@ contract JobMarket is JobOpening, JobExpiring {
         binding = uint176(binding);
     }
 
-    /// @dev Emits JobReported for verdict `i`. `buffer` must already hold the job's packed JobCard.
+    /// @dev Emits JobReported for verdict `i`. `front` is the verdict's first 32 bytes. `buffer` must already hold the
+    /// job's packed JobCard.
     /// @return reported the job's new storage word, in state REPORTED; the caller stores it
     function _report(uint256 word, bytes calldata verdicts, uint256 i, uint256 front, uint96 price, bytes memory buffer)
         private

@@ -275,9 +275,9 @@ abstract contract JobOpening is JobPaying, IJobEntry {
         }
     }
 
-    /// @dev Returns the provider and index of the Offer's device. Reverts if the device is inactive or registered with
-    /// another class. Only the low 48 bits of the class are compared. This suffices because the same provider chooses
-    /// both the registered class and the class in the Offer.
+    /// @dev Returns the provider and index of the Offer's device. Reverts if the device is inactive, or if its
+    /// registered class differs from the Offer's. Only the low 48 bits of the class are compared. This suffices
+    /// because the same provider chooses both the registered class and the class in the Offer.
     function _deviceOf(Offer calldata offer) private view returns (address provider, uint40 index) {
         bool active;
         uint48 classTag;

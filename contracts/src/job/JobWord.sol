@@ -12,7 +12,8 @@ library JobWord {
     uint256 internal constant EXTENDED = 1 << 241;
     uint256 internal constant FRAUD = 1 << 242;
     uint256 internal constant SLASHED = 1 << 243;
-    /// @dev The job was refunded, but the provider's stake is still locked. A later FRAUD verdict keeps this flag set.
+    /// @dev The job was refunded, but the provider's stake stays locked in case of a FRAUD verdict. A later FRAUD
+    /// verdict keeps this flag set.
     uint256 internal constant LIABLE = 1 << 244;
     /// @dev The timeout penalty was deducted from the job's locked stake.
     uint256 internal constant PENALISED = 1 << 245;

@@ -10,7 +10,8 @@ import {Bps} from "../libraries/Bps.sol";
 import {ChallengeWindow} from "../libraries/ChallengeWindow.sol";
 
 /// @title Parameters, storage and job lookup shared by all operations on a metered job
-/// @dev A job is stored as a JobWord. Its deadline field is runUntil, and its binding is the truncated card hash.
+/// @dev A RATE job is paid by the second, and a session by the request. Both are stored as a JobWord, whose deadline
+/// field is runUntil and whose binding is the truncated hash of the JobCard.
 abstract contract RateBook is IRateBook {
     using JobWord for uint256;
 
@@ -52,8 +53,8 @@ abstract contract RateBook is IRateBook {
     uint256 internal constant SESSION = 1 << 240;
     uint256 internal constant STOPPING = 1 << 241;
     uint64 internal constant METERED = 1 << 63;
-    /// @dev The maximum number of checkpoints. Each verdict's share of the lock is rounded up separately, so a job also
-    /// locks this many extra base units.
+    /// @dev The maximum number of CHECKPOINT (interim) verdicts per job. Each verdict's share of the stake lock is
+    /// rounded up separately, so a RATE job locks this many extra token base units as a rounding margin.
     uint24 internal constant CHECKPOINTS_MAX = 1_000;
 
     address public immutable vault;
@@ -136,8 +137,8 @@ abstract contract RateBook is IRateBook {
         return uint176(hash);
     }
 
-    /// @dev Returns the time after which the job may be closed. It is never before the end of the last checkpoint's
-    /// challenge window, because closing would cut that window short.
+    /// @dev Returns the time after which the job may be closed. For a CHECKPOINTED job, that time is never before the
+    /// end of the last checkpoint's challenge window, because closing would cut that window short.
     function _closesAt(uint64 jobId, uint256 word, uint96 funded) internal view returns (uint256 closesAt) {
         closesAt = uint256(word.deadlineOf())
             + ChallengeWindow.secondsFor(funded, CLOSE_WINDOW_S, CLOSE_WINDOW_MAX_S, CLOSE_VALUE);
@@ -171,7 +172,8 @@ abstract contract RateBook is IRateBook {
         _devices[deviceIndex].active -= 1;
     }
 
-    /// @dev Callers must call this after their other effects.
+    /// @dev Credits `amount` to the consumer in the vault. This is an external call, so it must follow all storage
+    /// writes.
     function _refund(uint64 jobId, address consumer, uint96 amount) internal {
         if (amount == 0) return;
         emit JobRefunded(jobId, consumer, amount);

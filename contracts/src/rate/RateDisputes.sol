@@ -12,10 +12,9 @@ import {PackedVerdicts} from "../libraries/PackedVerdicts.sol";
 import {RateEnding} from "./RateEnding.sol";
 
 /// @title Fraud and dispute handling for metered jobs: documented on ISettledMarket
-/// @notice Only the last verdict can be disputed. `price` is the amount that it moved, not the whole escrow. A
-/// CHECKPOINT counts as an OK for the amount that it paid. Overturning a CHECKPOINT ends the job and refunds the
-/// remaining escrow immediately.
-/// `shown` = abi.encode(uint64 jobId, JobCard card, RateOutcome outcome).
+/// @notice Only a job's most recent verdict can be disputed. `price` is that verdict's pay plus refund, not the job's
+/// total funding. A CHECKPOINT counts as an OK for the amount that it paid. Overturning a CHECKPOINT ends the job and
+/// refunds the remaining escrow immediately. `shown` is abi.encode(uint64 jobId, JobCard card, RateOutcome outcome).
 abstract contract RateDisputes is RateEnding, IMeteredMarket {
     using JobWord for uint256;
 

@@ -39,8 +39,8 @@ abstract contract RateEnding is RateBook, IRateExits {
         uint256 word = _load(jobId, card);
         if (!_isRunning(word)) revert WrongState(jobId, word.stateOf());
         Funds memory funds = _funds[jobId];
-        // A provider may close its session early, because only the provider can lose pay by that. A RATE job must wait,
-        // because it may still get a verdict.
+        // A provider may close its session early, because only the provider loses pay if vouchers are unclaimed. A RATE
+        // job must wait, because it may still get a verdict.
         if (!word.has(SESSION) || msg.sender != card.provider) {
             uint256 until = _closesAt(jobId, word, funds.funded);
             if (block.timestamp <= until) revert DeadlineNotPassed(block.timestamp, until);

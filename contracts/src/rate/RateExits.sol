@@ -57,8 +57,8 @@ contract RateExits is RateDisputes {
         _saveOutcome(verdict, moved, false, _held[verdict.jobId].locked - lock);
     }
 
-    /// @dev Splits the remaining escrow into pay and refund. The lock is released with them, except after FRAUD, when
-    /// it is kept for the slash.
+    /// @dev Splits the remaining escrow into pay and refund. The stake locked for that escrow is released when the
+    /// provider claims from Settlement. After FRAUD, that stake is kept for the slash instead.
     function _end(PackedVerdicts.Verdict memory verdict, JobCard memory card) private returns (Moved memory moved) {
         Funds memory funds = _funds[verdict.jobId];
         bool closed = _jobs[verdict.jobId].has(JobWord.LIABLE);
@@ -129,8 +129,8 @@ contract RateExits is RateDisputes {
     }
 
     /// @dev Checks the verdict's cumulative pay. For OK, PARTIAL and CHECKPOINT, it must lie between the amount already
-    /// paid and the job's funds. If it increases, it must not exceed the price of the elapsed time. A CHECKPOINT must
-    /// increase it. All other verdicts must state 0.
+    /// paid and the job's funds. Pay above the amount already paid is valid only if the total does not exceed the price
+    /// of the elapsed time. A CHECKPOINT must increase the pay. All other verdicts must state 0.
     function _isRightAmount(PackedVerdicts.Verdict memory verdict, Funds memory funds, uint40 runUntil, uint96 price)
         private
         view

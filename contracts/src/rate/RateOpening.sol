@@ -100,7 +100,8 @@ abstract contract RateOpening is RateSigning, IRateEntry {
         _limits[jobId] = Limits(offer.volumeMax, offer.durationMaxS < WINDOW_MAX_S ? offer.durationMaxS : WINDOW_MAX_S);
     }
 
-    /// @dev A top-up locks stake without the provider's signature, so it must stay within the limits of `open`.
+    /// @dev A top-up locks stake without the provider's signature, so the job must stay within the duration and volume
+    /// limits that `open` checked.
     function _reserveTopUp(uint64 jobId, uint40 deviceIndex, uint96 amount, uint256 duration) private {
         Limits memory limits = _limits[jobId];
         _requireDuration(duration, WINDOW_MIN_S, limits.durationMaxS);
@@ -165,8 +166,8 @@ abstract contract RateOpening is RateSigning, IRateEntry {
         _devices[deviceIndex] = slot;
     }
 
-    /// @dev As in JobMarket, lanes PRIOR_BALANCE and EIP2612 do not bind the payment to a message. They require the
-    /// consumer's signature over the message, unless the consumer is the caller.
+    /// @dev Moves `amount` from the consumer into escrow. The payment methods PRIOR_BALANCE and EIP2612 are not bound
+    /// to the Order or TopUp, so the consumer must sign that message or be the caller.
     function _collect(address consumer, bytes32 structHash, uint96 amount, uint8 lane, Payment calldata payment)
         private
     {

@@ -25,8 +25,8 @@ abstract contract RateSigning is RateBook {
         return keccak256(abi.encode(TOP_UP_TYPEHASH, jobId, funded, amount));
     }
 
-    /// @dev Returns whether the consumer signed `digest`. ECDSA is tried before ERC-1271. Otherwise a consumer could be
-    /// served, and then delegate its account (EIP-7702) to code that rejects its own vouchers.
+    /// @dev Returns whether the consumer signed `digest`. ECDSA is tried before ERC-1271. Otherwise a consumer could
+    /// receive the service, and then delegate its account (EIP-7702) to code that rejects its own vouchers.
     function _isSignedBy(address consumer, bytes32 digest, bytes calldata signature) internal view returns (bool) {
         (address signer, ECDSA.RecoverError failure,) = ECDSA.tryRecoverCalldata(digest, signature);
         if (failure == ECDSA.RecoverError.NoError && signer == consumer) return true;

@@ -41,8 +41,8 @@ abstract contract RewardRoots is INetworkReports {
 
     function publishRoot(RewardRoot calldata root, Quorum calldata quorum) external {
         _verify(hashRoot(root), quorum);
-        // A root supersedes all earlier roots. So a replaced committee may not publish one, even for a week in which it
-        // was the current committee.
+        // A root supersedes all earlier roots. So a replaced committee may not publish a root, even for a week of its
+        // own term.
         if (quorum.epoch != IOracleCommittee(committee).currentEpoch()) revert CommitteeReplaced(quorum.epoch);
         IRewardDistributor distributor = IRewardDistributor(root.distributor);
         _requireNext(root);

@@ -2,8 +2,9 @@
 pragma solidity 0.8.39;
 
 /// @title An account's funds and stake locks that await finality
-/// @notice Bucket `index` matures when now > index·bucketS. Let c = ceil(now / bucketS). No window exceeds bucketS, so
-/// a new entry's index, ceil((now + window) / bucketS), is c or c + 1, as is that of every immature entry. Two slots,
+/// @notice A bucket sums the amounts that become claimable together. Bucket `index` matures (becomes claimable) when
+/// now > index·bucketS. Let c = ceil(now / bucketS). No challenge window exceeds bucketS, so a new entry's index,
+/// ceil((now + window) / bucketS), is c or c + 1. Every immature entry also has one of these two indexes. Two slots,
 /// selected by parity, are therefore enough. If a slot holds a different index, that index is at least two behind and
 /// thus mature, and the slot's content moves to the matured sum.
 ///

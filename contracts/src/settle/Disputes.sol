@@ -108,8 +108,8 @@ abstract contract Disputes is Accounts, IDisputable {
         if (fee > 0) _add(feeReceiver, index, fee, 0);
     }
 
-    /// @dev Returns the refund and the stake lock that the verdict puts in buckets. For FRAUD the lock is 0, because
-    /// that stake is kept for the slash.
+    /// @dev Returns the refund and the stake lock that await finality under the job's verdict. For FRAUD the lock is 0,
+    /// because that stake is kept for the slash.
     function _refundAndLockOf(DisputedJob memory job) private view returns (uint256 refund, uint256 lock) {
         (uint96 escrow, uint96 locked) = _marketOfJob(job.jobId).collateralOf(job.jobId, job.price);
         return (escrow - job.paid, job.code == PackedVerdicts.FRAUD ? 0 : locked);

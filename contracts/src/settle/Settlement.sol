@@ -22,7 +22,7 @@ contract Settlement is Disputes, EIP712 {
     uint256 private constant METERED_BIT = 1 << 255; // bit 63 of the jobId in a verdict's first word
 
     /// @dev Accumulates one provider's pay and lock for one bucket across consecutive verdicts. Also accumulates all
-    /// fees, each of which belongs to one of two buckets.
+    /// fees: `firstFees` for bucket `firstIndex`, and `secondFees` for the next bucket.
     struct Tally {
         address provider;
         uint256 index;
@@ -61,7 +61,7 @@ contract Settlement is Disputes, EIP712 {
         IOracleCommittee(committee).approveReport(epoch, seq, digest, bitmask, signatures);
         uint256 wrongCards;
         unchecked {
-            // Without cards, every verdict is marked as waiting for its card.
+            // Without JobCards, no verdict can be applied, so every verdict's bit is set in `wrongCards`.
             wrongCards =
                 cards.length != 0 ? _apply(epoch, count, verdicts, cards) : type(uint256).max >> (VERDICTS_MAX - count);
         }
@@ -192,8 +192,9 @@ contract Settlement is Disputes, EIP712 {
         while (split > 0 && PackedVerdicts.frontAt(verdicts, split - 1) & METERED_BIT != 0) --split;
     }
 
-    /// @dev Reads whole calldata words (ReportWords) without range checks. A value that overflows its field gives a
-    /// hash that no quorum signs. `settle` reads epoch and seq with their declared types.
+    /// @dev Checks the report's validity period, the lengths of `verdicts` and `cards`, and the verdicts' hash. Reads
+    /// whole calldata words (ReportWords) without range checks. A value that overflows its field gives a hash that no
+    /// quorum signs. `settle` reads epoch and seq with their declared types.
     /// @return count the number of verdicts
     function _validateReport(Report calldata report, bytes calldata verdicts, bytes calldata cards)
         private

@@ -53,8 +53,8 @@ contract SignedWithdrawals is ISignedWithdrawals {
         }
     }
 
-    /// @dev Accepts the key of an EIP-7702 account even if its delegate would reject the signature, because that key
-    /// can call the vault directly.
+    /// @dev Accepts a signature by an EIP-7702 account's own key even if the delegated code would reject it, because
+    /// that key can call the vault directly.
     function _requireSigned(address account, bytes32 structHash, bytes calldata signature) private view {
         bytes32 digest = MessageHashUtils.toTypedDataHash(AssayHash.domainOf(address(this)), structHash);
         (address signer, ECDSA.RecoverError fault,) = ECDSA.tryRecoverCalldata(digest, signature);

@@ -11,8 +11,8 @@ import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {IERC20Permit} from "@openzeppelin/contracts/token/ERC20/extensions/IERC20Permit.sol";
 import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol";
 
-/// @title The four payment methods (lanes): each payment belongs to one message and is checked against the balance
-/// change
+/// @title The four payment methods (lanes) that transfer tokens into the vault
+/// @dev Each payment funds one message, such as an Order, and is checked against the change in the vault's balance.
 abstract contract VaultLanes is VaultModules {
     using SafeERC20 for IERC20;
 

@@ -17,9 +17,9 @@ abstract contract VaultModules is ITokenVault {
     address public immutable governor;
     uint32 public immutable moduleDelayS;
 
-    /// @dev Stores each account's credit plus one, or 0 for an account that never had any. An emptied slot stays in
-    /// use, because filling a new one costs about 110,000 gas under EIP-8037, and each payout after a withdrawal would
-    /// pay that again.
+    /// @dev Stores each account's credit plus one, or 0 for an account that never had any. The slot thus stays nonzero
+    /// after a full withdrawal. Otherwise the next payout would pay for a new slot, which costs about 110,000 gas under
+    /// EIP-8037.
     mapping(address account => uint256) private _credits;
     uint256 public burned;
     mapping(address module => Ledger) private _ledgers;
