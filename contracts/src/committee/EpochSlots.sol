@@ -21,7 +21,8 @@ library EpochSlots {
     uint256 private constant EPOCH_SHIFT = 232;
     uint256 private constant SEQ_MAX = type(uint32).max;
 
-    /// @dev Marks an unused slot. It is non-zero, so that the first epoch in it does not pay for a new storage slot.
+    /// @dev Marks an unused slot. The value is non-zero, so that the first epoch stored in the slot does not pay the
+    /// gas for new storage.
     uint256 internal constant UNUSED = 1 << REMOVED_SHIFT;
 
     function begin(uint64 epoch, uint256 n) internal pure returns (uint256) {

@@ -39,8 +39,9 @@ abstract contract OracleBonds is IOracleStake, EIP712 {
     uint32 internal immutable BOND_GRACE_S;
     uint32 internal immutable PAY_PERIOD_S;
     uint40 private immutable BONDED_FROM;
-    /// @dev A penalised key stays eligible for appeal panels until its active stake falls below this amount. Otherwise
-    /// one panel whose members all fail to vote could leave no eligible keys.
+    /// @dev Half of bondMin, rounded up. A penalised key stays eligible for appeal panels until its active stake falls
+    /// below this amount. With bondMin as the limit, one panel whose members all fail to vote could leave no eligible
+    /// keys.
     uint96 private immutable CANDIDATE_MIN;
 
     mapping(address key => Bond) internal _bonds;

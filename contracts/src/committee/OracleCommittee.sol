@@ -172,7 +172,7 @@ contract OracleCommittee is IOracleCommittee {
         (bool fresh, uint256 updated) = word.noteSeq(seq);
         if (!fresh) return;
         unchecked {
-            updated += points; // no lane was full
+            updated += points; // no counter overflows: a full one is moved to _farPoints at once, below
         }
         if (updated.isAnyFull(points)) {
             _carryPoints(epoch, updated);
@@ -275,7 +275,7 @@ contract OracleCommittee is IOracleCommittee {
         emit CommitteeRotated(epoch, _digest(epoch, n, frame), blob);
     }
 
-    /// @dev Notifies the listeners. It makes external calls, so every caller invokes it last.
+    /// @dev Notifies the listeners of the new epoch. Call this function last, because it makes external calls.
     function _announce(uint64 epoch) private {
         if (LISTENER != address(0)) IEpochListener(LISTENER).onEpoch(epoch);
         if (SECOND_LISTENER != address(0)) IEpochListener(SECOND_LISTENER).onEpoch(epoch);
@@ -356,7 +356,7 @@ contract OracleCommittee is IOracleCommittee {
         view
         returns (bool valid, uint256 points)
     {
-        uint256 mismatch = 0; // a mismatch sets some of its lower 160 bits
+        uint256 mismatch = 0; // the lower 160 bits become non-zero if a signer differs from its key
         assembly ("memory-safe") {
             let input := mload(0x40)
             mstore(input, digest)

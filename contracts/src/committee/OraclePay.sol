@@ -15,7 +15,7 @@ abstract contract OraclePay is OracleBonds {
     }
 
     uint40 private _paidAt;
-    mapping(uint64 epoch => mapping(uint256 quarter => uint256)) private _paidPoints; // four lanes of 64 bits
+    mapping(uint64 epoch => mapping(uint256 quarter => uint256)) private _paidPoints; // four keys, 64 bits each
 
     function payableFrom() public view returns (uint256) {
         return uint256(_paidAt) + PAY_PERIOD_S;

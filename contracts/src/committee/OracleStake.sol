@@ -93,7 +93,8 @@ contract OracleStake is OraclePay {
     }
 
     /// @dev Whether the key is in one of the last eight committees and not yet removed. `_punish` removes only such
-    /// keys, because third parties could otherwise fill the committee's bounded list of removed keys.
+    /// keys. Otherwise anyone could fill the committee's bounded list of removed keys by registering keys and getting
+    /// them punished.
     function _isAnswerable(address key) private view returns (bool) {
         IOracleCommittee oracles = IOracleCommittee(committee);
         if (oracles.isRemoved(key)) return false;

@@ -42,7 +42,8 @@ abstract contract InferenceBook {
 
     /// @dev `held` is the total charged to sessions. It includes the audit fees, so that these fees never reduce the
     /// funds available for a refund. `auditFees` also counts the audit fees of skipped sessions, so `auditFees` may
-    /// exceed `held`.
+    /// exceed `held`. `cover` caps what a failed random audit forfeits. It is half of the provider's bond or own stake
+    /// at the commit, whichever is less.
     struct Window {
         address device;
         uint40 committedAt;
@@ -127,7 +128,8 @@ abstract contract InferenceBook {
         emit IInferenceMarket.SessionClosed(id, session.consumer, 0);
     }
 
-    /// @dev Returns the session's id. Reverts unless it is open and its signer or consumer authorized ending it.
+    /// @dev Returns the session's id. Reverts unless the session is open, and its signer or consumer is the caller or
+    /// signed a `SessionClose`.
     function _requireCloseRequest(InferenceSession calldata terms, bytes calldata signature)
         internal
         view

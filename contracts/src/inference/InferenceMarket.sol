@@ -26,11 +26,11 @@ contract InferenceMarket is InferenceWindows {
     /// @dev Replaces FORFEIT_FACTOR for windows with a TEE attestation, which are audited a tenth as often. Cheating
     /// with a key extracted from the TEE must have the same expected cost.
     uint256 private constant ATTESTED_FORFEIT_FACTOR = 1_000;
-    /// @dev How long `contradict` stays possible after a session's notice period. The limit prevents a retired device's
-    /// key from getting later bonds slashed.
+    /// @dev How long `contradict` stays possible after a session's notice period. Without the limit, the leaked key of
+    /// a retired device could get the provider's later bonds slashed.
     uint256 private constant CONTRADICT_S = 1 days;
-    /// @dev A failure adds ln 100 to the score, and the limit is ln 10^12. Both are in millionths and rounded down, so
-    /// that six consecutive failures suspend the provider.
+    /// @dev A withheld or invalid response adds ln 100 to the provider's failure score, and the limit is ln 10^12. Both
+    /// are in millionths and rounded down, so that six such failures in a row suspend the provider.
     uint256 private constant SCORE_PER_FAILURE = 4_605_170;
     uint256 private constant SCORE_MAX = 6 * SCORE_PER_FAILURE;
 

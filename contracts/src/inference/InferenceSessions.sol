@@ -98,7 +98,7 @@ abstract contract InferenceSessions is InferenceAccounts {
         emit NewJobsResumed();
     }
 
-    /// @dev Records a session, which the caller must fund.
+    /// @dev Validates and records a session. The calling function must fund it.
     function _createSession(InferenceSession calldata terms, bytes32 structHash) private returns (bytes32 id) {
         if (block.timestamp <= pausedUntil) revert NewJobsArePaused();
         id = _digest(structHash);

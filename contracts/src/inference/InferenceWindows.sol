@@ -131,7 +131,8 @@ abstract contract InferenceWindows is InferenceSessions {
         _uncleared[provider][window.number] = id;
     }
 
-    /// @dev A session pays in full or is skipped, so every response that can fail has paid its price into the window.
+    /// @dev Debits the sessions in `charges` and returns the total. A session pays in full or is skipped, so the window
+    /// holds the price of every response that `fail` can refund.
     function _charge(bytes32 id, InferenceWindow calldata terms, bytes calldata charges)
         private
         returns (uint96 total)

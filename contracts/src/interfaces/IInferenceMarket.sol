@@ -49,7 +49,7 @@ struct InferenceWindow {
 /// - 3 contradiction: the signed token counts differ from the signed transcript;
 /// - 4 unjudged: the oracles reached no verdict, so the price is refunded without a penalty;
 /// - 5 invalid: an exact check failed after a complaint;
-/// - 6 rounded up: randomly replaces kind 1 or 2 if its penalty is below `penaltyMin`, and costs `penaltyMin`.
+/// - 6 rounded up: costs `penaltyMin`, and randomly replaces a kind 1 or 2 whose penalty is below that amount.
 struct AuditFailure {
     bytes32 window;
     bytes32 request;
@@ -289,8 +289,9 @@ interface IInferenceMarket {
     /// caller is already bonded, is suspended, or has too little free stake.
     function join() external;
 
-    /// @notice Pays the calling provider's debt from its bond, unlocks the rest of the bond, and moves its reserve to
-    /// its vault credit. Reverts if one of its windows is held or if it is suspended.
+    /// @notice Pays as much of the calling provider's debt as its bond covers, and unlocks the rest of the bond. Moves
+    /// the provider's reserve to its vault credit. Reverts if the provider is suspended or the market still holds the
+    /// pay for one of its windows.
     function exit() external;
 
     /// @notice Takes `amount` from the caller's vault credit, burns as much as repays the caller's debt, and adds the
@@ -307,8 +308,8 @@ interface IInferenceMarket {
 
     /// @notice Like `open`, but also takes `spare` from the deposit address, as extra funds from which `failOver` can
     /// open a replacement session. The spare is part of the session's balance and is refunded with it. A device can
-    /// rely only on the budget. Anyone may call it. Reverts as `open` does, and if the payment method (`lane`) is not
-    /// DEPOSIT.
+    /// rely only on the budget, because `failOver` may move the spare. Anyone may call it. Reverts as `open` does, and
+    /// if the payment method (`lane`) is not DEPOSIT.
     function openWithSpare(InferenceSession calldata session, Payment calldata payment, uint96 spare)
         external
         returns (bytes32 id);
@@ -345,14 +346,15 @@ interface IInferenceMarket {
     ) external returns (bytes32 id);
 
     /// @notice Publishes a certifying oracle's seed. The device then has answerS seconds to reveal the responses that
-    /// the seed selects for audit. Anyone with the seed may call it. Reverts if the window is not held or is cleared,
-    /// if `seedHashes` or the seed do not match its certificate, or if the seed was already published.
+    /// the seed selects for audit. Anyone with the seed may call it. Reverts if the window's pay is not held or its
+    /// audits are finished (cleared), if `seedHashes` or the seed do not match its certificate, or if the seed was
+    /// already published.
     function demand(bytes32 window, bytes32[] calldata seedHashes, bytes32 seed) external;
 
     /// @notice Applies a failure that 2f+1 oracles of the window's epoch signed: refunds the response's price and
-    /// charges the provider the penalty for that kind of failure. A contradiction also slashes the bond. Anyone may
-    /// call it. Reverts if the window is not held, the window did not charge the response, the kind is unknown, or the
-    /// signatures are invalid.
+    /// charges the provider the penalty for that kind of failure. A contradiction also slashes the bond and suspends
+    /// the provider. Anyone may call it. Reverts if the window is not held, the window did not charge the response, the
+    /// kind is unknown, or the signatures are invalid.
     /// @dev Also reverts if the request has already failed. The one exception is that kind 6 (rounded up) may follow
     /// kind 2 (requested), without a second refund.
     function fail(

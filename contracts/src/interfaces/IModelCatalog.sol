@@ -3,7 +3,7 @@ pragma solidity 0.8.39;
 
 /// @title The manifests of registered models
 /// @notice The ModelRegistry holds a manifest's SHA-256 as an entry's `weightsHash`. This contract holds the manifest
-/// itself (the model's description), so that any node can read them with a plain call. It has no funds and no
+/// itself (the model's description), so that any node can read it with a plain call. It has no funds and no
 /// privileges.
 ///
 /// Constructor: `ModelCatalog(address registry)`.

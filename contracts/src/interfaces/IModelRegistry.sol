@@ -2,11 +2,11 @@
 pragma solidity 0.8.39;
 
 /// @title The registry of model ids and their verification tolerances
-/// @notice A model's id is H("assay/model/v1" ‖ sha256(weights) ‖ sha256(tokenizer) ‖ utf8(precision profile)), the
-/// `model` of a job specification. An entry is keyed by registrar and id, and its description never changes. A later
-/// version of a model family is a new entry. The governor's entries are the network's own list. Any other registrar
-/// posts a bond for each entry, which is burned if the governor revokes the entry while the bond is held. Each
-/// registrar has its own namespace, so no registrar can take a name or an id from another.
+/// @notice A model's id is keccak256("assay/model/v1" ‖ sha256(weights) ‖ sha256(tokenizer) ‖ utf8(precision profile)),
+/// the `model` of a job specification. An entry is keyed by registrar and id, and its description never changes. A
+/// later version of a model family is a new entry. The governor's entries are the network's own list. Any other
+/// registrar posts a bond for each entry, which is burned if the governor revokes the entry while the bond is held.
+/// Each registrar has its own namespace, so no registrar can take a name or an id from another.
 ///
 /// A module of the vault. Constructor:
 /// `ModelRegistry(address vault, address governor, uint96 bond, uint32 bondS, address founder)`.

@@ -57,7 +57,8 @@ interface IOracleStake {
     error ZeroAddress();
     /// @notice The amount is zero.
     error ZeroAmount();
-    /// @notice The unbonding delay is shorter than the time for which stake can be slashed.
+    /// @notice The unbonding delay does not exceed overlapS + answersAfterS, the time for which a key's reports can be
+    /// contested.
     error UnbondingTooShort(uint256 got, uint256 min);
     /// @notice The caller is not the key's operator.
     error NotOperator(address got, address want);
@@ -159,8 +160,8 @@ interface IOracleStake {
     /// @notice The key at index `place` and its operator, if the key was eligible for appeal panels at `openedAt` and
     /// for the `ageS` seconds before. Returns zeros otherwise, and always if bondMin is 0. Reverts unless place <
     /// places().
-    /// @dev Accurate for an `openedAt` up to answersAfterS ago. Later changes affect the result only if they deregister
-    /// the key, as punishment does.
+    /// @dev Accurate for an `openedAt` up to answersAfterS ago. Changes after `openedAt` affect the result only if they
+    /// deregister the key, as punishment does.
     function jurorAt(uint256 place, uint40 openedAt, uint32 ageS) external view returns (address key, address operator);
     /// @notice When `pay` may be called again.
     function payableFrom() external view returns (uint256);

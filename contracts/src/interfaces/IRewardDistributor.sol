@@ -10,9 +10,9 @@ pragma solidity 0.8.39;
 /// work. Anyone can check those fees against events during rootDelayS, while the governor can still veto. Since
 /// emissionBps ≤ EMISSION_BPS_MAX < 10,000, paying fees in order to earn rewards makes a loss.
 ///
-/// A leaf is H(H(account ‖ amount ‖ fees)) over three ABI words, with both amounts cumulative. An inner node is H of
-/// its two children in ascending order (OpenZeppelin's standard Merkle tree). Leaves are hashed twice, so that an inner
-/// node cannot be presented as a leaf.
+/// With H = keccak256, a leaf is H(H(account ‖ amount ‖ fees)) over three ABI words, with both amounts cumulative. An
+/// inner node is H of its two children in ascending order (OpenZeppelin's standard Merkle tree). Leaves are hashed
+/// twice, so that an inner node cannot be presented as a leaf.
 ///
 /// This contract is a TokenVault module. Constructor: `RewardDistributor(address vault, address governor, address
 /// feeRouter, address publisher, uint16 emissionBps, uint32 rootDelayS)`.

@@ -16,11 +16,12 @@ enum StakeRole {
 /// DELEGATION_MULTIPLE times the own stake. Unbonding stake, own or delegated, does not count towards the bond. It can
 /// be slashed until it is withdrawn, even after it has matured.
 ///
-/// Slashing waterfall: own stake is taken first, and its unbonding part last. Delegators pay the shortfall pro rata,
-/// whether or not they are unbonding. Stake locked for other jobs is never taken. The victim gets at most half of the
-/// own stake taken, up to the caller's limit. Half of the rest (rounded up) is burned. A challenger gets at most a
-/// quarter of that rest, up to challengerRewardMax, and insurance gets the remainder. Delegators' losses are burned, so
-/// no party profits from slashing them.
+/// Slashing waterfall: bonded own stake is taken first, then unbonding own stake. Delegators pay the shortfall pro
+/// rata, whether or not they are unbonding. If only dust remains in a delegators' pool, that dust is taken too. Stake
+/// locked for other jobs is never taken. The victim gets at most half of the own stake taken, up to the caller's limit.
+/// Half of the rest (rounded up) is burned. A challenger gets at most a quarter of that rest, up to
+/// challengerRewardMax, and insurance gets the remainder. Delegators' losses are burned, so no party profits from
+/// slashing them.
 ///
 /// Delegators hold shares (SharePool) and can always undelegate. If an undelegation takes the bond below the locked
 /// amount, new locks fail until enough existing locks are released. Delegators earn what `rewardDelegators` pays in. A
@@ -78,7 +79,8 @@ interface IStakeManager {
     event StakeLocked(address indexed provider, uint96 amount, uint96 locked);
     event StakeUnlocked(address indexed provider, uint96 amount, uint96 locked);
     /// @notice `taken` was slashed from the provider and its delegators. It equals compensation + burned + insurance,
-    /// plus any reward in ChallengerRewarded. `staked` is the remaining own stake. DelegatorsSlashed is emitted first.
+    /// plus any reward in ChallengerRewarded. `staked` is the remaining own stake. If delegators lose stake,
+    /// DelegatorsSlashed is emitted first.
     event StakeSlashed(
         address indexed provider, uint96 taken, uint96 compensation, uint96 burned, uint96 insurance, uint96 staked
     );
@@ -243,8 +245,8 @@ interface IStakeManager {
     function unlock(address provider, uint96 amount) external;
 
     /// @notice Releases a job's lock and takes up to min(locked, penalty). Only a market may call it. Half of the own
-    /// stake taken (rounded up) is burned, and the rest goes to insurance. The consumer gets nothing, so that it cannot
-    /// profit from causing a penalty.
+    /// stake taken (rounded up) is burned, and the rest goes to insurance. The consumer gets nothing, so that no
+    /// consumer can profit from causing a penalty.
     /// @dev Reverts if the provider has less than `locked` locked.
     /// @return taken the total taken from the provider and its delegators
     /// @return insuranceAmount the amount that `flushSlashed` will credit to insurance
@@ -255,8 +257,8 @@ interface IStakeManager {
     /// @notice Releases a job's lock and slashes up to `amount` for fraud. The provider's own stake is taken first,
     /// then delegated stake. Only a settlement may call it.
     /// @dev Reverts if the provider has less than `locked` locked.
-    /// @param compensationMax the limit on the victim's compensation: the caller limits it to the job's price and to a
-    /// fixed cap
+    /// @param compensationMax the limit on the victim's compensation: at most the job's price and a fixed cap, which
+    /// the settlement enforces
     /// @return taken the total taken from the provider and its delegators
     /// @return compensation the amount credited to the victim
     /// @return burnedAmount the amount that `flushSlashed` will burn

@@ -5,8 +5,9 @@ pragma solidity 0.8.39;
 library BlockRandomness {
     /// @dev The system contract that returns the hashes of the last 8,191 blocks. Source: EIP-2935.
     address private constant HISTORY = 0x0000F90827F1C53a10cb7A02335B175320002935;
-    /// @dev The RLP layout of a header longer than 255 bytes: its first byte, the length up to the end of the bloom
-    /// filter, and the number of fields between the filter and mixHash. Source: Yellow Paper, 4.4 and appendix B.
+    /// @dev The RLP layout of a header longer than 255 bytes. LONG_LIST is its first byte, and FIXED_BYTES is its
+    /// length up to the end of the bloom filter. FIELDS_BEFORE_MIX counts the fields between the filter and mixHash.
+    /// HASH_FIELD is the prefix of a 32-byte string. Source: Yellow Paper, 4.4 and appendix B.
     uint256 private constant LONG_LIST = 0xf9;
     uint256 private constant FIXED_BYTES = 448; // list 3, six hashes of 33 less the beneficiary's 12, bloom filter 259
     uint256 private constant FIELDS_BEFORE_MIX = 6; // difficulty, number, gas limit, gas used, time, extra data

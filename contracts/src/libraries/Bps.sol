@@ -8,7 +8,7 @@ import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 library Bps {
     uint256 internal constant ONE = 10_000;
 
-    /// @dev amount·bps stays below 2^128.
+    /// @dev Rounds up. The product amount·bps is below 2^128, so it cannot overflow.
     function up(uint96 amount, uint32 bps) internal pure returns (uint96) {
         return SafeCast.toUint96(Math.ceilDiv(uint256(amount) * bps, ONE));
     }

@@ -8,7 +8,7 @@ library CodeBlob {
 
     /// @notice Creates a contract whose code is a zero byte (STOP, so that a call does nothing) followed by `frame`
     /// from offset `head` on.
-    /// @dev Uses the eleven bytes before offset `head` for the creation code, and leaves them zero.
+    /// @dev Uses the eleven bytes before offset `head` for the creation code, and sets them to zero afterwards.
     function writeAfter(bytes memory frame, uint256 head) internal returns (address blob) {
         uint256 size = frame.length - head;
         // The creation code is PUSH2 size+1, DUP1, PUSH1 10, RETURNDATASIZE, CODECOPY, RETURNDATASIZE, RETURN. It

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-/// @title Forwards a call to the second half of a contract that was split to fit the code size limit
+/// @title Forwards a call to a second contract that holds the code that exceeds the contract size limit
 library Delegate {
     /// @notice Runs the current calldata by delegatecall, and ends the current call with its result.
     function run(address code) internal {

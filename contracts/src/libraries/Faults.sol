@@ -5,7 +5,8 @@ import {IInsurancePool} from "../interfaces/IInsurancePool.sol";
 
 /// @title Notifies the insurance pool of a fault
 library Faults {
-    /// @dev Far more gas than the pool needs. If the call fails with this much, the caller is not to blame.
+    /// @dev Far more gas than the pool needs. If the pool fails with this much, the sender's gas limit is not the
+    /// cause.
     uint256 private constant AMPLE_GAS = 2_000_000;
 
     /// @notice Too little gas remained to notify the insurance pool. Raise the gas limit so that at least `want`

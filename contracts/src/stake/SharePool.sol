@@ -13,8 +13,8 @@ import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 library SharePool {
     uint256 private constant VIRTUAL_SHARES = 1_000;
 
-    /// @dev Above this number of shares per token, a pool's balance counts as dust. Its shares are then worth less than
-    /// 2^-24 of their initial price.
+    /// @dev Above this number of shares per token, a pool's balance counts as dust. A share is then worth less than
+    /// 2^-24 of its initial price.
     uint256 private constant DUST_RATIO = VIRTUAL_SHARES << 24;
 
     struct Pool {
@@ -44,7 +44,7 @@ library SharePool {
         pool.shares -= shares;
     }
 
-    /// @notice Takes `amount` from all holders, in proportion.
+    /// @notice Removes `amount` tokens without burning shares, so that all holders lose in proportion.
     function cut(Pool memory pool, uint96 amount) internal pure {
         pool.tokens -= amount;
         if (pool.tokens == 0 && pool.shares != 0) _startNewGeneration(pool);

@@ -94,8 +94,9 @@ abstract contract Slashing is StakeModules {
         uint96 staked; // remaining own stake, including unbonding stake
     }
 
-    /// @dev Releases the job's lock and takes up to `amount`, except stake that is locked for other jobs. Own stake is
-    /// taken first, and its unbonding part last. Active and unbonding delegations then pay the rest pro rata.
+    /// @dev Releases the job's lock and takes up to `amount`, except stake that is locked for other jobs. The
+    /// provider's bonded own stake is taken first, then its unbonding own stake. Active and unbonding delegations pay
+    /// the rest pro rata.
     function _take(address provider, uint96 locked, uint96 amount) private returns (Taken memory t) {
         Account memory account = _accounts[provider];
         _subtractLock(account, provider, locked);
@@ -140,8 +141,9 @@ abstract contract Slashing is StakeModules {
         _saveOwnStake(provider, account, balances.self);
     }
 
-    /// @dev Only the provider's own stake funds payouts. The victim gets at most half of the own stake taken, because
-    /// the provider may control that account. Delegators' losses are burned, so no party profits from slashing them.
+    /// @dev Distributes the slashed stake. Only the provider's own stake funds payouts. The victim gets at most half of
+    /// the own stake taken, because the provider may control that account. Delegators' losses are burned, so no party
+    /// profits from slashing them.
     function _settle(
         address provider,
         Taken memory t,

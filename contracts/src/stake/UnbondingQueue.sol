@@ -6,8 +6,8 @@ pragma solidity 0.8.39;
 /// entries without iterating over them. Epoch `e` matures when now ≥ e·epochS.
 ///
 /// The queue is bounded. A request matures in epoch ceil((now + delay) / epochS). Since delay ≤ 6·epochS, any two
-/// immature epochs are less than 8 apart, so a ring buffer of 8 slots is enough. When a slot is reused, its old entry
-/// is mature and moves to `bank`, an extra entry that accumulates matured shares.
+/// immature epochs are less than 8 apart, so a ring buffer of 8 slots is enough. When a slot is reused for a later
+/// epoch, its old entry is mature and moves to `bank`, an extra entry that accumulates matured shares.
 library UnbondingQueue {
     uint256 internal constant SLOTS = 8;
 
