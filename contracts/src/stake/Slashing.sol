@@ -109,13 +109,13 @@ abstract contract Slashing is StakeModules {
         uint256 taken = Math.min(amount, Math.saturatingSub(sum, account.locked));
         t.fromSelf = uint96(Math.min(taken, own));
         t.fromDelegators = uint96(taken) - t.fromSelf;
-        if (t.fromDelegators > 0) t.fromDelegators = _slashDelegators(provider, balances, t.fromDelegators);
+        if (t.fromDelegators > 0) t.fromDelegators = _slashDelegated(provider, balances, t.fromDelegators);
         _slashOwnStake(provider, account, balances, t.fromSelf);
         t.staked = balances.self + balances.unbonding.tokens;
     }
 
     /// @return taken `amount` plus any dust swept from the two pools
-    function _slashDelegators(address provider, Balances memory balances, uint96 amount) private returns (uint96 taken) {
+    function _slashDelegated(address provider, Balances memory balances, uint96 amount) private returns (uint96 taken) {
         uint256 sum = uint256(balances.delegated.tokens) + balances.leaving.tokens;
         uint96 fromLeaving = uint96(uint256(amount) * balances.leaving.tokens / sum);
         balances.delegated.cut(amount - fromLeaving);
