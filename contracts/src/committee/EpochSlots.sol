@@ -2,11 +2,17 @@
 pragma solidity 0.8.39;
 
 /// @title The epoch state that a report reads and writes, packed into one storage slot
-/// @notice Fields and their widths in bits, most significant first: epoch 24, answersUntil 40, n (the number of keys)
-/// 5, bitmap of removed keys 31, highest seq (report sequence number) 32, bitmap of the 16 seqs before it 16, points
-/// 108. The points field holds one counter of signed reports per key, called a lane, of ⌊108/n⌋ bits. When a lane is
-/// full, OracleCommittee moves all lanes to its `_farPoints` words, which hold four 64-bit lanes each. That happens at
-/// most once per 255 reports with n = 13, and once per 7 with n = 31.
+/// @notice Fields, most significant first:
+/// - 24 bits: epoch
+/// - 40 bits: answersUntil
+/// - 5 bits: n, the number of keys
+/// - 31 bits: bitmap of removed keys
+/// - 32 bits: highest report sequence number (seq)
+/// - 16 bits: bitmap of the 16 seqs before the highest
+/// - 108 bits: points, one counter of signed reports (a lane) per key, each ⌊108/n⌋ bits wide
+///
+/// When a lane is full, OracleCommittee moves all lanes to its `_farPoints` words, which hold four 64-bit lanes each.
+/// That happens at most once per 255 reports with n = 13, and once per 7 with n = 31.
 library EpochSlots {
     /// @dev The `answersUntil` of the current epoch, which has no end yet.
     uint40 internal constant OPEN = type(uint40).max;

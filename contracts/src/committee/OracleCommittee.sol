@@ -92,7 +92,7 @@ contract OracleCommittee is IOracleCommittee {
             calldatacopy(to, pins.offset, mul(n, PIN_BYTES))
         }
         epoch = _beginEpoch(SCHEME_ECDSA, frame, n);
-        _announce(epoch);
+        _notifyListeners(epoch);
     }
 
     function rotateScheme(uint8 scheme, bytes calldata keys, bytes32[] calldata pins)
@@ -110,7 +110,7 @@ contract OracleCommittee is IOracleCommittee {
             calldatacopy(add(to, keys.length), pins.offset, mul(n, PIN_BYTES))
         }
         epoch = _beginEpoch(scheme, frame, n);
-        _announce(epoch);
+        _notifyListeners(epoch);
     }
 
     function removeKey(address key) external {
@@ -276,7 +276,7 @@ contract OracleCommittee is IOracleCommittee {
     }
 
     /// @dev Notifies the listeners of the new epoch. Call this function last, because it makes external calls.
-    function _announce(uint64 epoch) private {
+    function _notifyListeners(uint64 epoch) private {
         if (LISTENER != address(0)) IEpochListener(LISTENER).onEpoch(epoch);
         if (SECOND_LISTENER != address(0)) IEpochListener(SECOND_LISTENER).onEpoch(epoch);
         uint256 count = _laterListeners;

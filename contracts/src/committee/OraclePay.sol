@@ -30,7 +30,7 @@ abstract contract OraclePay is OracleBonds {
         if (block.timestamp < payableFrom()) revert TooEarly(block.timestamp, payableFrom());
         _paidAt = uint40(block.timestamp);
         uint256 funds = ITokenVault(vault).creditOf(address(this));
-        (EpochPoints[] memory shares, uint256 total) = _takeShares();
+        (EpochPoints[] memory shares, uint256 total) = _collectUnpaidPoints();
         if (total == 0 || funds < total) revert NothingToPay(funds, total);
         // The sum cannot exceed the funds, because every share is rounded down.
         ITokenVault(vault).takeCredit(address(this), _sum(shares, funds, total));
@@ -51,7 +51,7 @@ abstract contract OraclePay is OracleBonds {
         }
     }
 
-    function _takeShares() private returns (EpochPoints[] memory shares, uint256 total) {
+    function _collectUnpaidPoints() private returns (EpochPoints[] memory shares, uint256 total) {
         IOracleCommittee oracles = IOracleCommittee(committee);
         uint64 oldest = oracles.oldestEpoch();
         shares = new EpochPoints[](oracles.currentEpoch() - oldest + 1);

@@ -86,7 +86,7 @@ contract OracleStake is OraclePay {
         uint96 toInsurance = (taken - reward) / 2;
         uint96 burnt = taken - reward - toInsurance;
         emit OraclePunished(key, msg.sender, taken, reward, burnt, toInsurance);
-        if (_isAnswerable(key)) IOracleCommittee(committee).removeKey(key);
+        if (_isRecentMember(key)) IOracleCommittee(committee).removeKey(key);
         if (burnt > 0) ITokenVault(vault).burn(burnt);
         if (toInsurance > 0) ITokenVault(vault).giveCredit(insurance, toInsurance);
         if (reward > 0) ITokenVault(vault).giveCredit(msg.sender, reward);
@@ -95,7 +95,7 @@ contract OracleStake is OraclePay {
     /// @dev Whether the key is in one of the last eight committees and not yet removed. `_punish` removes only such
     /// keys. Otherwise anyone could fill the committee's bounded list of removed keys by registering keys and getting
     /// them punished.
-    function _isAnswerable(address key) private view returns (bool) {
+    function _isRecentMember(address key) private view returns (bool) {
         IOracleCommittee oracles = IOracleCommittee(committee);
         if (oracles.isRemoved(key)) return false;
         uint64 current = oracles.currentEpoch();

@@ -47,7 +47,7 @@ abstract contract InferenceWindows is InferenceSessions {
         _requirePhase(id, window.phase, Phase.NONE);
         address provider = _requireProviderOrDevice(terms.device);
         _requireBonded(provider);
-        window.certifiers = _certifiers(id, terms.epoch, seedHashes, signatures);
+        window.certifiers = _verifyCertificate(id, terms.epoch, seedHashes, signatures);
         window.certificateHash = keccak256(abi.encodePacked(seedHashes));
         window.held = _charge(id, terms, charges);
         _enqueue(id, terms, provider);
@@ -169,7 +169,7 @@ abstract contract InferenceWindows is InferenceSessions {
     }
 
     /// @dev Checks the oracles' signatures over a window, and returns its signers as a bitmask of the committee.
-    function _certifiers(bytes32 id, uint64 epoch, bytes32[] calldata seedHashes, bytes calldata signatures)
+    function _verifyCertificate(bytes32 id, uint64 epoch, bytes32[] calldata seedHashes, bytes calldata signatures)
         private
         view
         returns (uint32 bitmask)

@@ -254,9 +254,9 @@ interface IInferenceMarket {
             uint40 suspendedUntil
         );
 
-    /// @notice Returns a provider's failure score for a model: the statistic of a sequential test, in millionths of a
-    /// natural logarithm. Withheld and invalid responses raise the score, and committed responses lower it. The
-    /// provider is suspended when the score reaches its limit.
+    /// @notice Returns a provider's failure score for a model. Each withheld or invalid response adds 4,605,170
+    /// (10^6 · ln 100). Each committed response in a charged window subtracts 2,970, down to 0. When the score reaches
+    /// 6 × 4,605,170, the provider is suspended and the score resets to 0.
     function scoreOf(address provider, bytes32 model) external view returns (uint256);
 
     /// @notice Returns a session's state. `balance` is still in escrow, and `charged` is the total that windows have

@@ -140,7 +140,9 @@ contract RateExits is RateDisputes {
         if (!checkpoint && !_isPayingCode(verdict.code)) return verdict.paid == 0;
         uint256 elapsedS = (block.timestamp < runUntil ? block.timestamp : runUntil) - funds.startedAt;
         // An amount that vouchers paid in advance stays valid, even above the price of the elapsed time.
-        if (verdict.paid > funds.funded || (verdict.paid > elapsedS * price && verdict.paid > funds.paid)) return false;
+        if (verdict.paid > funds.funded || (verdict.paid > elapsedS * price && verdict.paid > funds.paid)) {
+            return false;
+        }
         return checkpoint ? verdict.paid > funds.paid : verdict.paid >= funds.paid;
     }
 

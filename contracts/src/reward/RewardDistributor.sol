@@ -76,7 +76,7 @@ contract RewardDistributor is IRewardDistributor {
 
     function publish(uint64 epoch, bytes32 root, uint256 total) external {
         if (msg.sender != publisher) revert NotPublisher(msg.sender, publisher);
-        _activate();
+        _activatePendingRoot();
         if (_pending.epoch != 0) revert RootPending(_pending.epoch, _pending.claimableFrom);
         uint256 fees = _current.fees + _feesUpTo(epoch);
         uint256 max = Math.min(_emissionOf(fees), funded);
@@ -88,7 +88,7 @@ contract RewardDistributor is IRewardDistributor {
 
     function veto() external {
         if (msg.sender != governor) revert NotGovernor(msg.sender, governor);
-        _activate();
+        _activatePendingRoot();
         if (_pending.epoch == 0) revert NothingPending();
         emit RootVetoed(_pending.epoch, _pending.root);
         delete _pending;
@@ -102,7 +102,7 @@ contract RewardDistributor is IRewardDistributor {
     }
 
     function claim(address account, uint256 amount, uint256 fees, bytes32[] calldata proof) external {
-        _activate();
+        _activatePendingRoot();
         bytes32 leaf = keccak256(bytes.concat(keccak256(abi.encode(account, amount, fees))));
         if (!MerkleProof.verifyCalldata(proof, _current.root, leaf)) revert WrongProof(account, amount);
         uint256 max = _emissionOf(fees);
@@ -117,7 +117,7 @@ contract RewardDistributor is IRewardDistributor {
         ITokenVault(vault).giveCredit(account, amount - paid);
     }
 
-    function _activate() private {
+    function _activatePendingRoot() private {
         if (_pending.epoch == 0 || block.timestamp < _pending.claimableFrom) return;
         _current = _pending;
         delete _pending;

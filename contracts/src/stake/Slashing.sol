@@ -49,7 +49,7 @@ abstract contract Slashing is StakeModules {
     {
         _requireMarket(false);
         Taken memory t = _take(provider, locked, uint96(Math.min(locked, penalty)));
-        (,, insuranceAmount,) = _settle(provider, t, address(0), 0, address(0), 0);
+        (,, insuranceAmount,) = _distribute(provider, t, address(0), 0, address(0), 0);
         taken = t.fromSelf + t.fromDelegators;
     }
 
@@ -59,7 +59,8 @@ abstract contract Slashing is StakeModules {
     {
         _requireSettlement();
         Taken memory t = _take(provider, locked, amount);
-        (compensation, burnedAmount, insuranceAmount,) = _settle(provider, t, victim, compensationMax, address(0), 0);
+        (compensation, burnedAmount, insuranceAmount,) =
+            _distribute(provider, t, victim, compensationMax, address(0), 0);
         taken = t.fromSelf + t.fromDelegators;
     }
 
@@ -75,7 +76,7 @@ abstract contract Slashing is StakeModules {
         _requireSettlement();
         Taken memory t = _take(provider, locked, amount);
         (compensation, burnedAmount, insuranceAmount, reward) =
-            _settle(provider, t, victim, compensationMax, challenger, rewardMax);
+            _distribute(provider, t, victim, compensationMax, challenger, rewardMax);
         taken = t.fromSelf + t.fromDelegators;
     }
 
@@ -144,7 +145,7 @@ abstract contract Slashing is StakeModules {
     /// @dev Distributes the slashed stake. Only the provider's own stake funds payouts. The victim gets at most half of
     /// the own stake taken, because the provider may control that account. Delegators' losses are burned, so no party
     /// profits from slashing them.
-    function _settle(
+    function _distribute(
         address provider,
         Taken memory t,
         address victim,

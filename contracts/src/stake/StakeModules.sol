@@ -51,25 +51,27 @@ abstract contract StakeModules is StakeBook {
     function _requireMarket(bool rejectRetired) internal view {
         if (msg.sender == market) return;
         Module memory found = _modules[msg.sender];
-        if (!_works(found, StakeRole.MARKET) || (rejectRetired && found.retired)) revert NotMarket(msg.sender, market);
+        if (!_hasActiveRole(found, StakeRole.MARKET) || (rejectRetired && found.retired)) {
+            revert NotMarket(msg.sender, market);
+        }
     }
 
     function _requireSettlement() internal view {
         if (msg.sender == settlement) return;
-        if (!_works(_modules[msg.sender], StakeRole.SETTLEMENT)) revert NotSettlement(msg.sender, settlement);
+        if (!_hasActiveRole(_modules[msg.sender], StakeRole.SETTLEMENT)) revert NotSettlement(msg.sender, settlement);
     }
 
     function _requireMarketOrSettlement() internal view {
         if (msg.sender == settlement || msg.sender == market) return;
         Module memory found = _modules[msg.sender];
-        if (!_works(found, StakeRole.MARKET) && !_works(found, StakeRole.SETTLEMENT)) {
+        if (!_hasActiveRole(found, StakeRole.MARKET) && !_hasActiveRole(found, StakeRole.SETTLEMENT)) {
             revert NotMarketOrSettlement(msg.sender);
         }
     }
 
     /// @dev Returns whether the module has `role` and is active. Retirement is ignored, because a retired module must
-    /// still unlock and slash the stake that it locked.
-    function _works(Module memory found, StakeRole role) private view returns (bool) {
+    /// still unlock and slash stake. Locks are kept for each provider, so this extends to those of other modules.
+    function _hasActiveRole(Module memory found, StakeRole role) private view returns (bool) {
         return found.role == role && block.timestamp >= found.activeFrom;
     }
 }

@@ -78,9 +78,9 @@ abstract contract AnswerReceiver is IReceiver {
         }
     }
 
-    /// @dev Handles an answer. It succeeds at most once for each question. Check `answer.status` before you use the
-    /// value: AnswerRouterV2 also reports a refund here. A repeated callback can come long after those of later
-    /// questions.
+    /// @dev Handles an answer. Check `answer.status` before you use the value: AnswerRouterV2 also reports a refund
+    /// here. With AnswerRouterV2, anyone can retry a failed callback at any time, so answers may arrive out of order. A
+    /// callback that succeeded is never repeated.
     function _onAnswer(Answer memory answer) internal virtual;
 
     function _approveQuestion(Question memory question, uint32 callbackGas) private {

@@ -43,7 +43,8 @@ interface IAnswerRouterV2 is IAnswerRouter {
     /// @notice Returns whether the callback has failed, and has not succeeded since.
     function isCallbackDue(bytes32 id) external view returns (bool);
 
-    /// @notice Returns whether `ask` and `feeOf` revert for this model, because the oracles that have not declined it
-    /// are too few for a quorum. A model that no oracle has loaded is not refused.
+    /// @notice Returns whether so many oracles have declined this model in the current epoch that the rest cannot form
+    /// a quorum. If so, `ask` and `feeOf` revert. Only explicit declines count, so false does not mean that any oracle
+    /// has loaded the model.
     function isRefused(bytes32 model) external view returns (bool);
 }

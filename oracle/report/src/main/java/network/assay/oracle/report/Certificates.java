@@ -42,7 +42,8 @@ public final class Certificates {
     long round = decision.commits().getFirst().body().round();
     Commit want = new Commit(view.epoch(), decision.seq(), round, hash);
     if (decision.outcome().epoch() != view.epoch()) {
-      return Optional.of(mismatch("epoch of the decision", view.epoch(), decision.outcome().epoch()));
+      return Optional.of(
+          mismatch("epoch of the decision", view.epoch(), decision.outcome().epoch()));
     }
     return checkQuorum("commit certificate", decision.commits(), want);
   }
@@ -51,7 +52,8 @@ public final class Certificates {
   public Optional<String> objection(PreparedCertificate certificate, long seq, long roundBelow) {
     if (certificate.round() >= roundBelow) {
       return Optional.of(
-          mismatch("round of the prepared certificate", "below " + roundBelow, certificate.round()));
+          mismatch(
+              "round of the prepared certificate", "below " + roundBelow, certificate.round()));
     }
     if (certificate.outcome().epoch() != view.epoch() || certificate.outcome().seq() != seq) {
       return Optional.of(mismatch("seq of the prepared outcome", seq, certificate.outcome().seq()));
@@ -75,12 +77,12 @@ public final class Certificates {
           ? Optional.empty()
           : Optional.of("ROUND-CHANGE claims a prepared value without a certificate");
     }
-    PreparedCertificate shown = change.prepared().get();
-    if (shown.round() != body.preparedRound()
-        || !shown.outcome().hash().equals(body.preparedHash())) {
+    PreparedCertificate certificate = change.prepared().get();
+    if (certificate.round() != body.preparedRound()
+        || !certificate.outcome().hash().equals(body.preparedHash())) {
       return Optional.of("ROUND-CHANGE shows another certificate than it signs");
     }
-    return objection(shown, seq, body.round());
+    return objection(certificate, seq, body.round());
   }
 
   /**

@@ -72,7 +72,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   private final int[] answersLeft;
   private OutcomeAgreement agreement;
   private Optional<Decision> peerDecision = Optional.empty();
-  private long silentUntil;
+  private long abstainUntil;
   private boolean catchingUp;
   private boolean batching;
   private final int[] turnsMissed;
@@ -153,7 +153,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    * vote until {@link #enableVotingAbove} is called.
    */
   List<Effect> startWithoutVoting() {
-    silentUntil = StoreRollbackCheck.NOT_KNOWN;
+    abstainUntil = StoreRollbackCheck.NOT_KNOWN;
     for (int i = 1; i <= view.weakQuorum(); i++) {
       out.add(new Effect.RequestDecision((view.self() + i) % view.n(), height()));
     }
@@ -167,7 +167,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    * @param last a decision received from a peer, applied when its height is reached
    */
   List<Effect> enableVotingAbove(long seq, Optional<Decision> last) {
-    silentUntil = seq;
+    abstainUntil = seq;
     peerDecision = last;
     if (isAbstaining()) {
       applyPeerDecision();
@@ -180,7 +180,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   private boolean isAbstaining() {
-    return height() <= silentUntil;
+    return height() <= abstainUntil;
   }
 
   private void applyPeerDecision() {
@@ -466,7 +466,8 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    */
   @Override
   public boolean wasAbsent(int member) {
-    boolean silent = !activeThisPeriod[member] && !activeLastPeriod[member] && member != view.self();
+    boolean silent =
+        !activeThisPeriod[member] && !activeLastPeriod[member] && member != view.self();
     return silent || removed.contains(member) || keepsMissingTurns(member);
   }
 

@@ -196,7 +196,8 @@ public final class CommitteeMember {
     switch (message) {
       case PeerMessage.Commitments m -> {
         collectEffects(out, observations.onCommitments(from, m));
-        collectEffects(out, log.onLateJobs(from, m.commits().stream().map(c -> c.entry().jobId()).toList()));
+        collectEffects(
+            out, log.onLateJobs(from, m.commits().stream().map(c -> c.entry().jobId()).toList()));
       }
       case PeerMessage.Reveals m -> collectEffects(out, observations.onReveals(from, m));
       case PeerMessage.ReportShare m -> {
@@ -215,7 +216,8 @@ public final class CommitteeMember {
     List<Effect> out = new ArrayList<>();
     switch (timer) {
       case TimerId.Round round -> collectEffects(out, log.onRoundTimer(round));
-      case TimerId.Commitments commitments -> collectEffects(out, observations.onCommitmentsTimer());
+      case TimerId.Commitments commitments ->
+          collectEffects(out, observations.onCommitmentsTimer());
       case TimerId.Reveals reveals -> collectEffects(out, observations.onRevealsTimer());
       case TimerId.Gathered gathered -> collectEffects(out, log.onGatheredTimer());
       case TimerId.Resend(long jobId) -> collectEffects(out, observations.onResendTimer(jobId));

@@ -118,7 +118,8 @@ public record ListPart<E extends ListedEntry>(
     // Entries received together share one list object, and comparing lists by value is slow.
     IdentityHashMap<Signed<ObservationList>, List<Listed<E>>> byIdentity = new IdentityHashMap<>();
     for (Listed<E> one : listed) {
-      byIdentity.computeIfAbsent(one.list(), list -> byList.computeIfAbsent(list, _ -> new ArrayList<>()))
+      byIdentity
+          .computeIfAbsent(one.list(), list -> byList.computeIfAbsent(list, _ -> new ArrayList<>()))
           .add(one);
     }
     List<ListPart<E>> parts = new ArrayList<>(byList.size());

@@ -164,7 +164,8 @@ public final class ObservationRound {
   public Optional<Agreement> agreed() {
     for (RevealedValue value = values; value != null; value = value.next) {
       if (Integer.bitCount(value.members) >= view.quorum()) {
-        return Optional.of(new Agreement(value.verdictHash, value.leafHash, revealsOf(value.members)));
+        return Optional.of(
+            new Agreement(value.verdictHash, value.leafHash, revealsOf(value.members)));
       }
     }
     return Optional.empty();

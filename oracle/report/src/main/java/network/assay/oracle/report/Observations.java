@@ -304,7 +304,8 @@ public final class Observations {
    * this node will propose the job in its turn as leader. Otherwise at most {@link
    * #SKIPPED_RESENDS_MAX} are skipped, because a peer may have missed the messages.
    */
-  private boolean shouldSkipResend(JobObservations job, Optional<JobObservations.Supported> supported) {
+  private boolean shouldSkipResend(
+      JobObservations job, Optional<JobObservations.Supported> supported) {
     boolean busy = job.decisionsSeen != decisions;
     job.decisionsSeen = decisions;
     boolean canPropose = supported.filter(agreed -> agreed.own().isPresent()).isPresent();
@@ -336,7 +337,10 @@ public final class Observations {
     return drain();
   }
 
-  /** Ends the batching delay for reveals. */
+  /**
+   * Ends the batching delay for reveals, or restarts it if none is due and this node observes more
+   * than one batch of jobs.
+   */
   public List<Effect> onRevealsTimer() {
     endBatchingDelay(reveals, new TimerId.Reveals());
     return drain();
@@ -365,7 +369,8 @@ public final class Observations {
       for (Listed<ObservationCommit> commit : own) {
         trackedJobOf(commit)
             .ifPresent(job -> {
-              reportIfEquivocation(job.round(commit.entry().attempt()).addCommit(view.self(), commit));
+              reportIfEquivocation(
+                  job.round(commit.entry().attempt()).addCommit(view.self(), commit));
               advance(job, commit.entry().attempt());
             });
       }
@@ -385,7 +390,8 @@ public final class Observations {
       for (Listed<Observation> reveal : own) {
         trackedJobOf(reveal)
             .ifPresent(job -> {
-              reportIfEquivocation(job.round(reveal.entry().attempt()).addReveal(view.self(), reveal));
+              reportIfEquivocation(
+                  job.round(reveal.entry().attempt()).addReveal(view.self(), reveal));
               advance(job, reveal.entry().attempt());
             });
       }

@@ -228,7 +228,9 @@ public final class OutcomeAgreement {
       return ballots.drain();
     }
     boolean ahead =
-        round > 0 && changes.othersAt(view.self(), round) < view.quorum() - 1 && timeoutExtensions < TIMEOUT_EXTENSIONS_MAX;
+        round > 0
+            && changes.othersAt(view.self(), round) < view.quorum() - 1
+            && timeoutExtensions < TIMEOUT_EXTENSIONS_MAX;
     if (ahead) {
       timeoutExtensions++;
       changes.of(view.self(), round).ifPresent(ballots::broadcast);
@@ -335,7 +337,10 @@ public final class OutcomeAgreement {
     }
     if (!accepted.get().hash().equals(expected.outcomeHash())
         || ballots.of(Commit.TYPE.name(), round).isPresent()
-        || ballots.of(Prepare.TYPE.name(), round).filter(v -> v.body().equals(expected)).isEmpty()) {
+        || ballots
+            .of(Prepare.TYPE.name(), round)
+            .filter(v -> v.body().equals(expected))
+            .isEmpty()) {
       return;
     }
     List<Signed<Prepare>> votes = prepares.matching(expected);
@@ -591,6 +596,7 @@ public final class OutcomeAgreement {
       return accepted.map(Accepted::outcome);
     }
     return Optional.ofNullable(outcomes.get(hash))
-        .or(() -> lock.map(PreparedCertificate::outcome).filter(locked -> locked.hash().equals(hash)));
+        .or(() ->
+            lock.map(PreparedCertificate::outcome).filter(locked -> locked.hash().equals(hash)));
   }
 }

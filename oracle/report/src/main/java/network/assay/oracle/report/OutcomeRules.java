@@ -82,13 +82,13 @@ final class OutcomeRules {
           "decided at seq " + before.get().seq());
     }
     Claim claim = new Claim(verdict.jobId(), verdict.hash(), entry.leafHash());
-    int most = support.getOrDefault(claim, 0);
-    return most >= view.quorum()
+    int observerCount = support.getOrDefault(claim, 0);
+    return observerCount >= view.quorum()
         ? Optional.empty()
         : objection(
             "support of job " + JobIds.text(verdict.jobId()),
             view.quorum() + " observations",
-            most);
+            observerCount);
   }
 
   /**

@@ -246,7 +246,8 @@ public final class ReportSigning {
             QuorumSignatures.pack(view.committee(), pending.shares));
     pending.complete = Optional.of(report);
     out.add(new Effect.ReportReady(report));
-    long delayMs = view.transmissionRank(report.seq(), silent) * (timings.staggerMs() << loadDoublings());
+    long delayMs =
+        view.transmissionRank(report.seq(), silent) * (timings.staggerMs() << loadDoublings());
     if (delayMs == 0) {
       transmit(report);
     } else {
@@ -260,7 +261,8 @@ public final class ReportSigning {
    * down, and resending would slow them further and cost gas.
    */
   private int loadDoublings() {
-    int verdicts = open.values().stream().mapToInt(pending -> pending.outcome.entries().size()).sum();
+    int verdicts =
+        open.values().stream().mapToInt(pending -> pending.outcome.entries().size()).sum();
     return verdicts > PackedVerdict.COUNT_MAX ? 1 : 0;
   }
 

@@ -25,7 +25,7 @@ final class StoreRollbackCheck {
   private final Set<Integer> answered = new HashSet<>();
   private Optional<Decision> last = Optional.empty();
   private long silentUntil;
-  private boolean older;
+  private boolean rollbackDetected;
   private boolean askedAgain;
   private boolean finished;
 
@@ -50,8 +50,8 @@ final class StoreRollbackCheck {
     this.height = height;
     this.storedVotes = storedVotes;
     this.nonce = nonce;
-    this.older = abstainUntil == NOT_KNOWN;
-    this.silentUntil = older ? 0 : abstainUntil;
+    this.rollbackDetected = abstainUntil == NOT_KNOWN;
+    this.silentUntil = rollbackDetected ? 0 : abstainUntil;
   }
 
   PeerMessage.Recall request() {
@@ -80,7 +80,7 @@ final class StoreRollbackCheck {
       long seq = Ballots.seq(vote.body());
       if (Ballots.epoch(vote.body()) == view.epoch()
           && (seq > height || (seq == height && !storedVotes.contains(vote.body())))) {
-        older = true;
+        rollbackDetected = true;
         silentUntil = Math.max(silentUntil, seq);
       }
     }
@@ -102,13 +102,13 @@ final class StoreRollbackCheck {
    * unless a rollback was detected. With fewer than 2f peers online, nothing can be decided anyway.
    */
   boolean hasEnoughResponses() {
-    int want = askedAgain && !older ? view.quorum() - 1 : view.quorum();
+    int want = askedAgain && !rollbackDetected ? view.quorum() - 1 : view.quorum();
     return answered.size() >= want;
   }
 
   /** Whether a rollback to an older copy of the store was detected. */
   boolean rollbackDetected() {
-    return older;
+    return rollbackDetected;
   }
 
   /**
@@ -119,7 +119,7 @@ final class StoreRollbackCheck {
    */
   long silentUntil() {
     long decided = last.map(Decision::seq).orElse(0L);
-    return Math.max(silentUntil, older ? decided + 2 : decided);
+    return Math.max(silentUntil, rollbackDetected ? decided + 2 : decided);
   }
 
   /** The highest decision received from a peer. */

@@ -37,7 +37,7 @@ class MutantsTest {
           new Mutant(
               "a lock needs no certificate",
               "Certificates",
-              "return objection(shown, seq, body.round());",
+              "return objection(certificate, seq, body.round());",
               "return Optional.empty();"),
           new Mutant(
               "one COMMIT decides",
@@ -67,11 +67,14 @@ class MutantsTest {
               "observations.restore(observed);",
               "{}"),
           new Mutant(
-              "an older copy of the store is trusted", "StoreRollbackCheck", "older = true;", ""),
+              "an older copy of the store is trusted",
+              "StoreRollbackCheck",
+              "rollbackDetected = true;",
+              ""),
           new Mutant(
               "a member votes before it has asked what it signed",
               "CommitteeLog",
-              "silentUntil = StoreRollbackCheck.NOT_KNOWN;",
+              "abstainUntil = StoreRollbackCheck.NOT_KNOWN;",
               ""),
           new Mutant(
               "a vote is sent before it is durable",
@@ -81,8 +84,8 @@ class MutantsTest {
           new Mutant(
               "a verdict needs no 2f+1 observations",
               "OutcomeRules",
-              "most >= view.quorum()",
-              "most >= 1"),
+              "observerCount >= view.quorum()",
+              "observerCount >= 1"),
           new Mutant(
               "a decided job may be decided again",
               "OutcomeRules",

@@ -88,7 +88,8 @@ public final class EvidenceVerifier {
             evidence.domains(),
             evidence.batchesElsewhere());
     findings.add(new Checked(Check.TELEMETRY, telemetry.finding()));
-    return buildAssessment(evidence, usable, grade, attestation.digest(), telemetry.digest(), findings);
+    return buildAssessment(
+        evidence, usable, grade, attestation.digest(), telemetry.digest(), findings);
   }
 
   /**
@@ -198,7 +199,8 @@ public final class EvidenceVerifier {
   }
 
   private static VerdictCode code(List<Checked> findings) {
-    List<Checked> decisive = findings.stream().filter(checked -> checked.check().isDecisive()).toList();
+    List<Checked> decisive =
+        findings.stream().filter(checked -> checked.check().isDecisive()).toList();
     if (decisive.stream().anyMatch(checked -> checked.check().isProof() && isRejected(checked))) {
       return VerdictCode.FRAUD;
     }

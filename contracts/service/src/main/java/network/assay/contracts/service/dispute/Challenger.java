@@ -174,7 +174,9 @@ public final class Challenger {
     if (lastCase.number() < bond.number()) {
       next = isPending || nowS <= bond.challengeUntil() ? send(shown, bond) : State.TOO_LATE;
     } else if (lastCase.isOpen()) {
-      steps.due(shown, lastCase, nowS).ifPresent(step -> sender.send(step.purpose(), step.intent()));
+      steps
+          .due(shown, lastCase, nowS)
+          .ifPresent(step -> sender.send(step.purpose(), step.intent()));
       next = State.OPEN;
     } else {
       next =

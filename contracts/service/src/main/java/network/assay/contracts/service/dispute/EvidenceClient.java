@@ -89,7 +89,9 @@ public final class EvidenceClient implements AutoCloseable {
       throws StatusException {
     int member = caller.committee().indexOf(source.oracle());
     Bytes32 pin =
-        member >= 0 ? caller.committee().pins().get(member) : fetchSignedPin(source, caller.domain());
+        member >= 0
+            ? caller.committee().pins().get(member)
+            : fetchSignedPin(source, caller.domain());
     EvidenceAccess access =
         new EvidenceAccess(caller.jobId(), source.oracle(), caller.nowS() + EvidenceAccess.VALID_S);
     SignedStruct signed = SignedStructs.sign(access, caller.domain(), caller.key());

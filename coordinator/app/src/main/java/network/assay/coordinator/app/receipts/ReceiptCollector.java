@@ -102,7 +102,8 @@ public final class ReceiptCollector {
       if (view.isPresent() && !view.get().getLeaf().isEmpty()) {
         try {
           JobLogs.Kept snapshot = snapshotLogs(attempt);
-          if (verifyAndStore(attempt, receipt(attempt, txHash, settled.get(), view.get(), snapshot))) {
+          if (verifyAndStore(
+              attempt, receipt(attempt, txHash, settled.get(), view.get(), snapshot))) {
             return;
           }
         } catch (ProtocolException e) {

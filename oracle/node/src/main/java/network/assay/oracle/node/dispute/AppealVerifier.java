@@ -73,7 +73,11 @@ public final class AppealVerifier {
    * provider's data for the required number of oracles' samples.
    */
   private Ruling ruleOnCorrectWork(
-      Appeal appeal, Shown shown, PackedVerdict verdict, AppealEvidence.Judged review, String reason) {
+      Appeal appeal,
+      Shown shown,
+      PackedVerdict verdict,
+      AppealEvidence.Judged review,
+      String reason) {
     if (shown.verdict() == VerdictCode.FRAUD) {
       throw byHand(
           shown,

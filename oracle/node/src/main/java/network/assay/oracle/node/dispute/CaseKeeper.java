@@ -96,7 +96,8 @@ final class CaseKeeper {
     Optional<CaseSteps.Step> step =
         steps.due(verdict.shown(), lastCase, tools.chain().head().timestampS());
     step.ifPresentOrElse(
-        next -> due.offer(jobId, next, GRACE_ROUNDS), () -> member.hear(verdict, lastCase, members));
+        next -> due.offer(jobId, next, GRACE_ROUNDS),
+        () -> member.hear(verdict, lastCase, members));
     return true;
   }
 

@@ -41,7 +41,9 @@ final class DueTransactions {
   void offer(long jobId, CaseSteps.Step step, int graceRounds) {
     int extraRounds = extraRounds(step.purpose());
     int rounds =
-        roundsWaited.computeIfAbsent(jobId, _ -> new HashMap<>()).merge(step.purpose(), 1, Integer::sum);
+        roundsWaited
+            .computeIfAbsent(jobId, _ -> new HashMap<>())
+            .merge(step.purpose(), 1, Integer::sum);
     if (rounds > graceRounds + extraRounds && gasAllowance.closed().isEmpty()) {
       sender.send(step.purpose(), step.intent());
       LOG.info("Sent {}.", step.purpose());

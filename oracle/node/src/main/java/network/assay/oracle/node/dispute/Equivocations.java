@@ -43,7 +43,8 @@ final class Equivocations {
   private final RpcEndpoints rpc;
   private final Chain chain;
   private final Address self;
-  private final SequencedMap<CommitteeStore.Height, QuorumReport> ownReports = new LinkedHashMap<>();
+  private final SequencedMap<CommitteeStore.Height, QuorumReport> ownReports =
+      new LinkedHashMap<>();
 
   Equivocations(AssayContracts contracts, RpcEndpoints rpc, Chain chain, Address self) {
     this.contracts = contracts;
@@ -65,7 +66,8 @@ final class Equivocations {
    */
   synchronized Optional<DisputeStore.Conflict> conflict(
       AssayEvent.ReportAccepted accepted, String transaction) {
-    return Optional.ofNullable(ownReports.get(new CommitteeStore.Height(accepted.epoch(), accepted.seq())))
+    return Optional.ofNullable(
+            ownReports.get(new CommitteeStore.Height(accepted.epoch(), accepted.seq())))
         .filter(
             mine -> !mine.report().digest(chain.domains().ofSettlement()).equals(accepted.digest()))
         .map(mine ->
@@ -96,7 +98,8 @@ final class Equivocations {
               : Optional.of(SettlementCalls.parse(conflict.ownCall()));
       return first
           .flatMap(one ->
-              fetchReport(conflict.transaction()).map(other -> proofs(conflict.jobId(), one, other)))
+              fetchReport(conflict.transaction())
+                  .map(other -> proofs(conflict.jobId(), one, other)))
           .orElse(List.of());
     } catch (ProtocolException e) {
       return List.of(); // The report came through another contract, so its call is unreadable.

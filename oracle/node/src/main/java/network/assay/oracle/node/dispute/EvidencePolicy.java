@@ -63,7 +63,9 @@ final class EvidencePolicy {
   Address caller(SignedStruct signed) {
     EvidenceAccess access = EvidenceAccess.fromWords(Wire.words(signed).words());
     long remainingS = access.validUntil() - chain.head().timestampS();
-    if (!access.oracle().equals(self) || remainingS < 0 || remainingS > 2 * EvidenceAccess.VALID_S) {
+    if (!access.oracle().equals(self)
+        || remainingS < 0
+        || remainingS > 2 * EvidenceAccess.VALID_S) {
       throw Refusal.invalid("WRONG_ACCESS", "The request is for another oracle or another time.");
     }
     return SignedStructs.signer(access, signed, domain).orElseThrow(EvidencePolicy::denied);

@@ -33,7 +33,8 @@ import network.assay.oracle.verify.work.RevealedDraw;
 
 /** Verifies one evidence file with the same decision rule and verifier that the committee uses. */
 public final class FileReviewer {
-  private static final Set<Check> LOCAL_SETUP_CHECKS = Set.of(Check.GRADE, Check.MODEL, Check.ATTESTATION);
+  private static final Set<Check> LOCAL_SETUP_CHECKS =
+      Set.of(Check.GRADE, Check.MODEL, Check.ATTESTATION);
 
   private final Judge judge;
   private final ChainJob job;
@@ -65,7 +66,8 @@ public final class FileReviewer {
     EvidenceBundle bundle = EvidenceBundle.parse(file.bundle());
     Optional<Checked> unverifiable =
         intake.findings().stream()
-            .filter(checked -> LOCAL_SETUP_CHECKS.contains(checked.check()) && !checked.finding().holds())
+            .filter(checked ->
+                LOCAL_SETUP_CHECKS.contains(checked.check()) && !checked.finding().holds())
             .findFirst()
             .or(() -> unknownFormat(intake, bundle));
     if (intake instanceof Assessment.Judged judged) {
@@ -82,7 +84,8 @@ public final class FileReviewer {
       }
     }
     return unverifiable.map(checked ->
-        toReview(bundle, FileReview.Kind.UNVERIFIABLE, describe(checked), List.of(), BigInteger.ZERO));
+        toReview(
+            bundle, FileReview.Kind.UNVERIFIABLE, describe(checked), List.of(), BigInteger.ZERO));
   }
 
   /**
@@ -93,7 +96,8 @@ public final class FileReviewer {
   private static Optional<Checked> unknownFormat(Assessment intake, EvidenceBundle bundle) {
     boolean matchesOrder =
         intake.findings().stream()
-            .anyMatch(checked -> checked.check() == Check.SPECIFICATION && checked.finding().holds());
+            .anyMatch(
+                checked -> checked.check() == Check.SPECIFICATION && checked.finding().holds());
     return matchesOrder && spec(bundle).isEmpty()
         ? Optional.of(intake.findings().getLast())
         : Optional.empty();
@@ -122,7 +126,8 @@ public final class FileReviewer {
         .findFirst();
   }
 
-  private FileReview reviewSamples(AppealEvidence file, EvidenceBundle bundle, List<RevealedDraw> draws) {
+  private FileReview reviewSamples(
+      AppealEvidence file, EvidenceBundle bundle, List<RevealedDraw> draws) {
     EvidenceCase evidence = file.toCase(job, committee, domains, draws);
     return switch (CaseRule.decide(evidence, Long.MAX_VALUE, judge::assess)) {
       case Ruling.Decided(Assessment assessment) ->
@@ -130,7 +135,8 @@ public final class FileReviewer {
       // Retry without the samples that the provider did not answer, as the rest may be enough.
       // The caller decides which samples were required.
       case Ruling.Waiting(var _, var unopened) when !unopened.isEmpty() ->
-          reviewSamples(file, bundle, draws.stream().filter(draw -> !unopened.contains(draw)).toList());
+          reviewSamples(
+              file, bundle, draws.stream().filter(draw -> !unopened.contains(draw)).toList());
       case Ruling.Waiting(var reason, var _) ->
           toReview(bundle, FileReview.Kind.INCOMPLETE, reason, draws, BigInteger.ZERO);
     };

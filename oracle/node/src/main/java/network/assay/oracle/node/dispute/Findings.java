@@ -56,9 +56,10 @@ public record Findings(
     return first(FileReview.Kind.FRAUD)
         .<Conclusion>map(proof -> new Conclusion.Fraud(proof.reason()))
         .or(() ->
-            completeFile(verdict, resultHash, sampledSinceS.keySet()).map(file -> concludeFrom(verdict, file)))
-        .orElseGet(
-            () -> new Conclusion.Undecided(describeMissing(verdict, resultHash, sampledSinceS.keySet())));
+            completeFile(verdict, resultHash, sampledSinceS.keySet())
+                .map(file -> concludeFrom(verdict, file)))
+        .orElseGet(() ->
+            new Conclusion.Undecided(describeMissing(verdict, resultHash, sampledSinceS.keySet())));
   }
 
   /**

@@ -116,11 +116,14 @@ public final class Inquiry {
                 Gatherers.mapConcurrent(
                     SOURCES_AT_ONCE,
                     source ->
-                        querySource(source, grant).map(problem -> Map.entry(source.oracle(), problem))))
+                        querySource(source, grant)
+                            .map(problem -> Map.entry(source.oracle(), problem))))
             .flatMap(Optional::stream)
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     long nowS = tools.chain().head().timestampS();
-    validReveals(knownReveals()).keySet().forEach(member -> sampledSinceS.putIfAbsent(member, nowS));
+    validReveals(knownReveals())
+        .keySet()
+        .forEach(member -> sampledSinceS.putIfAbsent(member, nowS));
     return new Findings(
         reviews.values().stream().flatMap(Optional::stream).toList(), sampledSinceS, unanswered);
   }

@@ -90,7 +90,8 @@ public final class ManualVotes {
    */
   public Ruling judge(Appeal appeal, ResultComplaint complaint, byte[] receipt, byte[] sealed) {
     Shown shown = shown(appeal);
-    RevealedResult found = RevealedResult.of(verifiedReceipt(receipt, shown), sealed, complaint.secret());
+    RevealedResult found =
+        RevealedResult.of(verifiedReceipt(receipt, shown), sealed, complaint.secret());
     if (found.says() == RevealedResult.Says.OTHER_CIPHERTEXT) {
       throw new OracleProblem(
           found.why() + ": no vote without the bytes that the device committed to");

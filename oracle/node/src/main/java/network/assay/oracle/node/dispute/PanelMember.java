@@ -46,7 +46,11 @@ final class PanelMember {
    *     except members whose key was removed
    */
   private record Hearing(
-      long number, Inquiry inquiry, long sinceS, boolean hasSeveralChallenges, List<Address> missingAddresses) {}
+      long number,
+      Inquiry inquiry,
+      long sinceS,
+      boolean hasSeveralChallenges,
+      List<Address> missingAddresses) {}
 
   PanelMember(
       Inquiry.Tools tools,
@@ -100,7 +104,9 @@ final class PanelMember {
     List<Address> missingAddresses = withoutAddress(committee);
     // Learning a committee member's network address restarts the evidence window, so that the
     // member has the full time to respond.
-    if (known != null && known.number() == openCase.number() && known.missingAddresses().equals(missingAddresses)) {
+    if (known != null
+        && known.number() == openCase.number()
+        && known.missingAddresses().equals(missingAddresses)) {
       return known;
     }
     List<AssayEvent.VerdictChallenged> challenges = contracts.panel().challenges(verdict.jobId());

@@ -20,7 +20,8 @@ import network.assay.oracle.verify.ChainJob;
 final class ProgramFileAccess implements FileAccess {
   private final Inquiry.Tools tools;
   private final EvidencePolicy policy;
-  private final Map<Long, ChainJob> certifiedJobs = Collections.synchronizedMap(BoundedMap.lru(1_024));
+  private final Map<Long, ChainJob> certifiedJobs =
+      Collections.synchronizedMap(BoundedMap.lru(1_024));
 
   ProgramFileAccess(Inquiry.Tools tools, EvidencePolicy policy) {
     this.tools = tools;

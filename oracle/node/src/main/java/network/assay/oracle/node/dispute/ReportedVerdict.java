@@ -38,7 +38,8 @@ public record ReportedVerdict(
     }
     Shown shown = Shown.of(jobId, cards).orElseThrow();
     ChainJob job = JobOnChain.after(jobId, events.subList(0, verdictIndex));
-    return Optional.of(new ReportedVerdict(shown, job, events.get(verdictIndex).place(), isSlashed));
+    return Optional.of(
+        new ReportedVerdict(shown, job, events.get(verdictIndex).place(), isSlashed));
   }
 
   public long jobId() {

@@ -197,7 +197,8 @@ final class HourAgreement {
               ? parts.reporter().scoreUnattested(proposal.manifest(), proposal.counted(), latest)
               : parts.reporter().score(proposal.manifest(), proposal.counted(), latest);
       if (draft.isPresent()) {
-        signed.put(new Scoring(proposal.manifest(), unattested), new SignedReport(draft.get(), rank));
+        signed.put(
+            new Scoring(proposal.manifest(), unattested), new SignedReport(draft.get(), rank));
         return true;
       }
     }

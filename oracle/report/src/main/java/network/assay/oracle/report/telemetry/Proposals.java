@@ -127,7 +127,8 @@ final class Proposals {
       fetched.getOrDefault(member, List.of()).forEach(list -> known.put(list.hash(), list));
       List<BatchList> lists =
           manifest.lists().stream().map(known::get).filter(Objects::nonNull).toList();
-      applyIfValid(selected -> check(manifest, selected), lists).ifPresent(valid -> add(member, valid));
+      applyIfValid(selected -> check(manifest, selected), lists)
+          .ifPresent(valid -> add(member, valid));
     });
   }
 

@@ -56,7 +56,8 @@ public final class AnsweredDraws {
             answers
                 .getOrDefault(seed, List.of())
                 .forEach(opening -> findings.add(check.apply(seed, opening))));
-    return result(findings, draws.stream().filter(draw -> !answers.containsKey(draw.seed())).toList());
+    return result(
+        findings, draws.stream().filter(draw -> !answers.containsKey(draw.seed())).toList());
   }
 
   /**

@@ -449,7 +449,8 @@ public final class ReceiptVerifier {
     return struct;
   }
 
-  private static void requireSignedBy(String what, Bytes32 digest, String signature, Address signer) {
+  private static void requireSignedBy(
+      String what, Bytes32 digest, String signature, Address signer) {
     Optional<Address> got = Secp256k1.recover(digest, Signature.fromHex(signature));
     require(
         what + " signed by " + signer,

@@ -74,7 +74,8 @@ public record RevealedResult(Says says, String why) {
       Order order, JobSpec spec, WorkCommit commit, byte[] ciphertext, Bytes32 secret) {
     Bytes32 key = ResultSealing.publicKey(secret);
     if (!key.equals(order.resultKey())) {
-      return mismatch(Says.KEY_IS_NOT_THE_ORDERS, "the secret's public key", key, order.resultKey());
+      return mismatch(
+          Says.KEY_IS_NOT_THE_ORDERS, "the secret's public key", key, order.resultKey());
     }
     if (ciphertext.length != commit.ciphertextBytes()) {
       return mismatch(

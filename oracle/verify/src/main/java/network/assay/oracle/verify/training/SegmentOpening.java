@@ -97,7 +97,9 @@ public record SegmentOpening(
       SegmentOpening opened = parse(opening);
       Bytes32 startLeaf = Merkle.leaf(opened.start);
       Finding inclusion = opened.checkMerklePaths(commit, segment, startLeaf);
-      return inclusion.holds() ? replay.segment(segment, opened.start, startLeaf, opened.end) : inclusion;
+      return inclusion.holds()
+          ? replay.segment(segment, opened.start, startLeaf, opened.end)
+          : inclusion;
     } catch (ProtocolException refused) {
       return Finding.refused(refused, "segment " + segment);
     }
@@ -113,7 +115,8 @@ public record SegmentOpening(
         : Finding.rejected("WRONG_CHECKPOINT_PATH", "a path to another root", commit.workRoot());
   }
 
-  private static boolean isIncluded(WorkCommit commit, Bytes32 leaf, long index, List<Bytes32> path) {
+  private static boolean isIncluded(
+      WorkCommit commit, Bytes32 leaf, long index, List<Bytes32> path) {
     return Merkle.verify(leaf, index, commit.rows(), path, commit.workRoot());
   }
 }

@@ -48,7 +48,9 @@ public final class ChatReplay {
         : Finding.rejected(
             "WRONG_LENGTH",
             got + " tokens",
-            answer.stopped() ? "fewer than " + tokensMax + " and the last one" : String.valueOf(tokensMax));
+            answer.stopped()
+                ? "fewer than " + tokensMax + " and the last one"
+                : String.valueOf(tokensMax));
   }
 
   private Finding judge(ChatAnswer answer, ModelRunner.Reread rerun) {

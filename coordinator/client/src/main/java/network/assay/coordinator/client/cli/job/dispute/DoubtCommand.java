@@ -120,12 +120,16 @@ public final class DoubtCommand implements Callable<Integer> {
   }
 
   private int demand(ChainChallenge challenge, long[] coordinates) {
-    if (coordinates.length < 2 || coordinates.length > 3 || Arrays.stream(coordinates).anyMatch(n -> n < 0)) {
+    if (coordinates.length < 2
+        || coordinates.length > 3
+        || Arrays.stream(coordinates).anyMatch(n -> n < 0)) {
       throw new ConsumerException(
           "BAD_ENTRY", "--entry must be I,J or I,J,ROUND, each counted from 0.");
     }
     long round = coordinates.length == 3 ? coordinates[2] : 0;
-    Demand demand = challenge.demand(new Entry(round, coordinates[0], coordinates[1]), Duration.ofSeconds(waitS));
+    Demand demand =
+        challenge.demand(
+            new Entry(round, coordinates[0], coordinates[1]), Duration.ofSeconds(waitS));
     String outcome = OUTCOMES.get(demand.status());
     Map<String, Object> out = new LinkedHashMap<>();
     out.put("outcome", outcome);
