@@ -16,6 +16,7 @@ import network.assay.oracle.inference.routing.RequestShape;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Workload;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
@@ -108,6 +109,23 @@ record PreparedRequest(
       return tree;
     } catch (JacksonException e) {
       throw RequestRefused.invalid("", "The request is not valid JSON: " + e.getOriginalMessage());
+    }
+  }
+
+  /** Looks for a top-level field without decoding any text. False if the JSON is invalid. */
+  static boolean hasField(byte[] body, String wanted) {
+    try (JsonParser parser = JSON.createParser(body)) {
+      parser.nextToken();
+      for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+        if (name.equals(wanted)) {
+          return true;
+        }
+        parser.nextToken();
+        parser.skipChildren();
+      }
+      return false;
+    } catch (JacksonException _) {
+      return false;
     }
   }
 

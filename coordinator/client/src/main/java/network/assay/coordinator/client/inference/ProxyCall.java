@@ -40,7 +40,9 @@ final class ProxyCall implements ApiCall {
 
   /** Buys the request as the client wrote it. */
   void forward(String route) {
-    if (route.equals(CHAT) && request().node().path("n").asLong(1) != 1) {
+    if (route.equals(CHAT)
+        && PreparedRequest.hasField(body, "n")
+        && request().node().path("n").asLong(1) != 1) {
       Choices.serveChat(this);
       return;
     }

@@ -26,6 +26,7 @@ import network.assay.contracts.wire.InferenceResult;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.WindowEntry;
 import network.assay.oracle.inference.conversation.internal.CacheScope;
+import network.assay.oracle.inference.conversation.internal.PrefixChain;
 import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.intake.ResponseIntake;
 import network.assay.oracle.inference.workload.Answer;
@@ -213,6 +214,7 @@ final class RequestServer {
               payload,
               answer.output(),
               answer.transcript()),
+          billed.map(TurnBilling.Billed::hashed),
           priced.work(),
           model);
       ResponseOpening content =
@@ -234,10 +236,15 @@ final class RequestServer {
   }
 
   /** A response that oracles refuse would be forfeited, or slash the bond. */
-  private void requireAcceptable(SignedAnswer unsigned, Call work, HostedModel model) {
+  private void requireAcceptable(
+      SignedAnswer unsigned, Optional<PrefixChain.Hashed> chain, Call work, HostedModel model) {
     Optional<ResponseIntake.Fault> fault =
         ResponseIntake.checkOwn(
-            unsigned, context.params(), work.serving().contextTokens(), model.engine().codec());
+            unsigned,
+            chain,
+            context.params(),
+            work.serving().contextTokens(),
+            model.engine().codec());
     if (fault.isPresent()) {
       throw new IllegalStateException(
           "The engine's answer was not signed, because it " + fault.get().problem() + ".");

@@ -23,7 +23,7 @@ final class TurnBilling {
   private final Optional<ServedTurns.Served> predecessor;
 
   /** An answer with the output that the device signs. */
-  record Billed(Answer answer, int cachedTokens, PrefixChain chain, Bytes32 id) {}
+  record Billed(Answer answer, int cachedTokens, PrefixChain chain, PrefixChain.Hashed hashed) {}
 
   /**
    * @throws RequestRefused if the device does not owe the discount
@@ -43,18 +43,16 @@ final class TurnBilling {
   Billed bill(Answer answer) {
     Transcript transcript = Transcript.decode(answer.transcript()).orElseThrow();
     PrefixChain chain = PrefixChain.of(payload, transcript);
+    PrefixChain.Hashed hashed = chain.hash(transcript.prompt().length);
     Optional<PrefixChain> earlier = predecessor.map(ServedTurns.Served::chain);
     int cached = earlier.map(each -> each.sharedWith(transcript.prompt())).orElse(0);
     TurnOutput output =
         new TurnOutput(
             ChatOutput.decode(answer.output()).withCachedTokens(cached).encode(),
-            chain.id(),
+            hashed.id(),
             earlier.map(each -> each.prove(transcript.prompt())).orElse(PrefixChain.Proof.NONE));
     return new Billed(
-        new Answer(output.encode(), answer.transcript(), answer.usage()),
-        cached,
-        chain,
-        output.id());
+        new Answer(output.encode(), answer.transcript(), answer.usage()), cached, chain, hashed);
   }
 
   /** What the journal already holds of this turn's content. */
@@ -67,7 +65,7 @@ final class TurnBilling {
     turns.add(
         call.session().consumer(),
         new ServedTurns.Served(
-            billed.id(),
+            billed.hashed().id(),
             billed.chain(),
             billed.answer().usage().inputTokens(),
             scope,

@@ -2,12 +2,14 @@ package network.assay.oracle.inference.intake;
 
 import java.math.BigInteger;
 import java.util.Optional;
+import java.util.function.Supplier;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
+import network.assay.oracle.inference.conversation.internal.PrefixChain;
 import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -16,7 +18,7 @@ import network.assay.oracle.verify.Finding;
 /**
  * The conditions under which oracles certify a response and accept its opening. A response that
  * breaks one is unpaid or counts as withheld, so a device runs {@link #checkOwn} on the final
- * bytes. Add a new condition here, and never in an oracle alone.
+ * bytes. Add a new condition to {@code checkAll}, and never in an oracle alone.
  */
 public final class ResponseIntake {
   /** The reason of a fault that may lie in the checking node, such as a renderer that is down. */
@@ -35,22 +37,40 @@ public final class ResponseIntake {
   /** Everything that oracles check before they run the model, apart from the signatures. */
   public static Optional<Fault> check(
       SignedAnswer signed, InferenceParams params, int contextTokens, RequestCodec codec) {
-    return checkLimits(signed, params, contextTokens)
-        .or(() -> checkHashes(signed))
-        .or(() -> checkExactly(signed, codec));
+    return checkAll(
+        signed, params, contextTokens, () -> checkHashes(signed), () -> signed.check(codec::check));
   }
 
-  /** The same for a device, which has just computed the hashes from these bytes. */
+  /**
+   * The same for a device, which has just computed the hashes from these bytes.
+   *
+   * @param chain of the transcript's tokens, if the request is a conversation's turn
+   */
   public static Optional<Fault> checkOwn(
-      SignedAnswer signed, InferenceParams params, int contextTokens, RequestCodec codec) {
-    return checkLimits(signed, params, contextTokens).or(() -> checkExactly(signed, codec));
+      SignedAnswer signed,
+      Optional<PrefixChain.Hashed> chain,
+      InferenceParams params,
+      int contextTokens,
+      RequestCodec codec) {
+    return checkAll(
+        signed,
+        params,
+        contextTokens,
+        Optional::empty,
+        () -> signed.check(codec::check, () -> chain));
   }
 
-  private static Optional<Fault> checkLimits(
-      SignedAnswer signed, InferenceParams params, int contextTokens) {
+  private static Optional<Fault> checkAll(
+      SignedAnswer signed,
+      InferenceParams params,
+      int contextTokens,
+      Supplier<Optional<Fault>> hashes,
+      Supplier<Finding> exactChecks) {
     return checkTerms(signed.session(), signed.request(), signed.response(), params)
         .or(() -> checkContext(signed.request(), signed.response(), contextTokens))
-        .or(() -> checkSize(signed.output().length, signed.transcript().length));
+        .or(() -> checkSize(signed.output().length, signed.transcript().length))
+        .or(hashes)
+        .or(() -> faultOf(exactChecks.get()));
   }
 
   public static Optional<Fault> checkTerms(
@@ -98,8 +118,7 @@ public final class ResponseIntake {
     return matches ? Optional.empty() : fault("WRONG_OPENING", "has other hashes than its opening");
   }
 
-  private static Optional<Fault> checkExactly(SignedAnswer signed, RequestCodec codec) {
-    Finding finding = signed.check(codec::check);
+  private static Optional<Fault> faultOf(Finding finding) {
     return switch (finding) {
       case Finding.Accepted _ -> Optional.empty();
       case Finding.Rejected _ ->

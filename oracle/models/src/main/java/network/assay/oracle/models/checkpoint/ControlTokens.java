@@ -2,6 +2,7 @@ package network.assay.oracle.models.checkpoint;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -126,8 +127,18 @@ final class ControlTokens {
   }
 
   private int[] withoutSeparators(int[] tokens) {
-    return IntStream.of(tokens)
-        .filter(id -> separatorId.isEmpty() || id != separatorId.getAsInt())
-        .toArray();
+    if (separatorId.isEmpty()) {
+      return tokens;
+    }
+    // A filtered stream copies a long prompt twice.
+    int separator = separatorId.getAsInt();
+    int[] kept = new int[tokens.length];
+    int count = 0;
+    for (int id : tokens) {
+      if (id != separator) {
+        kept[count++] = id;
+      }
+    }
+    return count == tokens.length ? tokens : Arrays.copyOf(kept, count);
   }
 }

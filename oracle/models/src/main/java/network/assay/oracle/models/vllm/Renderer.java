@@ -19,9 +19,14 @@ import network.assay.oracle.inference.chat.request.ToolCall;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.POJONode;
 
 /**
  * Turns requests into token ids, and token ids into messages, with vLLM's renderer. Thread-safe.
@@ -41,6 +46,9 @@ public record Renderer(Supplier<String> url, Duration timeout, Runnable onTimeou
   public static final int ANY_TOKEN = -1;
 
   private static final String SCOPE_HEADER = "Assay-Cache-Scope";
+  private static final ObjectReader PARTS =
+      JsonMapper.shared().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+  private static final String TOKEN_IDS = "token_ids";
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final Pattern TOO_LONG =
       Pattern.compile("maximum context length is (\\d{1,9})|maximum model length of (\\d{1,9})");
@@ -253,12 +261,30 @@ public record Renderer(Supplier<String> url, Duration timeout, Runnable onTimeou
   }
 
   private JsonNode postOnce(String route, ObjectNode request, Map<String, String> headers) {
-    return new VllmHttp(url.get())
-        .post(route, request, timeout, headers, JsonParser::readValueAsTree);
+    return new VllmHttp(url.get()).post(route, request, timeout, headers, Renderer::readResponse);
+  }
+
+  /** Reads a prompt's token ids as one array, because a node for each is several times slower. */
+  private static JsonNode readResponse(JsonParser parser) {
+    if (parser.nextToken() != JsonToken.START_OBJECT) {
+      return PARTS.readTree(parser);
+    }
+    ObjectNode response = NODES.objectNode();
+    for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+      if (parser.nextToken() == JsonToken.START_ARRAY && name.equals(TOKEN_IDS)) {
+        response.putPOJO(name, PARTS.forType(int[].class).readValue(parser));
+      } else {
+        response.set(name, PARTS.readTree(parser));
+      }
+    }
+    return response;
   }
 
   private static int[] tokens(JsonNode rendered) {
-    return rendered.path("token_ids").valueStream().mapToInt(JsonNode::asInt).toArray();
+    JsonNode ids = rendered.path(TOKEN_IDS);
+    return ids instanceof POJONode read && read.getPojo() instanceof int[] tokens
+        ? tokens
+        : ids.valueStream().mapToInt(JsonNode::asInt).toArray();
   }
 
   private static List<Integer> ids(JsonNode list) {

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.IntFunction;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.oracle.inference.chat.Transcript;
@@ -38,6 +40,12 @@ public record PrefixChain(int[] tokens, Bytes32 end) {
     return linkAt(0);
   }
 
+  /** Hashes each block once, for both the id and a proof. The first tokens are the prompt. */
+  public Hashed hash(int promptTokens) {
+    Objects.checkFromToIndex(0, promptTokens, tokens.length);
+    return new Hashed(this, promptTokens);
+  }
+
   /** The tokens of a prompt that count as cached. */
   public int sharedWith(int[] prompt) {
     int mismatch = Arrays.mismatch(tokens, prompt);
@@ -49,24 +57,51 @@ public record PrefixChain(int[] tokens, Bytes32 end) {
     return new Proof(Bytes32.of(new Links(tokens).hashOf(block)), linkAt(block + 1));
   }
 
-  /** Whether exactly so many tokens of a prompt count as cached after the response with this id. */
-  public static boolean proves(Proof proof, Bytes32 id, int[] prompt, int cachedTokens) {
-    if (cachedTokens < 0 || cachedTokens > prompt.length || cachedTokens % BLOCK_TOKENS != 0) {
-      return false;
-    }
-    Links links = new Links(prompt);
-    int block = cachedTokens / BLOCK_TOKENS;
-    boolean repeatsMore =
-        cachedTokens + BLOCK_TOKENS <= prompt.length
-            && Arrays.equals(links.hashOf(block), proof.block().toArray());
-    return !repeatsMore
-        && links
-            .fold(0, block, links.link(proof.block().toArray(), proof.next().toArray()))
-            .equals(id);
+  private Bytes32 linkAt(int block) {
+    Links links = new Links(tokens);
+    return links.fold(links::hashOf, block, blocks(), end.toArray());
   }
 
-  private Bytes32 linkAt(int block) {
-    return new Links(tokens).fold(block, tokens.length / BLOCK_TOKENS + 1, end.toArray());
+  private int blocks() {
+    return tokens.length / BLOCK_TOKENS + 1;
+  }
+
+  /** A chain with the hashes of its blocks. It is larger than the chain, and not thread-safe. */
+  public static final class Hashed {
+    private final Links links;
+    private final byte[][] blockHashes;
+    private final int promptTokens;
+    private final Bytes32 id;
+
+    private Hashed(PrefixChain chain, int promptTokens) {
+      this.links = new Links(chain.tokens());
+      this.blockHashes = new byte[chain.blocks()][];
+      Arrays.setAll(blockHashes, links::hashOf);
+      this.promptTokens = promptTokens;
+      this.id = fold(blockHashes.length, chain.end().toArray());
+    }
+
+    public Bytes32 id() {
+      return id;
+    }
+
+    /** Whether exactly so many tokens of the prompt count as cached after that predecessor. */
+    public boolean proves(Proof proof, Bytes32 predecessor, int cachedTokens) {
+      if (cachedTokens < 0 || cachedTokens > promptTokens || cachedTokens % BLOCK_TOKENS != 0) {
+        return false;
+      }
+      int block = cachedTokens / BLOCK_TOKENS;
+      boolean repeatsMore =
+          cachedTokens + BLOCK_TOKENS <= promptTokens
+              && Arrays.equals(blockHashes[block], proof.block().toArray());
+      return !repeatsMore
+          && fold(block, links.link(proof.block().toArray(), proof.next().toArray()))
+              .equals(predecessor);
+    }
+
+    private Bytes32 fold(int to, byte[] linkOfTo) {
+      return links.fold(block -> blockHashes[block], 0, to, linkOfTo);
+    }
   }
 
   /** Hashes with SHA-256, which processors compute several times as fast as keccak256. */
@@ -80,10 +115,10 @@ public record PrefixChain(int[] tokens, Bytes32 end) {
     }
 
     /** The link of block {@code from}, given that of block {@code to}. */
-    Bytes32 fold(int from, int to, byte[] linkOfTo) {
+    Bytes32 fold(IntFunction<byte[]> blockHash, int from, int to, byte[] linkOfTo) {
       byte[] link = linkOfTo;
       for (int block = to - 1; block >= from; block--) {
-        link = link(hashOf(block), link);
+        link = link(blockHash.apply(block), link);
       }
       return Bytes32.of(link);
     }

@@ -3,6 +3,7 @@ package network.assay.oracle.inference.conversation.internal;
 import java.math.BigInteger;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import network.assay.contracts.protocol.inference.ConversationTurn;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
@@ -45,26 +46,34 @@ public record SignedAnswer(
 
   /** Runs a codec's checks or an audit, and checks the discount unless they reject the answer. */
   public Finding check(BiFunction<Call, Answer, Finding> judge) {
+    return check(judge, this::hashChain);
+  }
+
+  /** The same with the prefix chain of a turn, for a device that has just hashed it. */
+  public Finding check(
+      BiFunction<Call, Answer, Finding> judge, Supplier<Optional<PrefixChain.Hashed>> chain) {
     Finding found = judge.apply(call(), answer());
     return found instanceof Finding.Rejected
         ? found
-        : request.turn().flatMap(this::discountFault).orElse(found);
+        : request.turn().flatMap(turn -> discountFault(turn, chain.get())).orElse(found);
   }
 
-  private Optional<Finding> discountFault(ConversationTurn turn) {
+  private Optional<PrefixChain.Hashed> hashChain() {
+    return Transcript.decode(transcript)
+        .map(tokens -> PrefixChain.of(payload, tokens).hash(tokens.prompt().length));
+  }
+
+  private Optional<Finding> discountFault(
+      ConversationTurn turn, Optional<PrefixChain.Hashed> chain) {
     Optional<TurnOutput> parsed = TurnOutput.parse(output);
-    Optional<Transcript> tokens = Transcript.decode(transcript);
-    if (parsed.isEmpty()
-        || tokens.isEmpty()
-        || !parsed.get().id().equals(PrefixChain.of(payload, tokens.get()).id())) {
+    if (parsed.isEmpty() || chain.isEmpty() || !parsed.get().id().equals(chain.get().id())) {
       return fault("no prefix id, or another one", "that of the transcript's tokens");
     }
     int cached = cachedTokens();
     boolean proven =
         turn.predecessor().isZero()
             ? cached == 0
-            : PrefixChain.proves(
-                parsed.get().proof(), turn.predecessor(), tokens.get().prompt(), cached);
+            : chain.get().proves(parsed.get().proof(), turn.predecessor(), cached);
     if (!proven) {
       return fault(cached + " cached tokens", "as many as the prompt shares with its predecessor");
     }

@@ -66,11 +66,15 @@ class DiscountTest {
 
   /** The device knows the whole chain, so it can open it at any block. */
   private static Set<Integer> provable(PrefixChain chain, int[] prompt) {
+    // The answer continues as the earlier turn did, but only the prompt counts.
+    int[] answered = tokens(prompt.length + 32);
+    System.arraycopy(prompt, 0, answered, 0, prompt.length);
+    PrefixChain.Hashed turn = new PrefixChain(answered, Bytes32.ZERO).hash(prompt.length);
     Set<Integer> counts = new HashSet<>();
     for (int opened = 0; opened <= 64; opened += 16) {
       PrefixChain.Proof proof = chain.prove(tokens(opened));
       IntStream.of(-16, 0, 1, 16, 17, 32, 48, 64, 80)
-          .filter(count -> PrefixChain.proves(proof, chain.id(), prompt, count))
+          .filter(count -> turn.proves(proof, chain.id(), count))
           .forEach(counts::add);
     }
     return counts;

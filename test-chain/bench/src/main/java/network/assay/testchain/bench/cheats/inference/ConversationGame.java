@@ -87,7 +87,9 @@ record ConversationGame(Committee committee, InferenceLedger ledger) {
   private static boolean rejectsMisstatedCount() {
     int[] prompt = IntStream.range(0, 10 * PrefixChain.BLOCK_TOKENS).toArray();
     PrefixChain predecessor = new PrefixChain(prompt, Bytes32.ZERO);
-    return !PrefixChain.proves(predecessor.prove(new int[0]), predecessor.id(), prompt, 0);
+    return !predecessor
+        .hash(prompt.length)
+        .proves(predecessor.prove(new int[0]), predecessor.id(), 0);
   }
 
   /** Whether the real check refuses so many tokens in place of a prompt's 80. */
