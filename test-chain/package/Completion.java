@@ -1,3 +1,4 @@
+import network.assay.contracts.service.cli.CommandLines;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -8,7 +9,7 @@ void main(String[] mainClasses) throws ReflectiveOperationException {
   for (String mainClass : mainClasses) {
     var constructor = Class.forName(mainClass).getDeclaredConstructor();
     constructor.setAccessible(true);
-    new CommandLine(constructor.newInstance()).getSubcommands().forEach(assay::addSubcommand);
+    CommandLines.of(constructor.newInstance()).getSubcommands().forEach(assay::addSubcommand);
   }
   IO.print(AutoComplete.bash("assay", assay));
 }

@@ -1,23 +1,20 @@
 package network.assay.contracts.cli;
 
 import java.math.BigInteger;
-import java.net.URI;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import network.assay.contracts.cli.config.SignerChoice;
 import network.assay.contracts.client.assay.AssayContracts;
-import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.governance.Units;
-import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.sign.TxSigner;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.Json;
-import network.assay.contracts.service.network.DeploymentFile;
+import network.assay.contracts.service.network.NetworkOptions;
+import network.assay.contracts.service.network.RpcOption;
 import network.assay.contracts.service.wallet.Chain;
 import network.assay.contracts.service.wallet.Operation;
 import network.assay.contracts.service.wallet.Operation.Step;
@@ -40,22 +37,15 @@ final class SeatCommand {
 
   /** The network, and the form of the output. */
   static final class Network {
-    @Option(
-        names = "--rpc",
-        required = true,
-        paramLabel = "URL",
-        description = "JSON-RPC endpoint.")
-    private List<URI> urls = List.of();
-
-    @Option(
-        names = "--deployment",
-        required = true,
-        paramLabel = "FILE",
-        description = "Deployment file with the contract addresses.")
-    private Path book = Path.of("");
+    @Mixin private NetworkOptions contracts = new NetworkOptions();
+    @Mixin private RpcOption rpc = new RpcOption();
 
     @Option(names = "--json", description = "Print the result as JSON.")
     private boolean json;
+
+    NetworkOptions.Target target() {
+      return contracts.chainOnly(rpc);
+    }
   }
 
   /** The member's key, which also pays for gas. */
@@ -88,9 +78,9 @@ final class SeatCommand {
       @Mixin Network network,
       @Parameters(paramLabel = "ADDRESS", description = "The member's address.") String address) {
     Address member = Address.fromHex(address);
-    Deployment at = DeploymentFile.read(network.book);
-    try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(network.urls, at.chainId()))) {
-      print(network, new Seat(new AssayContracts(rpc, at), member).view());
+    NetworkOptions.Target target = network.target();
+    try (RpcEndpoints rpc = target.open()) {
+      print(network, new Seat(new AssayContracts(rpc, target.deployment()), member).view());
     }
   }
 
@@ -109,10 +99,10 @@ final class SeatCommand {
   }
 
   private void carryOut(Network network, Wallet wallet, Function<Seat, Optional<Step>> next) {
-    Deployment at = DeploymentFile.read(network.book);
+    NetworkOptions.Target target = network.target();
     TxSigner signer = SignerChoice.openFile(wallet.key, wallet.password);
-    try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(network.urls, at.chainId()))) {
-      Chain chain = new Chain(rpc, at, Optional.empty());
+    try (RpcEndpoints rpc = target.open()) {
+      Chain chain = new Chain(rpc, target.deployment(), Optional.empty());
       Seat seat = new Seat(chain.contracts(), signer.address());
       Operation.run(
           chain,

@@ -161,7 +161,9 @@ final class InferenceVerdict {
   /** Without the chain, only an oracle's signature ties a receipt to the network. */
   private void checkOffline(Deployment book) {
     if (receipt.audit().state() == AuditState.FAILED) {
-      doubt = Optional.of("The receipt reports a failed audit. Confirm it with --rpc URL.");
+      doubt =
+          Optional.of(
+              "The receipt reports a failed audit. Confirm it with --on-chain or --rpc URL.");
     } else if (!auditors().isEmpty() && book.firstCommitteeKeys().containsAll(auditors())) {
       checks.add(new Check("oracles", true, ""));
       takeSignedOutcome(book.firstCommitteeKeys().size());
@@ -170,11 +172,11 @@ final class InferenceVerdict {
       doubt =
           Optional.of(
               "The signatures are valid. Only the chain shows that the device and the payment are"
-                  + " real. Check them with --rpc URL.");
+                  + " real. Check them with --on-chain or --rpc URL.");
     } else {
       doubt =
           Optional.of(
-              "No oracle from the address book signed this receipt. Use --rpc URL to check its"
+              "No oracle from the address book signed this receipt. Use --on-chain or --rpc URL to check its"
                   + " session and committee on chain.");
     }
   }

@@ -59,7 +59,7 @@ public final class OracleToolsCommand {
     // No option has one of these types, and picocli would load their classes.
     System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
     // This starts the logging library, which an offline check does not need.
-    if (Arrays.stream(args).anyMatch(arg -> arg.startsWith("--rpc"))) {
+    if (Arrays.stream(args).anyMatch(arg -> arg.startsWith("--rpc") || arg.equals("--on-chain"))) {
       ScanProgress.reportTo(System.err::println);
     }
     int code =

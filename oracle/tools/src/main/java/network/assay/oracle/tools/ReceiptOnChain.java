@@ -63,15 +63,14 @@ final class ReceiptOnChain {
   }
 
   /**
-   * Runs the checks against one RPC endpoint. The findings are incomplete if the endpoint is
-   * unreachable or serves another chain.
+   * Runs the checks on chain. The findings are incomplete if the endpoints are unreachable or serve
+   * another chain.
    *
    * @param book the user's address book, which the receipt must already match
    */
-  static ChainFindings check(Receipt receipt, URI endpoint, Optional<Deployment> book) {
+  static ChainFindings check(Receipt receipt, List<URI> endpoints, Optional<Deployment> book) {
     Receipt.Authenticated part = receipt.authenticated();
-    try (RpcEndpoints rpc =
-        RpcEndpoints.open(RpcConfig.of(List.of(endpoint), part.deployment().chain()))) {
+    try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(endpoints, part.deployment().chain()))) {
       return new ReceiptOnChain(part, rpc, book).run();
     } catch (RpcException | ProtocolException e) {
       return new ChainFindings(

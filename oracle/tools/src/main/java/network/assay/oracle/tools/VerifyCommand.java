@@ -35,11 +35,14 @@ import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.service.network.NetworkOptions;
+import network.assay.contracts.service.network.OnChainOption;
 import network.assay.contracts.support.PrintableText;
 import network.assay.oracle.verify.receipt.ReceiptVerdict;
 import network.assay.oracle.verify.receipt.ReceiptVerifier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -61,9 +64,9 @@ import tools.jackson.databind.json.JsonMapper;
     version = AssayVersion.TEXT,
     description = {
       "Verify the receipts of jobs or inference responses.",
-      "Signatures, the Merkle path and digests are checked offline. With --rpc, the "
+      "Signatures, the Merkle path and digests are checked offline. With --on-chain, the "
           + "receipt is also checked on chain. Name the network that you trust with "
-          + "--deployment or --committee.",
+          + "--network, --deployment or --committee.",
       "For several receipts, the exit code is the worst one in the order 1, 3, 2, 0, and "
           + "--json prints a list."
     },
@@ -72,18 +75,24 @@ import tools.jackson.databind.json.JsonMapper;
       "0:Every check passed, and the committee belongs to the trusted network.",
       "1:A check failed. Its name is printed.",
       "2:Undecided: no trusted network was given, or the chain could not be read. "
-          + "Also an unaudited inference receipt without --rpc, or a wrong command line.",
+          + "Also an unaudited inference receipt without --on-chain, or a wrong command line.",
       "3:The file is not a receipt, or the network or committee is unusable."
     })
 final class VerifyCommand implements Callable<Integer> {
 
   private static final int BOOK_BYTES_MAX = 4 << 20;
+  private static final long ANY_CHAIN = 1;
 
   /** A rejection must not hide behind a file that is no receipt. */
   private static final List<Integer> WORST_FIRST = List.of(1, 3, 2, 0);
 
-  /** The committee's digest and the address book that the user has named. */
-  private record Trust(@Nullable Bytes32 committee, Optional<Deployment> book) {}
+  /**
+   * What the user has named.
+   *
+   * @param endpoints empty for an offline check
+   */
+  private record Trust(
+      @Nullable Bytes32 committee, Optional<Deployment> book, List<URI> endpoints) {}
 
   /** The exit code for one receipt, and what {@code --json} prints for it. */
   private record Result(int code, Map<String, Object> json) {}
@@ -109,25 +118,8 @@ final class VerifyCommand implements Callable<Integer> {
       description = "Epoch digest of the committee that you trust (0x…).")
   private @Nullable String committee;
 
-  @Option(
-      names = "--network",
-      paramLabel = "URL|FILE",
-      defaultValue = "${ASSAY_NETWORK}",
-      description = NetworkAddress.HELP + " Default: $ASSAY_NETWORK.")
-  private @Nullable String networkAddress;
-
-  @Option(
-      names = "--deployment",
-      paramLabel = "FILE",
-      defaultValue = "${ASSAY_DEPLOYMENT}",
-      description = "Deployment file with the contract addresses (or $ASSAY_DEPLOYMENT).")
-  private @Nullable Path deployment;
-
-  @Option(
-      names = "--rpc",
-      paramLabel = "URL",
-      description = "JSON-RPC endpoint of the receipt's chain.")
-  private @Nullable URI rpc;
+  @Mixin private NetworkOptions trusted = new NetworkOptions();
+  @Mixin private OnChainOption onChain = new OnChainOption();
 
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
@@ -136,7 +128,7 @@ final class VerifyCommand implements Callable<Integer> {
   public Integer call() {
     Trust trust;
     try {
-      trust = new Trust(committee == null ? null : Bytes32.fromHex(committee), addressBook());
+      trust = trust();
     } catch (ProtocolException | ConfigProblem | SavedText.NotTextException e) {
       return finish(unusable(e.getMessage()));
     } catch (IOException e) {
@@ -186,16 +178,15 @@ final class VerifyCommand implements Callable<Integer> {
 
   private Result verify(String file, Trust trust) {
     Receipt receipt;
-    Optional<Deployment> book = trust.book();
     try {
       byte[] saved = ReceiptSource.read(file);
       byte[] bytes = ReceiptSource.utf8(saved, file);
       if (isInferenceReceipt(bytes)) {
-        return verifyInference(InferenceReceipt.parse(bytes), Optional.empty(), book);
+        return verifyInference(InferenceReceipt.parse(bytes), Optional.empty(), trust);
       }
       Optional<PaidResponse> paid = PaidResponse.parse(new String(bytes, StandardCharsets.UTF_8));
       if (paid.isPresent()) {
-        return verifyInference(paid.get().receipt(), paid, book);
+        return verifyInference(paid.get().receipt(), paid, trust);
       }
       receipt = Receipt.parse(saved.length > Receipt.BYTES_MAX ? saved : bytes);
     } catch (ProtocolException e) {
@@ -218,11 +209,10 @@ final class VerifyCommand implements Callable<Integer> {
     Optional<Deployment> book = trust.book();
     ReceiptNetwork network = new ReceiptNetwork(receipt.authenticated(), book);
     ReceiptVerdict offline = with(network, ReceiptVerifier.verify(receipt, trust.committee()));
-    @Nullable URI endpoint = rpc;
     Optional<ChainFindings> chain =
-        endpoint == null || !offline.accepted()
+        trust.endpoints().isEmpty() || !offline.accepted()
             ? Optional.empty()
-            : Optional.of(ReceiptOnChain.check(receipt, endpoint, book));
+            : Optional.of(ReceiptOnChain.check(receipt, trust.endpoints(), book));
     Optional<String> doubt = Optional.empty();
     if (offline.accepted()) {
       doubt =
@@ -254,17 +244,31 @@ final class VerifyCommand implements Callable<Integer> {
     out().println(JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(value));
   }
 
-  private Optional<Deployment> addressBook() throws IOException {
+  private Trust trust() throws IOException {
+    @Nullable Bytes32 digest = committee == null ? null : Bytes32.fromHex(committee);
+    Optional<Path> file = trusted.addressBookFile();
     Optional<Deployment> named =
-        deployment == null
+        file.isEmpty()
             ? Optional.empty()
-            : Optional.of(Deployment.parse(ReceiptSource.read(deployment, BOOK_BYTES_MAX)));
-    if (networkAddress == null) {
-      return named;
+            : Optional.of(Deployment.parse(ReceiptSource.read(file.get(), BOOK_BYTES_MAX)));
+    Optional<NetworkDescription> described = trusted.address().map(NetworkAddress::loadCached);
+    described.ifPresent(network -> named.ifPresent(network::requireSameAs));
+    List<URI> endpoints =
+        onChain.endpoints(() -> described.map(NetworkDescription::rpc).orElse(List.of()));
+    requireUsable(endpoints);
+    return new Trust(
+        digest, described.map(NetworkDescription::deployment).or(() -> named), endpoints);
+  }
+
+  /** Otherwise a mistyped URL would end with the exit code of a rejected receipt. */
+  private static void requireUsable(List<URI> endpoints) {
+    try {
+      if (!endpoints.isEmpty()) {
+        var _ = RpcConfig.of(endpoints, ANY_CHAIN);
+      }
+    } catch (IllegalArgumentException e) {
+      throw new ConfigProblem(String.valueOf(e.getMessage()), e);
     }
-    NetworkDescription description = NetworkAddress.parse(networkAddress).loadCached();
-    named.ifPresent(description::requireSameAs);
-    return Optional.of(description.deployment());
   }
 
   private Optional<JsonNode> ownRequest() throws IOException {
@@ -276,16 +280,17 @@ final class VerifyCommand implements Callable<Integer> {
     return Optional.of(PaidResponse.json(new String(body, StandardCharsets.UTF_8)));
   }
 
-  private Result verifyInference(
-      InferenceReceipt receipt, Optional<PaidResponse> paid, Optional<Deployment> book)
+  private Result verifyInference(InferenceReceipt receipt, Optional<PaidResponse> paid, Trust trust)
       throws IOException {
     if (committee != null) {
-      return unusable("An inference receipt names no committee. Use --deployment and --rpc.");
+      return unusable("An inference receipt names no committee. Use --network and --on-chain.");
     }
     Optional<Function<Deployment, InferenceVerdict.ChainFacts>> chain =
-        Optional.ofNullable(rpc).map(endpoint -> known -> readChain(endpoint, known, receipt));
+        trust.endpoints().isEmpty()
+            ? Optional.empty()
+            : Optional.of(known -> readChain(trust.endpoints(), known, receipt));
     InferenceVerdict verdict =
-        InferenceVerdict.of(receipt, new BuyersText(paid, ownRequest()), book, chain);
+        InferenceVerdict.of(receipt, new BuyersText(paid, ownRequest()), trust.book(), chain);
     if (!json) {
       verdict.print(out());
     }
@@ -293,8 +298,8 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   private static InferenceVerdict.ChainFacts readChain(
-      URI endpoint, Deployment book, InferenceReceipt receipt) {
-    try (RpcEndpoints chain = RpcEndpoints.open(RpcConfig.of(List.of(endpoint), book.chainId()))) {
+      List<URI> endpoints, Deployment book, InferenceReceipt receipt) {
+    try (RpcEndpoints chain = RpcEndpoints.open(RpcConfig.of(endpoints, book.chainId()))) {
       return InferenceVerdict.ChainFacts.read(new AssayContracts(chain, book), receipt);
     }
   }
@@ -461,14 +466,14 @@ final class VerifyCommand implements Callable<Integer> {
                     : "UNDECIDED: " + doubt.orElseThrow());
   }
 
-  /** What the reader brought to tell the network from anybody's copy of it. */
+  /** What the user named to tell the real network from a copy. */
   private String compared() {
     List<String> with = new ArrayList<>();
-    if (deployment != null) {
-      with.add("your address book " + deployment);
-    } else if (networkAddress != null) {
-      with.add("the network " + networkAddress);
-    }
+    trusted
+        .addressBookFile()
+        .map(file -> "your address book " + file)
+        .or(() -> trusted.address().map(address -> "the network " + address))
+        .ifPresent(with::add);
     if (committee != null) {
       with.add("the committee that you named");
     }

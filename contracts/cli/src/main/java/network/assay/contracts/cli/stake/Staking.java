@@ -59,6 +59,11 @@ final class Staking {
     vault.claim();
     MoneyCalls.Stake stake = money.stake(account);
     BigInteger own = stake.staked().subtract(stake.unbonding());
+    if (stake.staked().signum() == 0) {
+      throw new ConfigProblem(
+          "%s has no stake. Name the key that staked with --key, or use assay stake undelegate for delegated stake."
+              .formatted(account));
+    }
     BigInteger free = own.min(money.freeStake(account));
     BigInteger amount = requested.orElse(free);
     if (amount.signum() == 0 || amount.compareTo(free) > 0) {
@@ -121,7 +126,7 @@ final class Staking {
     BigInteger room = backing.capacity().subtract(backing.delegated()).max(BigInteger.ZERO);
     if (amount.compareTo(room) > 0) {
       throw new ConfigProblem(
-          "%s can take only %s more in delegations, because its own stake is %s."
+          "%s can take only %s more in delegations, because its own stake is %s. Delegate less, or to a provider with more stake."
               .formatted(provider, dollars(room), dollars(backing.own())));
     }
     vault.ensureCredit(amount);

@@ -43,6 +43,11 @@ record Transfer(Operation operation, Address to, boolean isEth) {
     BigInteger available =
         isEth ? spareWei() : operation.chain().money().tokenBalance(operation.account());
     BigInteger amount = requested.orElse(available);
+    if (isEth && available.signum() == 0) {
+      throw new ConfigProblem(
+          "%s can send at most %s, after the gas. Send it ETH first, or leave out --eth to send dollars."
+              .formatted(operation.account(), text(available)));
+    }
     if (amount.signum() == 0 || amount.compareTo(available) > 0) {
       throw new ConfigProblem(
           "The amount must be more than 0, and %s can send at most %s. Send less, or refill it."

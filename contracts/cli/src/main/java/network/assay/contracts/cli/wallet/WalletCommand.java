@@ -126,6 +126,9 @@ public final class WalletCommand {
           String address,
       @Parameters(index = "1", paramLabel = "AMOUNT", description = "Such as 0.50, or all.")
           String text) {
+    if (text.startsWith("0x") && !address.startsWith("0x")) {
+      throw new IllegalArgumentException("The recipient comes first: wallet send ADDRESS AMOUNT.");
+    }
     Address to = Units.address(address);
     Optional<BigInteger> amount =
         text.equals("all")

@@ -52,6 +52,16 @@ public record NetworkAddress(String location, Optional<String> id) {
     return loadCached(CACHE);
   }
 
+  /** Oracles move, so this uses the cached description only while the download fails. */
+  public NetworkDescription loadLatest() {
+    NetworkDescription cached = loadCached();
+    try {
+      return load();
+    } catch (ConfigProblem _) {
+      return cached;
+    }
+  }
+
   /** Like {@link #load}, but uses a saved copy of the same network while the download fails. */
   public NetworkDescription loadOr(Path copy) {
     try {
@@ -115,6 +125,12 @@ public record NetworkAddress(String location, Optional<String> id) {
               .formatted(location, found.summary(), location));
     }
     return isCoordinator() ? found.withCoordinator(url().resolve("/")) : found;
+  }
+
+  /** As it is typed. */
+  @Override
+  public String toString() {
+    return location + id.map(digits -> "#" + digits).orElse("");
   }
 
   public boolean isUrl() {

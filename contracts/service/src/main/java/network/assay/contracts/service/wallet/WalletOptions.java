@@ -6,9 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.governance.Units;
-import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.sign.DigestTxSigner;
 import network.assay.contracts.client.sign.EcdsaSigner;
@@ -16,9 +14,10 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.Web3SignerTx;
-import network.assay.contracts.service.network.DeploymentFile;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.service.network.NetworkOptions;
+import network.assay.contracts.service.network.RpcOption;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,28 +31,8 @@ public final class WalletOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();
 
-  @Option(
-      names = "--network",
-      paramLabel = "URL|FILE",
-      defaultValue = "${ASSAY_NETWORK}",
-      description = NetworkAddress.HELP + " Default: $ASSAY_NETWORK.")
-  private @Nullable String network;
-
-  @Option(
-      names = "--deployment",
-      paramLabel = "FILE",
-      defaultValue = "${ASSAY_DEPLOYMENT}",
-      description =
-          "An address book, with --rpc, instead of --network. Default: $ASSAY_DEPLOYMENT.")
-  private @Nullable Path book;
-
-  @Option(
-      names = "--rpc",
-      paramLabel = "URL",
-      split = ",",
-      defaultValue = "${ASSAY_RPC}",
-      description = "JSON-RPC endpoint. Default: $ASSAY_RPC, or those that the network publishes.")
-  private @Nullable List<URI> urls;
+  @Mixin private NetworkOptions network = new NetworkOptions();
+  @Mixin private RpcOption rpc = new RpcOption();
 
   @Mixin private KeyOptions key = new KeyOptions();
   @Mixin private RemoteSignerOptions remote = new RemoteSignerOptions();
@@ -76,21 +55,15 @@ public final class WalletOptions {
 
   /** The network that {@code --network} names. */
   public Optional<NetworkDescription> description() {
-    return Optional.ofNullable(network).map(address -> NetworkAddress.parse(address).loadCached());
+    return network.address().map(NetworkAddress::loadCached);
   }
 
   /** The same for a command that needs the oracles' addresses. Those in the cache may be stale. */
   public NetworkDescription requireDescription() {
-    if (network == null) {
-      throw new ConfigProblem("Name the network with --network or $ASSAY_NETWORK.");
-    }
-    NetworkAddress address = NetworkAddress.parse(network);
-    NetworkDescription cached = address.loadCached();
-    try {
-      return address.load();
-    } catch (ConfigProblem unavailable) {
-      return cached;
-    }
+    return network
+        .address()
+        .map(NetworkAddress::loadLatest)
+        .orElseThrow(() -> new ConfigProblem("Name the network with --network or $ASSAY_NETWORK."));
   }
 
   /** The wallet's key. It is opened once, so that a password is asked for once. */
@@ -132,23 +105,14 @@ public final class WalletOptions {
 
   /** The endpoints that {@code --rpc} names. */
   public List<URI> ownRpc() {
-    return urls == null ? List.of() : urls;
+    return rpc.own();
   }
 
   /** Reads the chain. Needs no key. */
   public <T> T read(Function<Chain, T> query) {
-    List<URI> own = ownRpc();
-    Optional<NetworkDescription> described = description();
-    Optional<Deployment> named = Optional.ofNullable(book).map(DeploymentFile::read);
-    if (described.isEmpty() && (named.isEmpty() || own.isEmpty())) {
-      throw new ConfigProblem(
-          "Name the network with --network or $ASSAY_NETWORK, or with --deployment and --rpc.");
-    }
-    described.ifPresent(description -> named.ifPresent(description::requireSameAs));
-    Deployment at = described.map(NetworkDescription::deployment).or(() -> named).orElseThrow();
-    List<URI> endpoints = described.map(description -> description.rpcOr(own)).orElse(own);
-    try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(endpoints, at.chainId()))) {
-      return query.apply(new Chain(rpc, at, described.flatMap(NetworkDescription::coordinator)));
+    NetworkOptions.Target target = network.target(rpc, NetworkAddress::loadCached);
+    try (RpcEndpoints endpoints = target.open()) {
+      return query.apply(new Chain(endpoints, target.deployment(), target.network().coordinator()));
     }
   }
 

@@ -72,7 +72,9 @@ public final class TopUpService {
     JobState state = database.transaction(tx -> Jobs.attempt(tx, jobId)).orElseThrow().state();
     if (state != JobState.RUNNING) {
       throw conflict(
-          "NOT_RUNNING", "Only a running job can be topped up, but this one is " + state + ".");
+          "NOT_RUNNING",
+          "Only a running job can be topped up, but this one is %s. If it has ended, order it again."
+              .formatted(state));
     }
     TopUp topUp = new TopUp(jobId, asked.funded(), asked.amount());
     requirePaid(job, topUp, asked);

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.Callable;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.rpc.RpcConfig;
@@ -16,6 +15,7 @@ import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Heartbeat;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.service.network.RpcOption;
 import network.assay.contracts.service.program.ProgramFiles;
 import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.catalog.ModelCatalog;
@@ -59,6 +59,8 @@ public final class MeasureLoraCommand implements Callable<Integer> {
       description = "The network that lists the model. Default: ASSAY_NETWORK.")
   @Nullable String network;
 
+  @Mixin RpcOption endpoints = new RpcOption();
+
   @Option(
       names = "--out",
       required = true,
@@ -95,7 +97,7 @@ public final class MeasureLoraCommand implements Callable<Integer> {
     NetworkDescription described = NetworkAddress.parse(address).loadCached();
     try (RpcEndpoints rpc =
         RpcEndpoints.open(
-            RpcConfig.of(described.rpcOr(List.of()), described.deployment().chainId()))) {
+            RpcConfig.of(described.rpcOr(endpoints.own()), described.deployment().chainId()))) {
       return new ModelCatalog(new AssayContracts(rpc, described.deployment()))
           .find(model)
           .orElseThrow(() ->

@@ -3,7 +3,6 @@ package network.assay.oracle.node.cli;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,8 +14,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayErrors;
-import network.assay.contracts.client.assay.Deployment;
-import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.SenderConfig;
 import network.assay.contracts.client.send.TransactionSender;
@@ -29,6 +26,8 @@ import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.JsonProblem;
 import network.assay.contracts.service.KeyFiles;
+import network.assay.contracts.service.network.NetworkOptions;
+import network.assay.contracts.service.network.RpcOption;
 import network.assay.oracle.node.bond.Dollars;
 import network.assay.oracle.node.canary.Canary;
 import network.assay.oracle.node.canary.Canary.Member;
@@ -41,7 +40,9 @@ import network.assay.oracle.node.error.OracleProblem;
 import network.assay.oracle.replay.OnnxModelRunner;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
@@ -52,6 +53,7 @@ import picocli.CommandLine.Spec;
     name = "canary",
     mixinStandardHelpOptions = true,
     sortOptions = false,
+    modelTransformer = CanaryCommand.InheritNetwork.class,
     description =
         "Test whether the oracles really verify, using jobs whose correct verdict is known.",
     footer = {
@@ -67,30 +69,26 @@ public final class CanaryCommand implements Runnable {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(
-      names = "--deployment",
-      required = true,
-      paramLabel = "FILE",
-      defaultValue = "${ASSAY_DEPLOYMENT}",
-      scope = ScopeType.INHERIT,
-      description = "Deployment file with the contract addresses (or $ASSAY_DEPLOYMENT).")
-  private Path deployment = Path.of("");
-
-  @Option(
-      names = "--rpc",
-      required = true,
-      paramLabel = "URL",
-      split = ",",
-      scope = ScopeType.INHERIT,
-      description =
-          "JSON-RPC endpoint. Give two from different operators to compare their responses.")
-  private List<URI> rpc = List.of();
+  @Mixin private NetworkOptions network = new NetworkOptions();
+  @Mixin private RpcOption rpc = new RpcOption();
 
   @Option(
       names = "--json",
       scope = ScopeType.INHERIT,
       description = "Print the result and its evidence as JSON.")
   private boolean json;
+
+  /** Accepts the network's options before and after the subcommand. */
+  static final class InheritNetwork implements CommandLine.IModelTransformer {
+    @Override
+    public CommandSpec transform(CommandSpec command) {
+      for (String name : List.of("--network", "--deployment", "--rpc")) {
+        OptionSpec option = command.findOption(name);
+        command.remove(option).addOption(option.toBuilder().scopeType(ScopeType.INHERIT).build());
+      }
+      return command;
+    }
+  }
 
   /** What {@code send} answers, and {@code check} reads. */
   public record Answer(List<Canary> canaries) {}
@@ -137,12 +135,13 @@ public final class CanaryCommand implements Runnable {
                   "Limit on the payments, stake and losses of one run, excluding gas. Default: "
                       + "${DEFAULT-VALUE}.")
           String budget) {
+    NetworkOptions.Target target = network.chainOnly(rpc);
     Secp256k1.PrivateKey wallet =
         KeyFiles.load(key, Optional.ofNullable(System.getenv("ASSAY_KEY_PASSWORD")));
     Map<Address, Listen> at = places(oracles);
     BigInteger most = Dollars.parse(budget);
     Path journal = journal();
-    try (RpcEndpoints chain = open();
+    try (RpcEndpoints chain = target.open();
         OnnxModelRunner models = new OnnxModelRunner();
         SqliteStore store = SqliteStore.open(journal);
         TransactionSender sender =
@@ -153,7 +152,7 @@ public final class CanaryCommand implements Runnable {
                 SenderConfig.standard(),
                 AssayErrors.reasons())) {
       sender.start();
-      AssayContracts contracts = new AssayContracts(chain, addressBook());
+      AssayContracts contracts = new AssayContracts(chain, target.deployment());
       CanaryWallet purse = new CanaryWallet(contracts, sender, most);
       return answer(new CanaryRun(chain, contracts, models, purse, at, this::progress));
     } finally {
@@ -183,10 +182,11 @@ public final class CanaryCommand implements Runnable {
             + "from the chain. It trusts nothing else in the file."
       })
   int check(@Parameters(paramLabel = "FILE", description = "The JSON report.") Path file) {
+    NetworkOptions.Target target = network.chainOnly(rpc);
     Answer given = readReport(file);
-    try (RpcEndpoints chain = open();
+    try (RpcEndpoints chain = target.open();
         OnnxModelRunner models = new OnnxModelRunner()) {
-      CanaryJudge judge = new CanaryJudge(new AssayContracts(chain, addressBook()), models);
+      CanaryJudge judge = new CanaryJudge(new AssayContracts(chain, target.deployment()), models);
       return answer(
           given.canaries().stream()
               .map(canary -> judge.judge(canary.evidence(), Set.of()))
@@ -204,19 +204,6 @@ public final class CanaryCommand implements Runnable {
       throw new ConfigProblem("--oracle: " + e.getMessage(), e);
     }
     return at;
-  }
-
-  private RpcEndpoints open() {
-    return RpcEndpoints.open(RpcConfig.of(rpc, addressBook().chainId()));
-  }
-
-  private Deployment addressBook() {
-    try {
-      return Deployment.parse(read(deployment));
-    } catch (ProtocolException e) {
-      throw new ConfigProblem(
-          "Cannot use the address book " + deployment + ": " + e.getMessage(), e);
-    }
   }
 
   private static Answer readReport(Path file) {

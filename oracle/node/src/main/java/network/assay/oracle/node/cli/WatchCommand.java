@@ -76,6 +76,7 @@ public final class WatchCommand implements Callable<Integer> {
 
   @Mixin private WatchOptions options = new WatchOptions();
 
+  /** Ignores $ASSAY_RPC, which would silently replace the endpoints that are compared. */
   @Option(
       names = "--rpc",
       paramLabel = "URL",

@@ -1,7 +1,6 @@
 package network.assay.oracle.node.cli;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import network.assay.contracts.client.assay.Deployment;
@@ -11,25 +10,13 @@ import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
-import network.assay.oracle.node.config.ConfiguredFiles;
-import org.jspecify.annotations.Nullable;
+import network.assay.contracts.service.network.NetworkOptions;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The network and the wallet of {@code watch} and {@code appoint}. */
 final class WatchOptions {
-  @Option(
-      names = "--network",
-      paramLabel = "URL|FILE",
-      defaultValue = "${ASSAY_NETWORK}",
-      description = NetworkAddress.HELP + " Default: $ASSAY_NETWORK.")
-  private @Nullable String network;
-
-  @Option(
-      names = "--deployment",
-      paramLabel = "FILE",
-      defaultValue = "${ASSAY_DEPLOYMENT}",
-      description = "Deployment file, in place of --network (or $ASSAY_DEPLOYMENT).")
-  private @Nullable Path deployment;
+  @Mixin private NetworkOptions network = new NetworkOptions();
 
   @Option(
       names = "--key",
@@ -46,16 +33,11 @@ final class WatchOptions {
 
   /** A deployment file gives a description without endpoints or oracles. */
   NetworkDescription network(Function<NetworkAddress, NetworkDescription> loader) {
-    Optional<Deployment> book = Optional.ofNullable(deployment).map(ConfiguredFiles::deployment);
     NetworkDescription found =
-        Optional.ofNullable(network)
-            .map(NetworkAddress::parse)
-            .map(loader)
-            .or(() ->
-                book.map(at -> NetworkDescription.of(at, List.of(), List.of(), Optional.empty())))
+        network
+            .load(loader)
             .orElseThrow(
                 () -> new ConfigProblem("Name the network with --network or --deployment."));
-    book.ifPresent(found::requireSameAs);
     if (found.deployment().find("DisputeCourt").isEmpty()) {
       throw new ConfigProblem(
           "The address book has no DisputeCourt, so no verdict can be challenged.");
@@ -64,8 +46,7 @@ final class WatchOptions {
   }
 
   Optional<String> toFollow(NetworkDescription loaded) {
-    return Optional.ofNullable(network)
-        .map(address -> NetworkAddress.parse(address).toFollow(loaded));
+    return network.address().map(address -> address.toFollow(loaded));
   }
 
   KeySigner wallet() {

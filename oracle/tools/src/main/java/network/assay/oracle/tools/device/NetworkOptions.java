@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.service.network.RpcOption;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,13 +23,7 @@ final class NetworkOptions {
       description = NetworkAddress.HELP + " Default: $ASSAY_NETWORK, or the device's network.")
   private @Nullable String address;
 
-  @Option(
-      names = "--rpc",
-      paramLabel = "URL",
-      split = ",",
-      defaultValue = "${ASSAY_RPC}",
-      description = "JSON-RPC endpoint. Default: $ASSAY_RPC, or those that the network publishes.")
-  private @Nullable List<URI> urls;
+  @Mixin private RpcOption rpc = new RpcOption();
 
   @Mixin private DeviceFolder folder = new DeviceFolder();
 
@@ -65,8 +60,8 @@ final class NetworkOptions {
 
   /** The named endpoints, or those that {@code assay device init} was given for this network. */
   List<URI> ownRpc(NetworkDescription network) throws IOException {
-    if (urls != null) {
-      return urls;
+    if (!rpc.own().isEmpty()) {
+      return rpc.own();
     }
     boolean isSaved = folder.exists() && folder.settings().network().id().equals(network.id());
     return isSaved ? folder.settings().rpc() : List.of();

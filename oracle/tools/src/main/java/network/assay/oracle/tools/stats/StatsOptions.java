@@ -1,15 +1,16 @@
 package network.assay.oracle.tools.stats;
 
 import java.net.URI;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.service.ConfigProblem;
-import network.assay.contracts.service.network.DeploymentFile;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.service.network.NetworkOptions;
+import network.assay.contracts.service.network.RpcOption;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The network, the period and the output of both commands. */
@@ -19,28 +20,8 @@ final class StatsOptions {
   /** The contracts keep times in 40 bits. A larger number is probably in milliseconds. */
   private static final long TIME_MAX_S = (1L << 40) - 1;
 
-  @Option(
-      names = "--network",
-      paramLabel = "URL|FILE",
-      defaultValue = "${ASSAY_NETWORK}",
-      description = NetworkAddress.HELP + " Default: $ASSAY_NETWORK.")
-  private @Nullable String network;
-
-  @Option(
-      names = "--deployment",
-      paramLabel = "FILE",
-      defaultValue = "${ASSAY_DEPLOYMENT}",
-      description =
-          "An address book, with --rpc, instead of --network. Default: $ASSAY_DEPLOYMENT.")
-  private @Nullable Path book;
-
-  @Option(
-      names = "--rpc",
-      paramLabel = "URL",
-      split = ",",
-      defaultValue = "${ASSAY_RPC}",
-      description = "JSON-RPC endpoint. Default: $ASSAY_RPC, or those that the network publishes.")
-  private @Nullable List<URI> rpc;
+  @Mixin private NetworkOptions network = new NetworkOptions();
+  @Mixin private RpcOption rpc = new RpcOption();
 
   @Option(
       names = "--oracle",
@@ -74,34 +55,13 @@ final class StatsOptions {
   record Sources(Deployment deployment, List<URI> rpc, List<URI> oracles) {}
 
   Sources sources() {
-    List<URI> ownRpc = rpc == null ? List.of() : rpc;
-    Optional<NetworkDescription> described =
-        Optional.ofNullable(network).map(NetworkAddress::parse).map(StatsOptions::latest);
-    Optional<Deployment> named = Optional.ofNullable(book).map(DeploymentFile::read);
-    if (described.isEmpty() && (named.isEmpty() || ownRpc.isEmpty())) {
-      throw new ConfigProblem(
-          "Name the network with --network or $ASSAY_NETWORK, or with --deployment and --rpc.");
-    }
-    described.ifPresent(description -> named.ifPresent(description::requireSameAs));
-    List<URI> published =
-        described.stream()
-            .flatMap(description -> description.oracles().stream())
-            .map(NetworkDescription.Oracle::telemetry)
-            .toList();
+    NetworkOptions.Target target = network.target(rpc, NetworkAddress::loadLatest);
     return new Sources(
-        described.map(NetworkDescription::deployment).or(() -> named).orElseThrow(),
-        described.map(description -> description.rpcOr(ownRpc)).orElse(ownRpc),
-        oracles == null ? published : oracles.stream().map(url -> http("--oracle", url)).toList());
-  }
-
-  /** Oracles move, so the cached description serves only while the coordinator is down. */
-  private static NetworkDescription latest(NetworkAddress address) {
-    NetworkDescription cached = address.loadCached();
-    try {
-      return address.load();
-    } catch (ConfigProblem _) {
-      return cached;
-    }
+        target.deployment(),
+        target.endpoints(),
+        oracles == null
+            ? target.network().oracles().stream().map(NetworkDescription.Oracle::telemetry).toList()
+            : oracles.stream().map(url -> http("--oracle", url)).toList());
   }
 
   /** The chosen period, as known at this block. */

@@ -92,6 +92,8 @@ final class QuestionOptions {
     }
     if (unsplit.size() == 1) {
       Choices.checkList(unsplit.getFirst(), "Give --choice once for each choice.");
+      JsonLines.require(
+          choices.size() > 1, "Give at least 2 choices, separated by commas: --choices yes,no.");
       return choices;
     }
     Choices.checkRepeated(unsplit, warnings);

@@ -63,7 +63,7 @@ final class ContractCommands {
     @Override
     public Integer call() {
       Address consumer = Address.fromHex(contract);
-      long gas = callbackGas.resolve(options.addressBook().chainId(), spec.commandLine().getErr());
+      long gas = callbackGas.resolve(options, spec.commandLine().getErr());
       try (ConsumerClient client = options.open()) {
         JobRequest wanted = request.toRequest(options);
         client.sendFiles(wanted);

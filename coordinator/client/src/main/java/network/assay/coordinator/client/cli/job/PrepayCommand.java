@@ -11,6 +11,7 @@ import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.Amounts;
+import network.assay.contracts.service.network.RpcOption;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.OwnTransaction;
 import network.assay.coordinator.client.cli.options.ClientOptions;
@@ -19,7 +20,6 @@ import network.assay.coordinator.client.cli.options.Output;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -35,12 +35,7 @@ final class PrepayCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
 
-  @Option(
-      names = "--rpc",
-      paramLabel = "URL",
-      split = ",",
-      description = "JSON-RPC endpoint. Default: $ASSAY_RPC, or that of --network.")
-  private List<URI> rpc = List.of();
+  @Mixin private RpcOption rpc = new RpcOption();
 
   @Parameters(paramLabel = "AMOUNT", description = "The credit to have, in dollars, such as 20.")
   private String amount = "";
@@ -52,7 +47,7 @@ final class PrepayCommand implements Callable<Integer> {
       throw new ConsumerException(
           "MALFORMED_AMOUNT", "The amount must be above 0, but is " + amount + ".");
     }
-    List<URI> urls = options.endpoints(rpc, "job prepay");
+    List<URI> urls = options.endpoints(rpc.own(), "job prepay");
     Deployment at = options.addressBook();
     Address owner = options.signer().address();
     try (RpcEndpoints endpoints = RpcEndpoints.open(RpcConfig.of(urls, at.chainId()))) {

@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.service.network.OnChainOption;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.ClientOptions;
@@ -20,7 +21,6 @@ import network.assay.coordinator.client.wallet.internal.WalletOrders;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Stop further attempts of an order, and end the billing of a rental or of a per-second job.",
       "This needs no ETH. With --json, billing says whether the cost can still grow.",
-      "With --rpc, also cancel an unaccepted order or end a per-second job on chain. "
+      "With --on-chain, also cancel an unaccepted order or end a per-second job on chain. "
           + "Your wallet pays the gas."
     })
 final class StopCommand implements Callable<Integer> {
@@ -45,15 +45,14 @@ final class StopCommand implements Callable<Integer> {
   @Parameters(paramLabel = "ORDER", description = "The order hash, or the number of a session.")
   private String id = "";
 
-  @Option(
-      names = "--rpc",
-      paramLabel = "URL",
-      split = ",",
-      description = "JSON-RPC endpoint. With it, the escrow is cancelled at once if possible.")
+  @Mixin private OnChainOption onChain = new OnChainOption();
+
+  /** Empty unless the user asks for a transaction. */
   private List<URI> rpc = List.of();
 
   @Override
   public Integer call() {
+    rpc = onChain.endpoints(options::publishedEndpoints);
     if (id.matches("[0-9]{1,20}")) {
       return stopSession();
     }
@@ -79,7 +78,7 @@ final class StopCommand implements Callable<Integer> {
     }
   }
 
-  /** With --rpc they go on, because that is how a lost order is refunded sooner. */
+  /** With --on-chain they go on, because that is how a lost order is refunded sooner. */
   private String stopOthers(ConsumerClient client, WalletOrders wallet, Map<String, Object> out) {
     List<String> others = client.othersAtWork(Bytes32.fromHex(id).hex());
     if (others.isEmpty()) {
@@ -116,7 +115,7 @@ final class StopCommand implements Callable<Integer> {
     if (stop.billing()) {
       return """
       still billed: this coordinator cannot end the order's billing, but starts no further attempt.
-        To end it on chain, add --rpc URL. That needs ETH.
+        To end it on chain, add --on-chain or --rpc URL. That needs ETH.
         Without ETH, end a rental with assay rent stop or assay serve stop, on the machine that started it.
         A job that is not attested is paid only through assay run, job wait or job accept, so end those.\
       """;
@@ -137,7 +136,7 @@ final class StopCommand implements Callable<Integer> {
       if (stop.billing()) {
         throw new ConsumerException(
             e.reason(),
-            "The wallet has too little ETH, and the order is still billed. Repeat the command without --rpc.",
+            "The wallet has too little ETH, and the order is still billed. Repeat the command without --on-chain or --rpc.",
             e);
       }
       return describe(stop) + "\nNo transaction was sent, because the wallet has too little ETH.";
@@ -154,7 +153,8 @@ final class StopCommand implements Callable<Integer> {
     }
     if (rpc.isEmpty()) {
       throw new ParameterException(
-          spec.commandLine(), "A session is stopped by your own transaction. Add --rpc URL.");
+          spec.commandLine(),
+          "A session is stopped by your own transaction. Add --on-chain or --rpc URL.");
     }
     String hash =
         ChainStop.run(

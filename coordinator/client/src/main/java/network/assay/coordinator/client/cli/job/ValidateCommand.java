@@ -69,6 +69,9 @@ final class ValidateCommand implements Callable<Integer> {
             .map(problem -> problem.text(file.toString()))
             .collect(Collectors.joining("\n"));
     Output.print(spec, json, out, valid ? file + ": good" : problems);
+    if (!valid && !job.spec().isEmpty() && !job.spec().has("workload")) {
+      say("This may be no job specification. See docs/reference/job-spec.md for examples.");
+    }
     return valid ? 0 : 3;
   }
 

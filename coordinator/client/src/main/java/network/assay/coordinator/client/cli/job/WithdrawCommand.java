@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.network.OnChainOption;
 import network.assay.contracts.service.wallet.Recipients;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
@@ -26,18 +27,13 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Show your credit in the vault, such as refunds.",
-      "With --rpc, withdraw all of it. Your wallet pays the gas, or the coordinator if you have no ETH."
+      "With --on-chain, withdraw all of it. Your wallet pays the gas, or the coordinator if you have no ETH."
     })
 final class WithdrawCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
 
-  @Option(
-      names = "--rpc",
-      paramLabel = "URL",
-      split = ",",
-      description = "JSON-RPC endpoint to send the withdrawal to.")
-  private List<URI> rpc = List.of();
+  @Mixin private OnChainOption onChain = new OnChainOption();
 
   @Option(names = "--to", paramLabel = "0x…", description = "Recipient. Default: your wallet.")
   private @Nullable String to;
@@ -45,7 +41,8 @@ final class WithdrawCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Map<String, Object> out = new LinkedHashMap<>();
-    String line = rpc.isEmpty() ? seen(out) : taken(out);
+    List<URI> rpc = onChain.endpoints(options::publishedEndpoints);
+    String line = rpc.isEmpty() ? seen(out) : taken(rpc, out);
     Output.print(spec, options.json(), out, line);
     return 0;
   }
@@ -57,11 +54,11 @@ final class WithdrawCommand implements Callable<Integer> {
       return credit.signum() == 0
           ? "no credit in the vault"
           : Output.amount(credit)
-              + " of credit in the vault; add --rpc URL to withdraw them, or run assay wallet withdraw";
+              + " of credit in the vault; add --on-chain or --rpc URL to withdraw them, or run assay wallet withdraw";
     }
   }
 
-  private String taken(Map<String, Object> out) {
+  private String taken(List<URI> rpc, Map<String, Object> out) {
     Address receiver = to == null ? options.signer().address() : checked(to);
     try (ConsumerClient client = options.open()) {
       client.insurance(rpc).settleAll();

@@ -5,10 +5,13 @@ import java.net.URI;
 import java.util.List;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.send.GasEstimator;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.network.RpcOption;
 import network.assay.coordinator.client.ContractOrders;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The stipend of an order's callback. No node can estimate it before the job is final. */
@@ -21,34 +24,40 @@ public final class CallbackGasOption {
 
   public static final String HELP =
       "Gas for the contract's callback, or 0 for no callback. Default: enough for four new"
-          + " storage slots on the chain of --rpc, and at least 200000.";
+          + " storage slots on the chain, and at least 200000.";
 
   @Option(names = "--callback-gas", paramLabel = "GAS", description = HELP)
   private @Nullable Long gas;
 
-  @Option(
-      names = "--rpc",
-      paramLabel = "URL",
-      split = ",",
-      defaultValue = "${ASSAY_RPC}",
-      description = "JSON-RPC endpoint for the default of --callback-gas (or $ASSAY_RPC).")
-  private @Nullable List<URI> rpcUrls;
+  @Mixin private RpcOption endpoints = new RpcOption();
 
-  public long resolve(long chainId, PrintWriter warnings) {
+  public long resolve(ClientOptions options, PrintWriter warnings) {
     if (gas != null) {
       return ContractOrders.gas(gas);
     }
-    if (rpcUrls == null || rpcUrls.isEmpty()) {
-      if (chainId != DEVELOPMENT_CHAIN_ID) {
-        warnings.println(
-            "Warning: the callback gets "
-                + DEFAULT_MIN
-                + " gas, which under Amsterdam rules fills only one new storage slot."
-                + " Give --rpc or --callback-gas.");
-      }
-      return DEFAULT_MIN;
+    long chainId = options.addressBook().chainId();
+    if (!endpoints.own().isEmpty()) {
+      return defaultAt(endpoints.own(), chainId);
     }
-    try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(rpcUrls, chainId))) {
+    if (!options.publishedEndpoints().isEmpty()) {
+      try {
+        return defaultAt(options.publishedEndpoints(), chainId);
+      } catch (RpcException _) {
+        // The order needs only the coordinator.
+      }
+    }
+    if (chainId != DEVELOPMENT_CHAIN_ID) {
+      warnings.println(
+          "Warning: the callback gets "
+              + DEFAULT_MIN
+              + " gas, which under Amsterdam rules fills only one new storage slot."
+              + " Give --rpc or --callback-gas.");
+    }
+    return DEFAULT_MIN;
+  }
+
+  private static long defaultAt(List<URI> urls, long chainId) {
+    try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(urls, chainId))) {
       return defaultOn(rpc);
     }
   }

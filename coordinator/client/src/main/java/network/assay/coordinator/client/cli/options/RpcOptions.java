@@ -2,9 +2,9 @@ package network.assay.coordinator.client.cli.options;
 
 import java.net.URI;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import network.assay.contracts.service.network.RpcOption;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -13,18 +13,14 @@ public final class RpcOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();
 
-  @Option(
-      names = "--rpc",
-      paramLabel = "URL",
-      split = ",",
-      defaultValue = "${ASSAY_RPC}",
-      description = "JSON-RPC endpoint (or $ASSAY_RPC). Default: those of --network.")
-  private @Nullable List<URI> rpc;
+  @Mixin private RpcOption rpc = new RpcOption();
 
   public List<URI> rpc(ClientOptions options) {
-    List<URI> urls = rpc == null ? options.publishedEndpoints() : rpc;
+    List<URI> urls = rpc.or(options::publishedEndpoints);
     if (urls.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "Missing required option: '--rpc=URL'");
+      throw new ParameterException(
+          spec.commandLine(),
+          "This command reads the chain. Give --network, or a JSON-RPC endpoint with --rpc URL.");
     }
     return urls;
   }

@@ -12,11 +12,16 @@ import java.util.regex.Pattern;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.JobStatus;
+import network.assay.coordinator.client.cli.order.NoOfferText.Billing;
 
 /** Tells a person how a job advances: one sentence for each step, and none twice in a row. */
 public final class JobProgress implements Consumer<JobStatus> {
   /** The coordinator's notes end with a price in base units. */
   private static final Pattern PRICE = Pattern.compile(" at ([0-9]{1,30})$");
+
+  /** The coordinator's refusal, which the agent repeats in its note, as after its own restart. */
+  private static final Pattern INPUT_REFUSED =
+      Pattern.compile("coordinator: FAILED_PRECONDITION INPUT_LOST: .*? that lost it");
 
   /** The notes without a text of their own. */
   private static final Map<String, String> PHASES =
@@ -81,10 +86,8 @@ public final class JobProgress implements Consumer<JobStatus> {
   }
 
   private static String sentence(String state, JobStatus.Attempt attempt) {
-    boolean isRate =
-        attempt.lastNote().startsWith("MATCHED ")
-            && JobIds.isMetered(Long.parseUnsignedLong(attempt.jobId()));
-    String note = isRate ? rentalNote(attempt.lastNote()) : note(attempt.lastNote());
+    boolean isRate = attempt.lastNote().startsWith("MATCHED ") && isMetered(attempt);
+    String note = isRate ? rentalNote(attempt.lastNote()) : note(attempt);
     return switch (state) {
       case "SUBMITTED" -> note.isEmpty() ? "looking for a device" : note;
       case "FUNDED", "ASSIGNED" ->
@@ -108,8 +111,8 @@ public final class JobProgress implements Consumer<JobStatus> {
 
   /** The text of the last note, which says why a job waits or has failed. */
   private static String detail(JobStatus.Attempt attempt) {
-    return attempt.lastNote().contains(" ") && !note(attempt.lastNote()).isEmpty()
-        ? " (" + note(attempt.lastNote()) + ")"
+    return attempt.lastNote().contains(" ") && !note(attempt).isEmpty()
+        ? " (" + note(attempt) + ")"
         : "";
   }
 
@@ -117,16 +120,27 @@ public final class JobProgress implements Consumer<JobStatus> {
   public static String rentalNote(String lastNote) {
     Matcher price = PRICE.matcher(lastNote);
     if (!lastNote.startsWith("MATCHED ") || !price.find()) {
-      return note(lastNote)
+      return note(lastNote, Billing.RENTAL)
           .replaceFirst("^RENTAL_ENDED: ", "")
           .replaceFirst("^running$", "the device has the order");
     }
     BigInteger hour = new BigInteger(price.group(1)).multiply(BigInteger.valueOf(3_600));
-    return note(price.replaceFirst("")) + " for " + Amounts.dollars(hour) + " an hour";
+    return note(price.replaceFirst(""), Billing.RENTAL)
+        + " for "
+        + Amounts.dollars(hour)
+        + " an hour";
+  }
+
+  private static boolean isMetered(JobStatus.Attempt attempt) {
+    return JobIds.isMetered(Long.parseUnsignedLong(attempt.jobId()));
+  }
+
+  private static String note(JobStatus.Attempt attempt) {
+    return note(attempt.lastNote(), isMetered(attempt) ? Billing.BY_SECOND : Billing.FIXED);
   }
 
   /** A note is a phase in capitals, and perhaps a text. */
-  private static String note(String lastNote) {
+  private static String note(String lastNote, Billing billing) {
     String[] parts = lastNote.strip().split(" ", 2);
     if (parts.length == 1 || parts[0].equals("PROMISED")) {
       return PHASES.getOrDefault(parts[0], "");
@@ -135,8 +149,12 @@ public final class JobProgress implements Consumer<JobStatus> {
     if (parts[1].contains("OrderConsumed") || parts[1].contains("TOO_LATE: expected an Accept")) {
       return "";
     }
+    String text =
+        INPUT_REFUSED
+            .matcher(parts[1])
+            .replaceFirst("The device could not fetch the input, which is no longer stored.");
     return PRICE
-        .matcher(parts[1])
+        .matcher(NoOfferText.rewrite(text, billing))
         .replaceAll(price -> Matcher.quoteReplacement(" for " + dollars(price.group(1))));
   }
 

@@ -30,6 +30,7 @@ import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.TeeSummary;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.service.network.RpcOption;
 import network.assay.contracts.support.DollarText;
 import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.client.ConsumerException;
@@ -126,14 +127,7 @@ public final class ProxyCommand implements Callable<Integer> {
       description = "Encrypt every request to a TEE that your --attestation-policy accepts.")
   private boolean sealed;
 
-  @Option(
-      names = "--rpc",
-      paramLabel = "URL",
-      split = ",",
-      defaultValue = "${ASSAY_RPC}",
-      description =
-          "JSON-RPC endpoint for checking model names and charges (or $ASSAY_RPC). Default: those of --network.")
-  private @Nullable List<URI> rpc;
+  @Mixin private RpcOption rpc = new RpcOption();
 
   @Option(
       names = "--data",
@@ -349,7 +343,7 @@ public final class ProxyCommand implements Callable<Integer> {
   }
 
   private @Nullable RpcEndpoints connect(Deployment book, InferenceClient.Builder settings) {
-    List<URI> urls = rpc == null ? options.publishedEndpoints() : rpc;
+    List<URI> urls = rpc.or(options::publishedEndpoints);
     if (urls.isEmpty() || book.find(InferenceCalls.CONTRACT).isEmpty()) {
       return null;
     }

@@ -297,7 +297,7 @@ public final class ContainerOptions {
   private ContainerJob.Limits limits(ContainerJob.Limits given) {
     return new ContainerJob.Limits(
         cpu == null ? given.cpuMillis() : cpu.movePointRight(3).intValue(),
-        memory == null ? given.memoryBytes() : RunnableSpec.size(memory),
+        memory == null ? given.memoryBytes() : memoryBytes(memory),
         processes == null ? given.pidsMax() : processes,
         disk == null ? given.diskBytes() : RunnableSpec.size(disk),
         files == null ? given.filesMax() : files,
@@ -305,6 +305,17 @@ public final class ContainerOptions {
         log == null
             ? given.logBytesMax()
             : (int) Math.min(Integer.MAX_VALUE, RunnableSpec.size(log)));
+  }
+
+  /** A number without a unit is bytes, as with Docker. No container starts in so few. */
+  private static long memoryBytes(String size) {
+    if (size.matches("[0-9]{1,5}")) {
+      throw new ConsumerException(
+          "MALFORMED_SIZE",
+          "--memory %1$s means %1$s bytes. Add a unit, such as %1$sGiB or %1$sMiB."
+              .formatted(size));
+    }
+    return RunnableSpec.size(size);
   }
 
   private static ContainerJob copy(

@@ -45,6 +45,12 @@ final class TextOptions {
           "Cannot read %s: there is no such file. Save the text in a file, and give its path."
               .formatted(text));
     }
+    if (Files.isDirectory(text)) {
+      throw new ConsumerException(
+          "CANNOT_READ",
+          "%s is a folder, and --text takes one file. Join its texts into one file first."
+              .formatted(text));
+    }
     TextInput input =
         TextInput.read(
             text,

@@ -17,9 +17,11 @@ import network.assay.coordinator.client.cli.rent.MachineOptions;
 import network.assay.coordinator.client.spec.RunnableSpec;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * The options that define a service. Its commands extend it, because the help would list a mixin's
@@ -34,6 +36,7 @@ class ServeOptions {
 
   @Option(
       names = "--port",
+      converter = ContainerPort.class,
       paramLabel = "PORT",
       description =
           "The container's port, which speaks plain HTTP. Default: the one that its file publishes.")
@@ -213,5 +216,18 @@ class ServeOptions {
             ? "Give the port on which the container listens, such as --port 8000."
             : "A service has one port, but the file publishes %s. Choose with --port."
                 .formatted(published));
+  }
+
+  /** Users of Docker write HOST:CONTAINER. */
+  static final class ContainerPort implements ITypeConverter<Integer> {
+    @Override
+    public Integer convert(String text) {
+      try {
+        return Integer.valueOf(text);
+      } catch (NumberFormatException _) {
+        throw new TypeConversionException(
+            "give only the container's port, such as --port 80. The service gets an HTTPS address.");
+      }
+    }
   }
 }

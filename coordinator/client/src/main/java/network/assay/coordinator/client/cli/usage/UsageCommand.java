@@ -1,7 +1,6 @@
 package network.assay.coordinator.client.cli.usage;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.LocalDate;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.network.RpcOption;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Output;
@@ -73,12 +73,7 @@ public final class UsageCommand implements Callable<Integer> {
       description = "Also list the newest N requests. With --csv, list only those.")
   private int requests;
 
-  @Option(
-      names = "--rpc",
-      paramLabel = "URL",
-      split = ",",
-      description = "JSON-RPC endpoint, for questions. Default: $ASSAY_RPC, or the network's.")
-  private List<URI> rpc = List.of();
+  @Mixin private RpcOption rpc = new RpcOption();
 
   @Override
   public Integer call() throws IOException {
@@ -120,7 +115,7 @@ public final class UsageCommand implements Callable<Integer> {
 
   private void addQuestions(QuestionUsage questions) {
     try {
-      questions.add(options.endpoints(rpc, "Counting them"), options.addressBook());
+      questions.add(options.endpoints(rpc.own(), "Counting them"), options.addressBook());
     } catch (ConsumerException | ConfigProblem e) {
       questions.skip(String.valueOf(e.getMessage()));
     }

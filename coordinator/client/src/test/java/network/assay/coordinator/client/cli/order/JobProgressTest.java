@@ -79,4 +79,19 @@ class JobProgressTest {
     assertThat(JobProgress.rentalNote("JobAssigned")).isEmpty();
     assertThat(JobProgress.rentalNote("DECLINED WOULD_REVERT: OrderConsumed(7)")).isEmpty();
   }
+
+  @Test
+  void aRentalsRefusalsAreInPlainWordsAndHourlyPrices() {
+    String lost =
+        "FAILED coordinator: FAILED_PRECONDITION INPUT_LOST: expected an input that this"
+            + " coordinator stores, got a database that lost it";
+    String noOffer =
+        " none of 3 offers fits: 1 with any GPU meet all but PRICE:"
+            + " the cheapest charges 200, you allow 100";
+
+    assertThat(JobProgress.rentalNote(lost + noOffer))
+        .isEqualTo(
+            "The device could not fetch the input, which is no longer stored. No offer fits:"
+                + " the cheapest costs $0.72 an hour, and you allow $0.36; raise --max-price.");
+  }
 }

@@ -103,7 +103,9 @@ final class ChainChallenge {
                 wallet.deposit(
                     contracts,
                     commit.jobId(),
-                    contracts.disputes().bond(commit.jobId(), reportedJob(contracts).card().amount()));
+                    contracts
+                        .disputes()
+                        .bond(commit.jobId(), reportedJob(contracts).card().amount()));
                 return sendDemand(contracts, entry);
               });
       long end = System.nanoTime() + limit.toNanos();
@@ -113,11 +115,21 @@ final class ChainChallenge {
           return current;
         }
         if (rpc.read("chain time", RpcNode::head).timestampS() > current.answerUntil()) {
-          String _ =
-              wallet.send(chain ->
-                  chain.disputes().closeSilent(id("silent", entry) + "/" + number, reportedJob(chain), number));
+          closeSilent(contracts, entry, number);
         }
         pause();
+      }
+    }
+  }
+
+  /** Oracles close overdue demands too. If one is faster, the outcome is the same. */
+  private void closeSilent(AssayContracts contracts, Entry entry, int number) {
+    String id = id("silent", entry) + "/" + number;
+    try {
+      String _ = wallet.send(chain -> chain.disputes().closeSilent(id, reportedJob(chain), number));
+    } catch (ConsumerException e) {
+      if (contracts.disputes().demands(commit.jobId()).get(number).isOpen()) {
+        throw e;
       }
     }
   }
@@ -133,8 +145,10 @@ final class ChainChallenge {
     int number = contracts.disputes().demands(commit.jobId()).size();
     String _ =
         wallet.send(chain ->
-            chain.disputes()
-                .demand(id("demand", entry) + "/" + number, reportedJob(chain), commit, device, entry));
+            chain
+                .disputes()
+                .demand(
+                    id("demand", entry) + "/" + number, reportedJob(chain), commit, device, entry));
     return contracts.disputes().demands(commit.jobId()).stream()
         .filter(one -> one.number() >= number && one.challenger().equals(self))
         .findFirst()

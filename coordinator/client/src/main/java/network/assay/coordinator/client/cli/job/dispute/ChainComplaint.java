@@ -106,7 +106,8 @@ final class ChainComplaint {
             .unsettledBond(jobId, last, Set.of(self))
             .ifPresent(number -> {
               String _ =
-                  wallet.send(chain -> chain.panel().settleBond(id("bond/" + number), jobId, number));
+                  wallet.send(
+                      chain -> chain.panel().settleBond(id("bond/" + number), jobId, number));
             });
       }
       return new Status(last, isFraud(contracts));
@@ -162,7 +163,10 @@ final class ChainComplaint {
     Shown job = reportedJob(contracts);
     if (job.outcome().paid().signum() == 0) {
       throw new ConsumerException(
-          REFUSAL, "The verdict pays nothing, so you are already refunded.");
+          REFUSAL,
+          JobIds.isMetered(jobId)
+              ? "The last verdict pays nothing more, and earlier payments cannot be disputed."
+              : "The verdict pays nothing, so you are already refunded.");
     }
     Bytes32 committee = contracts.committee().epochDigest(contracts.epochOf(jobId));
     new ReportedJob(jobId, committee, job.card(), job.outcome())
@@ -178,8 +182,10 @@ final class ChainComplaint {
     String _ =
         wallet.send(
             chain ->
-                chain.panel()
-                    .challenge(id("challenge"), reportedJob(chain), new ResultComplaint(secret).note()),
+                chain
+                    .panel()
+                    .challenge(
+                        id("challenge"), reportedJob(chain), new ResultComplaint(secret).note()),
             timeoutS);
   }
 
@@ -217,7 +223,8 @@ final class ChainComplaint {
 
     @Override
     public void close() {
-      String _ = wallet.send(chain -> chain.panel().closeCase(idAtHead("close"), reportedJob(chain)));
+      String _ =
+          wallet.send(chain -> chain.panel().closeCase(idAtHead("close"), reportedJob(chain)));
     }
 
     /**

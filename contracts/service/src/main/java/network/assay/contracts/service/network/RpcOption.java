@@ -1,0 +1,35 @@
+package network.assay.contracts.service.network;
+
+import java.net.URI;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The endpoints of a command that reads or writes the chain. */
+public final class RpcOption {
+  /** A comma may also be part of a URL. */
+  static final String SEPARATOR = ",(?=\\w+://|$)";
+
+  @Option(
+      names = "--rpc",
+      paramLabel = "URL",
+      split = SEPARATOR,
+      splitSynopsisLabel = ",",
+      defaultValue = "${ASSAY_RPC}",
+      description =
+          "JSON-RPC endpoint. Give two to compare their responses. Default: $ASSAY_RPC, or those that the network publishes.")
+  private @Nullable List<URI> urls;
+
+  /** Those of the option or of its variable. Empty if neither names any. */
+  public List<URI> own() {
+    return urls == null
+        ? List.of()
+        : urls.stream().filter(url -> !url.toString().isEmpty()).toList();
+  }
+
+  /** The user's own endpoints, or else the network's, which are only then loaded. */
+  public List<URI> or(Supplier<List<URI>> published) {
+    return own().isEmpty() ? published.get() : own();
+  }
+}
