@@ -69,7 +69,7 @@ record ReceiptNetwork(Receipt.Authenticated receipt, Optional<Deployment> book) 
         book.isPresent()
             ? "the address book does not have committee %s: check it on chain (--on-chain, or --rpc URL), or give its digest (--committee 0x…)"
                 .formatted(receipt.committee().epoch())
-            : "the receipt is valid for the network with market %s on chain %s, but anyone can deploy a network; to trust this one, give its address book (--deployment FILE) or --committee 0x…"
+            : "the receipt is valid for the network with market %s on chain %s, but anyone can deploy a network; to trust this one, give --network, its address book (--deployment FILE) or --committee 0x…"
                 .formatted(at.market(), at.chainId()));
   }
 }

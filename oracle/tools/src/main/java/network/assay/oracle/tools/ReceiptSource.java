@@ -36,6 +36,9 @@ final class ReceiptSource {
   }
 
   static byte[] read(Path file, int bytesMax) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException(file + ": it is a folder. Name the files in it.");
+    }
     if (Files.size(file) > bytesMax) {
       throw new ProtocolException("TOO_LONG", "at most " + bytesMax + " bytes", Files.size(file));
     }

@@ -203,6 +203,10 @@ public final class StakeCommand {
   void commission(
       @Mixin WalletOptions options,
       @Parameters(paramLabel = "SHARE", description = "Such as 10%%.") String share) {
+    if (share.matches("0*[1-9][0-9]*")) {
+      // Governance reads a bare number as basis points, which a provider would not expect.
+      throw new IllegalArgumentException("Give the commission with a percent sign, such as 10%.");
+    }
     int bps = Units.bps(share);
     options.run(
         "stake commission " + bps,

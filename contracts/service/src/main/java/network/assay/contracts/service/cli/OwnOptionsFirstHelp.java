@@ -68,13 +68,17 @@ final class OwnOptionsFirstHelp extends Help {
   }
 
   private boolean isCommon(OptionSpec option) {
-    String name = option.longestName();
-    return ALWAYS_COMMON.contains(name) || (COMMON_IF_SHARED.contains(name) && isShared(option));
+    return isCommon(commandSpec(), option);
   }
 
-  private boolean isShared(OptionSpec option) {
+  static boolean isCommon(CommandSpec command, OptionSpec option) {
+    String name = option.longestName();
+    return ALWAYS_COMMON.contains(name)
+        || (COMMON_IF_SHARED.contains(name) && isShared(command, option));
+  }
+
+  private static boolean isShared(CommandSpec command, OptionSpec option) {
     return option.inherited()
-        || commandSpec().mixins().values().stream()
-            .anyMatch(mixin -> mixin.options().contains(option));
+        || command.mixins().values().stream().anyMatch(mixin -> mixin.options().contains(option));
   }
 }

@@ -2,15 +2,21 @@ package network.assay.contracts.service.cli;
 
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Prints a mistake in a command line, and one line about {@code --help}. */
 final class UsageErrors {
   private static final int SUGGESTIONS_MAX = 3;
+  private static final int LISTED_OPTIONS_MAX = 12;
+  private static final Map<String, String> DOCKER_OPTIONS =
+      Map.of("-e", "--env", "-m", "--memory", "-p", "--port", "-v", "--input");
 
   /** With the dashes. Picocli alone suggests --signer for --since. */
   private static final int SHARED_CHARS_MIN = 5;
@@ -45,24 +51,42 @@ final class UsageErrors {
     String name = command.qualifiedName();
     if (mistake.isUnknownOption()) {
       List<String> similar =
-          mistake.getSuggestions().stream()
-              .filter(option -> option.regionMatches(0, word, 0, SHARED_CHARS_MIN))
+          Stream.concat(
+                  mistake.getSuggestions().stream()
+                      .filter(option -> option.regionMatches(0, word, 0, SHARED_CHARS_MIN)),
+                  Stream.ofNullable(DOCKER_OPTIONS.get(word))
+                      .filter(command.optionsMap()::containsKey))
               .limit(SUGGESTIONS_MAX)
               .toList();
       // The value after = may be a password.
       return "%s has no option %s.".formatted(name, word.replaceFirst("(?s)=.*", ""))
-          + (similar.isEmpty() ? "" : " Did you mean " + String.join(" or ", similar) + "?");
+          + (similar.isEmpty()
+              ? optionList(command)
+              : " Did you mean " + String.join(" or ", similar) + "?");
     }
     if (!command.subcommands().isEmpty() && command.positionalParameters().isEmpty()) {
       return "%s has no command \"%s\".".formatted(name, word) + commandList(command);
     }
     if (!command.positionalParameters().isEmpty()) {
-      return "%s got too many arguments, from \"%s\" on. Put text with spaces in quotes."
-          .formatted(name, word);
+      return "%s got too many arguments, from \"%s\" on. Put text with spaces in quotes, and other values after their options."
+              .formatted(name, word)
+          + optionList(command);
     }
     String[] description = command.usageMessage().description();
     return "%s does not take the argument \"%s\".".formatted(name, word)
         + (description.length == 0 ? "" : " What it does: " + description[0]);
+  }
+
+  /** Empty for a command with so many options of its own that only its help can show them. */
+  private static String optionList(CommandSpec command) {
+    List<String> own =
+        command.options().stream()
+            .filter(option -> !option.hidden() && !OwnOptionsFirstHelp.isCommon(command, option))
+            .map(OptionSpec::longestName)
+            .toList();
+    return own.isEmpty() || own.size() > LISTED_OPTIONS_MAX
+        ? ""
+        : " Its own options are: " + String.join(", ", own) + ".";
   }
 
   private static String commandList(CommandSpec command) {

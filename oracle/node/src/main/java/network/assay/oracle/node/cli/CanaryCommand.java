@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -221,6 +222,8 @@ public final class CanaryCommand implements Runnable {
         throw new ConfigProblem(file + " is larger than " + FILE_BYTES_MAX + " bytes");
       }
       return Files.readAllBytes(file);
+    } catch (NoSuchFileException e) {
+      throw new ConfigProblem("There is no file " + file + ".", e);
     } catch (IOException e) {
       throw new ConfigProblem("cannot read " + file + ": " + e.getMessage(), e);
     }

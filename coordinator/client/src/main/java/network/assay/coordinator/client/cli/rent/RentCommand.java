@@ -22,6 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** {@code assay rent}. */
@@ -59,6 +60,12 @@ public final class RentCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     MachineOptions.Target target = machine.target(words, spec, RentalTerms.IDLE);
     target.file().ifPresent(RentCommand::requireFile);
+    ParseResult given = spec.commandLine().getParseResult();
+    if (words.size() > 1
+        && given.matchedOptions().isEmpty()
+        && !given.originalArgs().contains("--")) {
+      requireFile(words.getFirst());
+    }
     return cluster.isGiven() ? rentCluster(target) : rentMachine(target);
   }
 

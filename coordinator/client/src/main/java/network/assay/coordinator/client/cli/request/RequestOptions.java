@@ -173,6 +173,7 @@ public final class RequestOptions {
       Predicate<Path> isPrivate) {
     Optional<String> image = container.image();
     if (image.isEmpty() && text.file().isEmpty() && isCommand()) {
+      refuseImageAsCommand();
       image = Optional.of(usual.orElseGet(() -> agreedImage(proposed.get(), agrees)));
     }
     if (image.isPresent() || text.file().isPresent()) {
@@ -200,6 +201,17 @@ public final class RequestOptions {
             && command.commandLine().getParseResult().originalArgs().contains("--")
             && !words.getFirst().matches(".*\\.(ya?ml|json)")
             && !Files.isRegularFile(Path.of(words.getFirst())));
+  }
+
+  /** Docker takes the image as its first argument. */
+  private void refuseImageAsCommand() {
+    String first = words.getFirst();
+    if (first.matches("[a-z0-9][a-z0-9._/@-]*:[\\w.-]+") && Files.notExists(Path.of(first))) {
+      throw new ConsumerException(
+          "NO_IMAGE",
+          "%1$s looks like an image, and not like a program. Write --image %1$s -- COMMAND."
+              .formatted(first));
+    }
   }
 
   private String agreedImage(Optional<String> proposed, Predicate<String> agrees) {
