@@ -44,7 +44,7 @@ final class PrivateFiles {
         Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
         if (!OWNER_ONLY.containsAll(mode)) {
           throw new ConfigProblem(
-              "%s must be readable by its owner only, but has mode %s. Run chmod 600 on it."
+              "%s must be readable by its owner only, but has mode %s. If it is the right file, run chmod 600 on it."
                   .formatted(file, PosixFilePermissions.toString(mode)));
         }
       }

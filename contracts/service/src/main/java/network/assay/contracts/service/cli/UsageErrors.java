@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -29,24 +30,28 @@ final class UsageErrors {
   static int report(ParameterException mistake, String... args) {
     CommandSpec command = mistake.getCommandLine().getCommandSpec();
     PrintWriter err = mistake.getCommandLine().getErr();
-    err.println(message(mistake, command));
+    err.println(message(mistake, command, args));
     err.printf("Run '%s --help' for its usage.%n", command.qualifiedName());
     err.flush();
     return command.exitCodeOnInvalidInput();
   }
 
-  private static String message(ParameterException mistake, CommandSpec command) {
+  private static String message(ParameterException mistake, CommandSpec command, String[] args) {
     if (mistake instanceof UnmatchedArgumentException extra && !extra.getUnmatched().isEmpty()) {
-      return withoutKeys(unmatched(extra, command));
+      return withoutKeys(unmatched(extra, command, args));
     }
     String message = String.valueOf(mistake.getMessage());
     if (message.equals("Missing required subcommand")) {
       return command.qualifiedName() + " needs a command." + commandList(command);
     }
+    if (message.startsWith("Missing required parameter: ")) {
+      return message + "." + form(command);
+    }
     return message.startsWith("Invalid value") ? withoutKeys(withoutTypes(message)) : message;
   }
 
-  private static String unmatched(UnmatchedArgumentException mistake, CommandSpec command) {
+  private static String unmatched(
+      UnmatchedArgumentException mistake, CommandSpec command, String[] args) {
     String word = mistake.getUnmatched().getFirst();
     String name = command.qualifiedName();
     if (mistake.isUnknownOption()) {
@@ -68,13 +73,29 @@ final class UsageErrors {
       return "%s has no command \"%s\".".formatted(name, word) + commandList(command);
     }
     if (!command.positionalParameters().isEmpty()) {
+      if (Stream.of(args).anyMatch(arg -> arg.matches("\\S+,"))) {
+        return name + " got too many arguments. Write a list without spaces, such as yes,no.";
+      }
       return "%s got too many arguments, from \"%s\" on. Put text with spaces in quotes, and other values after their options."
               .formatted(name, word)
           + optionList(command);
     }
     String[] description = command.usageMessage().description();
     return "%s does not take the argument \"%s\".".formatted(name, word)
-        + (description.length == 0 ? "" : " What it does: " + description[0]);
+        + (description.length == 0 ? "" : " What it does: " + description[0])
+        + optionList(command);
+  }
+
+  /** Picocli names only the last of several arguments as missing, whichever was left out. */
+  private static String form(CommandSpec command) {
+    List<String> required =
+        command.positionalParameters().stream()
+            .filter(PositionalParamSpec::required)
+            .map(PositionalParamSpec::paramLabel)
+            .toList();
+    return required.isEmpty()
+        ? ""
+        : " Write: %s %s.".formatted(command.qualifiedName(), String.join(" ", required));
   }
 
   /** Empty for a command with so many options of its own that only its help can show them. */

@@ -37,7 +37,7 @@ class UsageErrorsTest {
           """
           show | tool has no command "show". Its commands are: ls.
           --name x | tool needs a command. Its commands are: ls.
-          ls 5 | tool ls does not take the argument "5". What it does: List things.
+          ls 5 | tool ls does not take the argument "5". What it does: List things. Its own options are: --port, --signer.
           ls --porrt=secret | tool ls has no option --porrt. Did you mean --port?
           ls --since | tool ls has no option --since. Its own options are: --port, --signer.
           ls --port x | Invalid value for option '--port': 'x' is not a whole number, or is too large

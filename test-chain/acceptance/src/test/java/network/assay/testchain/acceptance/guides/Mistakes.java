@@ -31,7 +31,7 @@ record Mistakes(Terminal user) {
           .contains(lines.get(at + 1).strip().split(" \\| "))
           .doesNotContain(UNREADABLE);
     }
-    all.assertThat(lines).hasSize(2 * 69);
+    all.assertThat(lines).hasSize(2 * 73);
     all.assertAll();
   }
 

@@ -96,6 +96,9 @@ final class KeyCommands {
       @Parameters(paramLabel = "DOLLARS", description = "The new limit.") String limit,
       @Mixin Common common)
       throws IOException {
+    if (name.matches("[$0-9.]+") && !limit.matches("[$0-9.]+")) {
+      throw misuse("The key's name comes first: assay proxy keys limit NAME DOLLARS.");
+    }
     NamedKey key = existing(name, common);
     save(
         new NamedKey(name, key.hash(), baseUnits(limit), key.per(), key.models(), key.revoked()),
