@@ -66,7 +66,7 @@ final class UsageErrors {
       // The value after = may be a password.
       return "%s has no option %s.".formatted(name, word.replaceFirst("(?s)=.*", ""))
           + (similar.isEmpty()
-              ? optionList(command)
+              ? optionList(command) + form(command)
               : " Did you mean " + String.join(" or ", similar) + "?");
     }
     if (!command.subcommands().isEmpty() && command.positionalParameters().isEmpty()) {
