@@ -7,6 +7,7 @@ import { REPORT, assayDomain } from "./protocol/structs";
 const STATES = ["NONE", "FUNDED", "ASSIGNED", "RUNNING", "CHECKPOINTED", "COMMITTED", "REPORTED", "DISPUTED", "FINAL", "REFUNDED", "CANCELLED", "EXPIRED"];
 const CARD = "(bytes32,address,address,uint40,uint96)";
 const OUTCOME = "(uint8,uint96,bytes32,uint40)";
+const CHECKPOINT = 6n;
 
 /** The first range of a log query. It is halved while the endpoint refuses it. */
 const BLOCKS_EACH = 500;
@@ -15,6 +16,7 @@ const BLOCKS_MAX = 200 * BLOCKS_EACH;
 const RETRIES_MAX = 5;
 
 type Ask = <T>(method: string, ...params: unknown[]) => Promise<T>;
+type Log = { data: Hex };
 
 const word = (answer: Hex, index: number): Hex => part(answer, 32 * index, 32 * index + 32);
 const quantity = (value: number): string => `0x${value.toString(16)}`;
@@ -41,10 +43,10 @@ export async function askChain(url: string, receipt: Receipt["authenticated"]): 
   const job = await read(market, calldata("job(uint64)", id));
   const state = STATES[Number(word(job, 0))] ?? "UNKNOWN";
   const { card, outcome } = await terms(read, market, receipt);
-  const bound = metered
-    ? calldata(`isBoundTo(uint64,${CARD})`, id, ...card)
-    : calldata(`isReportedAs(uint64,${CARD},${OUTCOME})`, id, ...card, ...outcome, word(job, 1));
-  same("chain.job", BigInt(await read(market, bound)) === 1n, true);
+  const isThisJob = metered
+    ? await isMeteredVerdict(ask, receipt, card, outcome)
+    : BigInt(await read(market, calldata(`isReportedAs(uint64,${CARD},${OUTCOME})`, id, ...card, ...outcome, word(job, 1)))) === 1n;
+  same("chain.job", isThisJob, true);
   same("chain.epoch", String(BigInt(word(job, metered ? 6 : 2))), committee.epoch);
   same("chain.settled", ["REPORTED", "FINAL"].includes(state), true);
   same("chain.report", await isReported(ask, receipt), true);
@@ -65,11 +67,42 @@ async function terms(read: (to: string, data: Hex) => Promise<Hex>, market: stri
   };
 }
 
-/** A report is taken between the two times that it names. */
+/** A metered job's outcome also holds what the verdict moved and when its challenge window ends. Only the verdict's event states those. */
+async function isMeteredVerdict(ask: Ask, receipt: Receipt["authenticated"], card: Hex[], outcome: Hex[]): Promise<boolean> {
+  const market = receipt.deployment["meteredMarket"]!;
+  const read = (data: Hex) => ask<Hex>("eth_call", { to: market, data }, "latest");
+  const id = part(receipt.leaf.data as Hex, 0, 8);
+  const [code, , resultHash] = outcome as [Hex, Hex, Hex];
+  // The market keeps only the last verdict, and others follow a checkpoint.
+  if (BigInt(code) === CHECKPOINT) return BigInt(await read(calldata(`isBoundTo(uint64,${CARD})`, id, ...card))) === 1n;
+
+  const topics = [hashText("RateVerdict(uint64,uint8,uint96,uint96,uint40,bytes32,uint96)"), uint(BigInt(id), 32)];
+  const event = await findLog(ask, receipt.report, market, topics, (log) => BigInt(word(log.data, 0)) !== CHECKPOINT);
+  if (!event) return false;
+  const paid = BigInt(word(event.data, 1));
+  const moved = paid + BigInt(word(event.data, 2));
+  const shown = [id, ...card, code, paid, moved, resultHash, word(event.data, 3), 1n];
+  try {
+    // The ABI puts an offset and a length before the bytes.
+    await read(calldata("disputedJob(bytes)", 32n, BigInt(32 * shown.length), ...shown));
+    return true;
+  } catch (error) {
+    // The view reverts if the market has the hash of another verdict.
+    if (/revert/i.test(String(error))) return false;
+    throw error;
+  }
+}
+
 async function isReported(ask: Ask, { deployment: d, report }: Receipt["authenticated"]): Promise<boolean> {
-  const { epoch, seq, observedAt, validUntil } = report.message;
+  const { epoch, seq } = report.message;
   const topics = [hashText("ReportAccepted(uint64,uint64,bytes32,bytes32,uint16)"), uint(BigInt(epoch!), 32), uint(BigInt(seq!), 32)];
   const digest = REPORT.digest(report.message, assayDomain(d["chainId"]!, d["settlement"] as Hex));
+  return (await findLog(ask, report, d["settlement"]!, topics, (log) => word(log.data, 0) === digest)) !== undefined;
+}
+
+/** Returns the first matching log between the two times that a report names. Only then can the report have been accepted. */
+async function findLog(ask: Ask, report: Receipt["authenticated"]["report"], address: string, topics: Hex[], matches: (log: Log) => boolean): Promise<Log | undefined> {
+  const { observedAt, validUntil } = report.message;
   const timeOf = async (block: number) => Number((await ask<{ timestamp: Hex }>("eth_getBlockByNumber", quantity(block), false)).timestamp);
   const head = Number(await ask<Hex>("eth_blockNumber"));
   let [from, after] = [0, head];
@@ -82,17 +115,17 @@ async function isReported(ask: Ask, { deployment: d, report }: Receipt["authenti
   let blocks = BLOCKS_EACH;
   while (from <= end && (await timeOf(from)) <= Number(validUntil)) {
     const to = Math.min(end, from + blocks - 1);
-    const filter = { address: d["settlement"], topics, fromBlock: quantity(from), toBlock: quantity(to) };
+    const filter = { address, topics, fromBlock: quantity(from), toBlock: quantity(to) };
     try {
-      const logs = await ask<{ data: Hex }[]>("eth_getLogs", filter);
-      if (logs.some((log) => word(log.data, 0) === digest)) return true;
+      const found = (await ask<Log[]>("eth_getLogs", filter)).find(matches);
+      if (found) return found;
       from = to + 1;
     } catch (refusal) {
       if (to === from) throw refusal;
       blocks = Math.floor((to - from + 1) / 2);
     }
   }
-  return false;
+  return undefined;
 }
 
 /** Retry-After holds seconds or a date. A browser sees it only if the endpoint exposes it. */

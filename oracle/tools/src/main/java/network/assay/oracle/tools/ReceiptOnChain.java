@@ -13,6 +13,7 @@ import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayEvent;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.DeviceCalls;
+import network.assay.contracts.client.assay.DisputeCalls.Shown;
 import network.assay.contracts.client.assay.JobFacts;
 import network.assay.contracts.client.assay.RateFacts;
 import network.assay.contracts.client.rpc.BlockSearch;
@@ -35,6 +36,7 @@ import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.protocol.Report;
+import network.assay.contracts.protocol.VerdictCode;
 import network.assay.oracle.verify.receipt.ReceiptVerdict.Check;
 import org.jspecify.annotations.Nullable;
 
@@ -93,21 +95,31 @@ final class ReceiptOnChain {
         Bytes32.fromHex(receipt.committee().digest()),
         contracts.committee().epochDigest(epoch));
     Found job = find(leaf.jobId());
-    same("chain.job", isThisJob(leaf, job), true);
+    Report report = Report.fromWords(Report.TYPE.wordsFromText(receipt.report().message()));
+    Blocks blocks = validityOf(report);
+    same("chain.job", isThisJob(leaf, job, blocks), true);
     same("chain.epoch", job.epoch(), epoch);
     same("chain.settled", job.state() == JobState.REPORTED || job.state() == JobState.FINAL, true);
-    Report report = Report.fromWords(Report.TYPE.wordsFromText(receipt.report().message()));
     Bytes32 digest =
         report.digest(
             Eip712Domain.assay(
                 contracts.deployment().chainId(), contracts.deployment().settlement()));
-    same("chain.report", reported(report, digest), true);
+    same("chain.report", reported(report, digest, blocks), true);
     String state = job.slashed() ? job.state() + ", slashed" : job.state().toString();
     return new ChainFindings(checks, state, true);
   }
 
   /** The on-chain state of a fixed-price or metered job. */
   private record Found(JobState state, long deadline, long epoch, boolean slashed) {}
+
+  /** The blocks in which a report can have been accepted, inclusive. */
+  private record Blocks(long from, long to) {}
+
+  private Blocks validityOf(Report report) {
+    long from = BlockSearch.lastUpTo(rpc, report.observedAt() - 1) + 1;
+    long to = Math.min(from + BLOCKS_MAX - 1, BlockSearch.lastUpTo(rpc, report.validUntil()));
+    return new Blocks(from, to);
+  }
 
   private Found find(long jobId) {
     if (JobIds.isMetered(jobId)) {
@@ -119,11 +131,11 @@ final class ReceiptOnChain {
   }
 
   /**
-   * Whether the receipt matches the market's hash of the job card (the job's terms, parties and
-   * price). For a fixed-price job, the outcome must match too. The device's provider and index are
-   * not in the receipt. They never change, so they are read from the registry.
+   * Whether the receipt matches the market's hashes of the job card (the job's terms, parties and
+   * price) and of the outcome. The device's provider and index are not in the receipt. They never
+   * change, so they are read from the registry.
    */
-  private boolean isThisJob(EvidenceLeaf leaf, Found job) {
+  private boolean isThisJob(EvidenceLeaf leaf, Found job, Blocks blocks) {
     DeviceCalls.Device device = contracts.devices().device(leaf.device());
     JobCard card =
         new JobCard(
@@ -132,12 +144,12 @@ final class ReceiptOnChain {
             device.provider(),
             device.index(),
             new BigInteger(receipt.offer().message().getOrDefault("price", "")));
-    if (JobIds.isMetered(leaf.jobId())) {
-      return contracts.metered().isBoundTo(leaf.jobId(), card);
-    }
     byte[] verdicts =
         Hex.decode(receipt.report().verdicts(), PackedVerdict.SIZE * PackedVerdict.COUNT_MAX);
     PackedVerdict verdict = PackedVerdict.unpackAll(verdicts).get(receipt.leaf().index());
+    if (JobIds.isMetered(leaf.jobId())) {
+      return isMeteredVerdict(verdict, card, blocks);
+    }
     return contracts
         .market()
         .isReportedAs(
@@ -150,20 +162,59 @@ final class ReceiptOnChain {
                 job.deadline()));
   }
 
+  /**
+   * A metered job's outcome also holds what the verdict moved and when its challenge window ends.
+   * Only the verdict's event states those.
+   */
+  private boolean isMeteredVerdict(PackedVerdict verdict, JobCard card, Blocks blocks) {
+    if (verdict.code() == VerdictCode.CHECKPOINT) {
+      // The market keeps only the last verdict, and others follow a checkpoint.
+      return contracts.metered().isBoundTo(verdict.jobId(), card);
+    }
+    Optional<AssayEvent.RateVerdict> found = lastVerdict(verdict.jobId(), blocks);
+    if (found.isEmpty()) {
+      return false;
+    }
+    AssayEvent.RateVerdict event = found.get();
+    JobOutcome outcome =
+        new JobOutcome(
+            verdict.code().code(), event.paid(), verdict.resultHash(), event.challengeUntil());
+    BigInteger moved = event.paid().add(event.refunded());
+    return contracts.metered().isReportedAs(new Shown(verdict.jobId(), card, outcome, moved));
+  }
+
+  private Optional<AssayEvent.RateVerdict> lastVerdict(long jobId, Blocks blocks) {
+    Address market = Address.fromHex(receipt.deployment().meteredMarket());
+    LogFilter filter = LogFilter.of(List.of(market)).about(jobId);
+    Predicate<ChainLog> isLast = log -> asLastVerdict(log).isPresent();
+    return rpc.logs().oldest(filter, blocks.from(), blocks.to(), isLast).stream()
+        .flatMap(log -> asLastVerdict(log).stream())
+        .findFirst();
+  }
+
+  private Optional<AssayEvent.RateVerdict> asLastVerdict(ChainLog log) {
+    return contracts.events().decode(log).orElse(null) instanceof AssayEvent.RateVerdict verdict
+            && verdict.code() != VerdictCode.CHECKPOINT.code()
+        ? Optional.of(verdict)
+        : Optional.empty();
+  }
+
   private boolean code(Address address) {
     return rpc.read("code", node -> node.code(address.hex())).length() > 2;
   }
 
-  /** Searches for the report's acceptance event between its observedAt and validUntil times. */
-  private boolean reported(Report report, Bytes32 digest) {
-    long from = BlockSearch.lastUpTo(rpc, report.observedAt() - 1) + 1;
-    long to = Math.min(from + BLOCKS_MAX - 1, BlockSearch.lastUpTo(rpc, report.validUntil()));
+  /** Searches for the report's acceptance event. */
+  private boolean reported(Report report, Bytes32 digest, Blocks blocks) {
     LogFilter filter = LogFilter.of(List.of(contracts.deployment().settlement()));
     Predicate<ChainLog> isIt =
         log ->
             contracts.events().decode(log).orElse(null) instanceof AssayEvent.ReportAccepted it
                 && it.digest().equals(digest);
-    return rpc.logs().oldest(filter.about(report.epoch()), from, to, isIt).stream().anyMatch(isIt);
+    return rpc
+        .logs()
+        .oldest(filter.about(report.epoch()), blocks.from(), blocks.to(), isIt)
+        .stream()
+        .anyMatch(isIt);
   }
 
   private void same(String name, @Nullable Object got, @Nullable Object want) {

@@ -36,7 +36,24 @@ final class CheckedReceipt {
 
   private static String accepted(Devnet devnet, String name, Receipt receipt, URI rpc)
       throws IOException {
-    Path file = Files.createDirectories(KEPT).resolve(name + ".json");
+    Path file = keep(name, receipt);
+    String output = command(devnet, rpc, file, 0);
+    assertThat(page(rpc, file)).startsWith("ACCEPTED: ");
+    return output;
+  }
+
+  /** Asserts that the receipt is rejected because the chain has another verdict for its job. */
+  static void overturned(Devnet devnet, Receipt receipt, URI rpc) throws IOException {
+    Path file = keep("overturned", receipt);
+    assertThat(command(devnet, rpc, file, 1)).contains("chain.job");
+    assertThat(page(rpc, file)).startsWith("REJECTED: chain.job");
+  }
+
+  private static Path keep(String name, Receipt receipt) throws IOException {
+    return Files.write(Files.createDirectories(KEPT).resolve(name + ".json"), receipt.toJson());
+  }
+
+  private static String command(Devnet devnet, URI rpc, Path receipt, int expectedCode) {
     StringWriter out = new StringWriter();
     PrintWriter to = new PrintWriter(out, true);
     int code =
@@ -44,13 +61,12 @@ final class CheckedReceipt {
             to,
             to,
             "verify",
-            Files.write(file, receipt.toJson()).toString(),
+            receipt.toString(),
             "--deployment",
             devnet.layout().deployment().toString(),
             "--rpc",
             rpc.toString());
-    assertThat(code).as(out.toString()).isZero();
-    assertThat(page(rpc, file)).startsWith("ACCEPTED: ");
+    assertThat(code).as(out.toString()).isEqualTo(expectedCode);
     return out.toString();
   }
 

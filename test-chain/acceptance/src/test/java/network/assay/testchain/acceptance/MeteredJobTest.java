@@ -7,6 +7,7 @@ import static network.assay.testchain.acceptance.Steps.quoted;
 import static network.assay.testchain.acceptance.Steps.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -21,10 +22,18 @@ import java.util.TreeMap;
 import network.assay.agent.runtime.container.Sandboxes;
 import network.assay.agent.runtime.container.TestImage;
 import network.assay.agent.runtime.container.host.ContainerHome;
+import network.assay.contracts.bindings.abi.AbiWriter;
+import network.assay.contracts.bindings.abi.RateMarketAbi;
+import network.assay.contracts.bindings.abi.Structs;
+import network.assay.contracts.client.assay.DisputeCalls.Shown;
 import network.assay.contracts.client.assay.RateFacts;
+import network.assay.contracts.client.rpc.LogFilter;
+import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.JobOutcome;
 import network.assay.contracts.protocol.Receipt;
+import network.assay.contracts.protocol.VerdictCode;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.JobStatus;
@@ -115,6 +124,9 @@ class MeteredJobTest {
     assertThat(text(consumer, order)).isEqualTo("done");
     Receipt receipt = consumer.receipt(order.orderHash().hex()).orElseThrow();
     assertThat(CheckedReceipt.accepted(devnet, "metered", receipt)).contains("ACCEPTED");
+    if (StoryChain.isAnvil()) {
+      isOverturnedOnAFork(devnet, jobId, receipt);
+    }
     until(
         "the pay and the rest",
         90,
@@ -123,6 +135,47 @@ class MeteredJobTest {
                 && money(devnet, devnet.consumer().address())
                     .subtract(before)
                     .equals(BigInteger.valueOf(55_000).subtract(paid)));
+  }
+
+  /** A fork lets the story act as the court without changing the network that others share. */
+  private static void isOverturnedOnAFork(Devnet devnet, long jobId, Receipt receipt)
+      throws IOException {
+    Address market = Address.fromHex(receipt.authenticated().deployment().meteredMarket());
+    Address settlement = devnet.contracts().deployment().settlement();
+    LogFilter verdicts = LogFilter.of(List.of(market)).events(RateMarketAbi.RateVerdict.TYPE);
+    long block =
+        devnet.rpc().logs().newest(verdicts.about(jobId), 0, _ -> true).getLast().blockNumber();
+    Shown verdict = devnet.contracts().reported(jobId).orElseThrow();
+    byte[] shown = encoded(verdict);
+    try (AnvilProcess fork =
+        AnvilProcess.start(
+            "--fork-url=" + devnet.chain().rpc(),
+            "--fork-block-number=" + block,
+            "--no-storage-caching")) {
+      fork.ask("anvil_setBlockTimestampInterval", 1);
+      long resolveUntil = verdict.outcome().challengeUntil() + 600;
+      fork.as(settlement, market, RateMarketAbi.openDispute(shown, resolveUntil).data());
+      int failed = VerdictCode.FAILED.code();
+      fork.as(
+          settlement,
+          market,
+          RateMarketAbi.resolveDispute(shown, failed, BigInteger.ZERO, false).data());
+      CheckedReceipt.overturned(devnet, receipt, fork.url());
+    }
+  }
+
+  /** The encoding of a metered job's last verdict that RateDisputes documents. */
+  private static byte[] encoded(Shown verdict) {
+    JobOutcome outcome = verdict.outcome();
+    AbiWriter out = new AbiWriter().uint(64, verdict.jobId());
+    Structs.write(out, verdict.card());
+    return out.uint(8, outcome.code())
+        .uint(96, outcome.paid())
+        .uint(96, verdict.price())
+        .bytes32(outcome.resultHash())
+        .uint(40, outcome.challengeUntil())
+        .bool(true)
+        .toArray();
   }
 
   private void isStopped(Devnet devnet, ConsumerClient consumer, String image) throws Exception {

@@ -61,6 +61,12 @@ public final class RateCalls extends JobCalls {
     return shown.lastOutcome(jobId);
   }
 
+  /** Whether this is the job's last verdict. It is not once a ruling has overturned it. */
+  public boolean isReportedAs(DisputeCalls.Shown verdict) {
+    // The market stores only the verdict's hash, and the view reverts if that differs.
+    return reader.readIfPresent(market, RateMarketAbi.disputedJob(verdict.encoded())).isPresent();
+  }
+
   public DeviceUse device(Address device) {
     var use = reader.read(market, RateMarketAbi.deviceOf(device));
     return new DeviceUse(use.nonceFloor(), use.active(), use.volume());

@@ -136,18 +136,23 @@ public final class DoubtCommand implements Callable<Integer> {
     out.put("entry", List.of(demand.i(), demand.j()));
     out.put("bond", demand.bond().toString());
     out.put("answerUntilS", demand.answerUntil());
-    String bond = Units.dollars(demand.bond());
+    // The command follows an open demand for the same entry, whoever made it.
+    boolean isOwn = demand.challenger().equals(options.wallet().address());
+    String bond =
+        (isOwn ? "your" : "another account's") + " bond of " + Units.dollars(demand.bond());
     return print(
         out,
         switch (outcome) {
-          case "RIGHT" -> "the entry is right: your bond of " + bond + " is lost";
+          case "RIGHT" -> "the entry is right: " + bond + " is lost";
           case "WRONG_OR_SILENT" ->
-              "the entry is wrong or the provider did not respond: the provider loses stake, and your bond is returned";
+              "the entry is wrong or the provider did not respond: the provider loses stake, and "
+                  + bond
+                  + " is returned";
           case "OPEN" ->
               "the provider may respond until "
                   + Instant.ofEpochSecond(demand.answerUntil())
                   + "; run the command again to see the outcome";
-          default -> "the dispute ended another way: your bond of " + bond + " is back";
+          default -> "the dispute ended another way: " + bond + " is back";
         });
   }
 }
