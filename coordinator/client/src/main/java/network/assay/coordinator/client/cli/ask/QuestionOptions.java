@@ -93,7 +93,9 @@ final class QuestionOptions {
     if (unsplit.size() == 1) {
       Choices.checkList(unsplit.getFirst(), "Give --choice once for each choice.");
       JsonLines.require(
-          choices.size() > 1, "Give at least 2 choices, separated by commas: --choices yes,no.");
+          choices.size() > 1,
+          "Give 2 to %d choices, separated by commas: --choices yes,no."
+              .formatted(ModelQuestion.CHOICES_MAX));
       return choices;
     }
     Choices.checkRepeated(unsplit, warnings);
