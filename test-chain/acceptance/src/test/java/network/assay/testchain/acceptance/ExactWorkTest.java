@@ -174,6 +174,9 @@ class ExactWorkTest {
     assertThat(doubt(devnet, order, "--entry=3,200"))
         .contains("\"outcome\":\"RIGHT\"")
         .contains("\"bond\":\"1000000\"");
+    assertThat(doubt(devnet, order, "--entry=3,200"))
+        .as("a repeated command reports the first demand, and pays no second bond")
+        .contains("\"outcome\":\"RIGHT\"", "\"bond\":\"1000000\"");
     assertThat(staked(devnet, "honest")).isEqualTo(before);
     until(
         "the answer on the job's page",

@@ -2,6 +2,7 @@ package network.assay.coordinator.client.cli.job.dispute;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.client.assay.AssayContracts;
@@ -87,7 +88,7 @@ final class ChainChallenge {
   }
 
   /**
-   * Demands that the provider reveal a matrix entry on chain, unless such a demand is already open,
+   * Demands that the provider reveal a matrix entry on chain, unless that entry already has a demand,
    * and waits. If the provider misses the deadline, this method closes the demand and the consumer
    * pays the gas.
    *
@@ -97,7 +98,7 @@ final class ChainChallenge {
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(rpcUrls, deployment.chainId()))) {
       AssayContracts contracts = new AssayContracts(rpc, deployment);
       int number =
-          findOpenDemand(contracts, entry)
+          findDemand(contracts, entry)
               .map(Demand::number)
               .orElseGet(() -> {
                 wallet.deposit(
@@ -134,11 +135,11 @@ final class ChainChallenge {
     }
   }
 
-  private Optional<Demand> findOpenDemand(AssayContracts contracts, Entry entry) {
+  /** A closed demand counts too, or asking again for its outcome would cost a second bond. */
+  private Optional<Demand> findDemand(AssayContracts contracts, Entry entry) {
     return contracts.disputes().demands(commit.jobId()).stream()
-        .filter(Demand::isOpen)
         .filter(one -> one.round() == entry.round() && one.i() == entry.i() && one.j() == entry.j())
-        .findFirst();
+        .max(Comparator.comparingInt(Demand::number));
   }
 
   private int sendDemand(AssayContracts contracts, Entry entry) {
