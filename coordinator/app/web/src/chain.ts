@@ -7,7 +7,10 @@ import { REPORT, assayDomain } from "./protocol/structs";
 const STATES = ["NONE", "FUNDED", "ASSIGNED", "RUNNING", "CHECKPOINTED", "COMMITTED", "REPORTED", "DISPUTED", "FINAL", "REFUNDED", "CANCELLED", "EXPIRED"];
 const CARD = "(bytes32,address,address,uint40,uint96)";
 const OUTCOME = "(uint8,uint96,bytes32,uint40)";
+/** The verdict codes OK and PARTIAL. */
+const PAYING = [1n, 2n];
 const CHECKPOINT = 6n;
+const OTHER_JOB = "the chain has other terms or another verdict for this job, for example after an appeal";
 
 /** The first range of a log query. It is halved while the endpoint refuses it. */
 const BLOCKS_EACH = 500;
@@ -46,7 +49,7 @@ export async function askChain(url: string, receipt: Receipt["authenticated"]): 
   const isThisJob = metered
     ? await isMeteredVerdict(ask, receipt, card, outcome)
     : BigInt(await read(market, calldata(`isReportedAs(uint64,${CARD},${OUTCOME})`, id, ...card, ...outcome, word(job, 1)))) === 1n;
-  same("chain.job", isThisJob, true);
+  checks.push({ name: "chain.job", passed: isThisJob, detail: isThisJob ? "" : OTHER_JOB });
   same("chain.epoch", String(BigInt(word(job, metered ? 6 : 2))), committee.epoch);
   same("chain.settled", ["REPORTED", "FINAL"].includes(state), true);
   same("chain.report", await isReported(ask, receipt), true);
@@ -72,13 +75,12 @@ async function isMeteredVerdict(ask: Ask, receipt: Receipt["authenticated"], car
   const market = receipt.deployment["meteredMarket"]!;
   const read = (data: Hex) => ask<Hex>("eth_call", { to: market, data }, "latest");
   const id = part(receipt.leaf.data as Hex, 0, 8);
-  const [code, , resultHash] = outcome as [Hex, Hex, Hex];
-  // The market keeps only the last verdict, and others follow a checkpoint.
-  if (BigInt(code) === CHECKPOINT) return BigInt(await read(calldata(`isBoundTo(uint64,${CARD})`, id, ...card))) === 1n;
-
+  const [code, cumulativePaid, resultHash] = outcome as [Hex, Hex, Hex];
   const topics = [hashText("RateVerdict(uint64,uint8,uint96,uint96,uint40,bytes32,uint96)"), uint(BigInt(id), 32)];
   const event = await findLog(ask, receipt.report, market, topics, (log) => BigInt(word(log.data, 0)) !== CHECKPOINT);
   if (!event) return false;
+  // After a verdict that pays nothing, the event's total still includes vouchers.
+  if (PAYING.includes(BigInt(code)) && BigInt(word(event.data, 5)) !== BigInt(cumulativePaid)) return false;
   const paid = BigInt(word(event.data, 1));
   const moved = paid + BigInt(word(event.data, 2));
   const shown = [id, ...card, code, paid, moved, resultHash, word(event.data, 3), 1n];

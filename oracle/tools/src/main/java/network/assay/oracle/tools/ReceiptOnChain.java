@@ -51,6 +51,9 @@ final class ReceiptOnChain {
    */
   private static final int BLOCKS_MAX = 100_000;
 
+  private static final String OTHER_JOB =
+      "the chain has other terms or another verdict for this job, for example after an appeal";
+
   private final Receipt.Authenticated receipt;
   private final RpcEndpoints rpc;
   private final AssayContracts contracts;
@@ -97,7 +100,8 @@ final class ReceiptOnChain {
     Found job = find(leaf.jobId());
     Report report = Report.fromWords(Report.TYPE.wordsFromText(receipt.report().message()));
     Blocks blocks = validityOf(report);
-    same("chain.job", isThisJob(leaf, job, blocks), true);
+    boolean isThisJob = isThisJob(leaf, job, blocks);
+    checks.add(new Check("chain.job", isThisJob, isThisJob ? "" : OTHER_JOB));
     same("chain.epoch", job.epoch(), epoch);
     same("chain.settled", job.state() == JobState.REPORTED || job.state() == JobState.FINAL, true);
     Bytes32 digest =
@@ -164,18 +168,19 @@ final class ReceiptOnChain {
 
   /**
    * A metered job's outcome also holds what the verdict moved and when its challenge window ends.
-   * Only the verdict's event states those.
+   * Only the verdict's event states those. A CHECKPOINT is never the last verdict, so it fails.
    */
   private boolean isMeteredVerdict(PackedVerdict verdict, JobCard card, Blocks blocks) {
-    if (verdict.code() == VerdictCode.CHECKPOINT) {
-      // The market keeps only the last verdict, and others follow a checkpoint.
-      return contracts.metered().isBoundTo(verdict.jobId(), card);
-    }
     Optional<AssayEvent.RateVerdict> found = lastVerdict(verdict.jobId(), blocks);
     if (found.isEmpty()) {
       return false;
     }
     AssayEvent.RateVerdict event = found.get();
+    // After a verdict that pays nothing, the event's total still includes vouchers.
+    boolean pays = verdict.code() == VerdictCode.OK || verdict.code() == VerdictCode.PARTIAL;
+    if (pays && !event.cumulative().equals(verdict.cumulativePaid())) {
+      return false;
+    }
     JobOutcome outcome =
         new JobOutcome(
             verdict.code().code(), event.paid(), verdict.resultHash(), event.challengeUntil());

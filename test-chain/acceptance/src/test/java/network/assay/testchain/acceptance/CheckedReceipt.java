@@ -45,7 +45,7 @@ final class CheckedReceipt {
   /** Asserts that the receipt is rejected because the chain has another verdict for its job. */
   static void overturned(Devnet devnet, Receipt receipt, URI rpc) throws IOException {
     Path file = keep("overturned", receipt);
-    assertThat(command(devnet, rpc, file, 1)).contains("chain.job");
+    assertThat(command(devnet, rpc, file, 1)).contains("chain.job", "after an appeal");
     assertThat(page(rpc, file)).startsWith("REJECTED: chain.job");
   }
 

@@ -31,6 +31,24 @@ public final class ContractReader {
     return call.decode(rpc.compareCall(call.toString(), request));
   }
 
+  /** Whether the view reverts. Two endpoints must agree on that, as on any other result. */
+  boolean reverts(Address contract, Call<?> call) {
+    CallRequest request = CallRequest.view(contract.hex(), call.data());
+    return rpc.compareRead(call.toString(), question -> reverts(question, request));
+  }
+
+  private static boolean reverts(RpcEndpoints.Question question, CallRequest request) {
+    try {
+      String _ = question.node().call(request, question.blockNumber());
+      return false;
+    } catch (RpcException.ErrorAnswer e) {
+      if (e.isRevert() && !e.isRateLimit()) {
+        return true;
+      }
+      throw e;
+    }
+  }
+
   /** Reads a view that never reverts where it exists. Empty on a deployment that predates it. */
   public <R> Optional<R> readIfPresent(Address contract, Call<R> call) {
     try {

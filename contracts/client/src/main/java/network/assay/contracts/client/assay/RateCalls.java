@@ -64,7 +64,7 @@ public final class RateCalls extends JobCalls {
   /** Whether this is the job's last verdict. It is not once a ruling has overturned it. */
   public boolean isReportedAs(DisputeCalls.Shown verdict) {
     // The market stores only the verdict's hash, and the view reverts if that differs.
-    return reader.readIfPresent(market, RateMarketAbi.disputedJob(verdict.encoded())).isPresent();
+    return !reader.reverts(market, RateMarketAbi.disputedJob(verdict.encoded()));
   }
 
   public DeviceUse device(Address device) {
