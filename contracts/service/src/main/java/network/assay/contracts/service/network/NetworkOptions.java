@@ -75,10 +75,9 @@ public final class NetworkOptions {
    * @throws ConfigProblem if either is missing
    */
   public Target target(RpcOption rpc, Function<NetworkAddress, NetworkDescription> loader) {
-    if (isIncomplete(rpc)) {
-      throw new ConfigProblem(MISSING);
-    }
-    NetworkDescription network = load(loader).orElseThrow();
+    // Loading comes first, so that an unreadable address book is named.
+    NetworkDescription network =
+        load(loader).filter(_ -> !isIncomplete(rpc)).orElseThrow(() -> new ConfigProblem(MISSING));
     return new Target(network, network.rpcOr(rpc.own()));
   }
 
