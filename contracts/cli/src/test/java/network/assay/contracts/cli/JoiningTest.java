@@ -91,7 +91,7 @@ class JoiningTest extends WalletNetwork {
       assertThat(error("careless", "stake add " + amount)).contains("such as 0.50");
     }
     assertThat(error("careless", "stake add 0")).contains("more than 0");
-    assertThat(error("careless", "stake unbond all")).contains("only $0.00");
+    assertThat(error("careless", "stake unbond all")).contains("has no stake", "--key");
     assertThat(error("careless", "stake withdraw")).contains("No stake is unbonding");
     assertThat(error("careless", "stake delegate " + address + " 1")).contains("itself");
     assertThat(error("careless", "stake delegate " + oracle(0) + " 1")).contains("own stake is $0");

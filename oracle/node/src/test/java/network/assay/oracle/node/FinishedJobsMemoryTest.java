@@ -41,7 +41,7 @@ class FinishedJobsMemoryTest {
           "DecidedHeights.byJob",
           "DecidedHeights.recent",
           "Signatures.listSigners",
-          "Signatures.remembered",
+          "Signatures.signerCache",
           "BlockPace.samplesMs",
           "KeptStatements.idle",
           "Metrics.counters");
