@@ -148,7 +148,8 @@ class BondCommandTest {
   private static void dollars(Address to, long amount) throws Exception {
     // The journal refuses a key that it has seen with other data.
     String key = "dollars " + amount + " to " + to;
-    TxIntent intent = contracts.money().faucet(key, to, DOLLAR.multiply(BigInteger.valueOf(amount)));
+    TxIntent intent =
+        contracts.money().faucet(key, to, DOLLAR.multiply(BigInteger.valueOf(amount)));
     var _ = sender.submit(intent).get(30, TimeUnit.SECONDS).requireIncluded();
   }
 

@@ -88,9 +88,9 @@ final class ChainChallenge {
   }
 
   /**
-   * Demands that the provider reveal a matrix entry on chain, unless that entry already has a demand,
-   * and waits. If the provider misses the deadline, this method closes the demand and the consumer
-   * pays the gas.
+   * Demands that the provider reveal a matrix entry on chain, unless that entry already has a
+   * demand, and waits. If the provider misses the deadline, this method closes the demand and the
+   * consumer pays the gas.
    *
    * @return the demand, which is still open if {@code limit} passed before it closed
    */
