@@ -23,7 +23,9 @@ import network.assay.testchain.devnet.Waiting;
 final class SoakFaults {
   private static final Duration RPC_FAULT_TIME = Duration.ofSeconds(15);
   private static final Duration FULL_DISK_TIME = Duration.ofSeconds(10);
-  private static final Pattern DISK_FULL = Pattern.compile("SQLITE_FULL|No space left");
+  // The agent pauses its sales as the disk fills, so it may have no write that fails.
+  private static final Pattern DISK_FULL =
+      Pattern.compile("SQLITE_FULL|No space left|Sales are paused. The data folder has less than");
   private static final int REORGANISED_BLOCKS = 10;
 
   enum Fault {
