@@ -368,7 +368,12 @@ public final class FollowedChain implements Chain, ChainHandler {
 
   @Override
   public List<Said> said(long jobId) {
-    return read(tx -> table.said(tx, jobId));
+    return read(tx -> said(tx, jobId));
+  }
+
+  /** For an observer, which runs inside the follower's transaction. */
+  public List<Said> said(Connection tx, long jobId) {
+    return table.said(tx, jobId);
   }
 
   @Override

@@ -26,6 +26,7 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.VerdictCode;
 import network.assay.contracts.service.dispute.CaseSteps;
 import network.assay.oracle.node.chain.Chain;
+import network.assay.oracle.node.chain.TransactionInput;
 import network.assay.oracle.node.store.CommitteeStore;
 import network.assay.oracle.node.store.DisputeStore;
 import network.assay.oracle.report.QuorumReport;
@@ -36,7 +37,6 @@ import network.assay.oracle.report.QuorumReport;
  */
 final class Equivocations {
   private static final int OWN_REPORTS_MAX = 256;
-  private static final int CALL_CHARS_MAX = 1 << 20;
   private static final int SIGNATURE_BYTES = 64;
 
   private final AssayContracts contracts;
@@ -178,17 +178,6 @@ final class Equivocations {
   }
 
   private Optional<Settled> fetchReport(String transaction) {
-    if (transaction.isEmpty()) {
-      return Optional.empty();
-    }
-    return rpc.read(
-            "a report's transaction",
-            node ->
-                node.callOptional(
-                    "eth_getTransactionByHash",
-                    List.of(transaction),
-                    tx -> tx.path("input").asString("")))
-        .filter(call -> call.length() <= CALL_CHARS_MAX)
-        .map(SettlementCalls::parse);
+    return TransactionInput.read(rpc, transaction).map(SettlementCalls::parse);
   }
 }

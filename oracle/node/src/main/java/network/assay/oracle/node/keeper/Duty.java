@@ -1,6 +1,7 @@
 package network.assay.oracle.node.keeper;
 
 import java.math.BigInteger;
+import java.sql.Connection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -26,6 +27,11 @@ interface Duty {
 
   default Optional<Check> after(AssayEvent event) {
     return Optional.empty();
+  }
+
+  /** For a duty that also reads earlier events, in the follower's transaction. */
+  default List<Check> after(Connection tx, AssayEvent event) {
+    return after(event).stream().toList();
   }
 
   default Optional<Check> after(ChainLog log) {

@@ -103,6 +103,7 @@ public final class Keeper implements ChainObserver, AutoCloseable {
             parts.config().coinPriceDollars().orElse(coinPriceDollars));
     this.duties =
         List.of(
+            new EarlyReportDuty(parts.chain(), parts.rpc()),
             new FeeDuty(contracts, () -> turns.turnS() * members.keys().size()),
             new InferenceFeeDuty(contracts),
             new OverdueDisputeDuty(contracts, parts.chain()),
@@ -118,7 +119,7 @@ public final class Keeper implements ChainObserver, AutoCloseable {
 
   @Override
   public void onEvent(Connection tx, ChainRecord.Place place, AssayEvent event) {
-    duties.forEach(duty -> duty.after(event).ifPresent(check -> schedule(tx, duty, check)));
+    duties.forEach(duty -> duty.after(tx, event).forEach(check -> schedule(tx, duty, check)));
   }
 
   @Override

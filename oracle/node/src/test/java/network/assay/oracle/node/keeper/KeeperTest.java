@@ -279,6 +279,36 @@ class KeeperTest {
 
   @Test
   @Order(7)
+  void aReportThatOvertookItsJobIsSentAgainOnce() throws Exception {
+    turnOf(0);
+    String snapshot = anvil.ask("evm_snapshot").asString();
+    long jobId = jobs.fixed(++orders, _ -> {});
+    String opening = lastTransactionInput();
+    TxIntent report =
+        jobs.nextReport(
+            new PackedVerdict(jobId, VerdictCode.OK, DOLLAR, Keccak.hashUtf8("result")),
+            Keccak.hashUtf8("leaf"),
+            Map.of(0, KEYS.get(0), 1, KEYS.get(1), 2, KEYS.get(2)));
+
+    anvil.ask("evm_revert", snapshot);
+    send(CONSUMER, report);
+    anvil.as(AnvilProcess.FUNDED_KEY.address(), contracts.deployment().place("JobMarket"), opening);
+    assertThat(contracts.market().job(jobId).state()).isEqualTo(JobState.RUNNING);
+
+    assertThat(keepers.values().stream().map(SteppedKeeper::step)).containsExactly(1L, 0L);
+    assertThat(contracts.market().job(jobId).state()).isEqualTo(JobState.REPORTED);
+    turnOf(1);
+    assertThat(logged("JobMarket", "VerdictSkipped(uint64,uint8)", 0))
+        .as("one skip with the reason UNKNOWN_JOB, and none from a second repetition")
+        .isEqualTo(1);
+  }
+
+  private static String lastTransactionInput() {
+    return anvil.ask("eth_getBlockByNumber", "latest", true).at("/transactions/0/input").asString();
+  }
+
+  @Test
+  @Order(8)
   void anOverdueDisputeExpiresUnlessItsProviderIgnoredADemand() throws Exception {
     bond(KEYS.get(0)); // A challenge needs a candidate for its panel.
     long challenged = paidJob();
@@ -299,7 +329,7 @@ class KeeperTest {
   }
 
   @Test
-  @Order(8)
+  @Order(9)
   void anUnbondedKeyIsDroppedOnlyWhenABondedQuorumRemains() {
     Address unbonded = KEYS.get(3).address();
     bond(KEYS.get(1));
