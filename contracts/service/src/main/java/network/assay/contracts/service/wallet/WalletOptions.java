@@ -60,9 +60,13 @@ public final class WalletOptions {
 
   /** The same for a command that needs the oracles' addresses. Those in the cache may be stale. */
   public NetworkDescription requireDescription() {
+    return requireAddress().loadLatest();
+  }
+
+  /** The address from {@code --network} or its variable. */
+  public NetworkAddress requireAddress() {
     return network
         .address()
-        .map(NetworkAddress::loadLatest)
         .orElseThrow(() -> new ConfigProblem("Name the network with --network or $ASSAY_NETWORK."));
   }
 

@@ -75,10 +75,8 @@ final class FollowedNetwork implements AutoCloseable {
   }
 
   /** The address to follow for this {@code --network}. It has the id, also if it is a file. */
-  static String addressOf(String given, NetworkDescription known) {
-    return NetworkAddress.parse(NetworkAddress.parse(given).toFollow(known)).location()
-        + "#"
-        + known.id();
+  static String addressOf(NetworkAddress given, NetworkDescription known) {
+    return NetworkAddress.parse(given.toFollow(known)).location() + "#" + known.id();
   }
 
   /**

@@ -192,7 +192,6 @@ final class InitCommand implements Callable<Integer> {
   private void save(
       Chain chain, Address device, DeviceClass deviceClass, NetworkDescription network) {
     Schedule schedule = DeviceFolder.reports(chain.contracts()).schedule();
-    String address = spec.findOption("--network").getValue();
     try {
       folder.save(deviceClass);
       folder.save(
@@ -203,7 +202,7 @@ final class InitCommand implements Callable<Integer> {
               wallet.ownRpc(),
               network,
               folder.exists() ? folder.settings().refuseDoubts() : Optional.of(true),
-              Optional.of(FollowedNetwork.addressOf(address, network))));
+              Optional.of(FollowedNetwork.addressOf(wallet.requireAddress(), network))));
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write to " + folder.path() + ": " + e, e);
     }

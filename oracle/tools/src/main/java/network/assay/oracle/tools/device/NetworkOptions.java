@@ -33,10 +33,11 @@ final class NetworkOptions {
 
   FollowedNetwork follow(Consumer<String> warnings) throws IOException {
     if (address != null) {
-      NetworkDescription known = known(NetworkAddress.parse(address));
+      NetworkAddress given = NetworkAddress.parse(address);
+      NetworkDescription known = known(given);
       var origin =
           new FollowedNetwork.Origin(
-              known, Optional.of(FollowedNetwork.addressOf(address, known)), ownRpc(known));
+              known, Optional.of(FollowedNetwork.addressOf(given, known)), ownRpc(known));
       return new FollowedNetwork(origin, copies(known.id()), FollowedNetwork.INTERVAL, warnings);
     }
     if (!folder.exists()) {
