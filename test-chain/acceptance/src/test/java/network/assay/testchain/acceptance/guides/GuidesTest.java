@@ -284,7 +284,8 @@ class GuidesTest {
         () -> {
           consumer.run(consumerHandbook, "Return to a job");
           assertThat(consumer.run(consumerHandbook, "See what you spent")).contains("$1.00");
-          assertThat(consumer.run(consumerHandbook, "Collect refunds")).contains("$99.00");
+          assertThat(consumer.run(consumerHandbook, "See where your money is")).contains("$99.00");
+          assertThat(consumer.run(consumerHandbook, "Collect refunds")).contains("nothing");
           return consumer.run(providerHandbook, "Delegate to a provider");
         });
   }

@@ -24,6 +24,7 @@ import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.client.testing.FaultProxy;
 import network.assay.contracts.client.testing.LaggingEndpoint;
 import network.assay.contracts.protocol.Address;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class TestnetTest {
   private static final String MODEL = "HuggingFaceTB/SmolLM2-135M-Instruct";
+  private static final int LAG_BLOCKS = 4 * FastBlocks.PER_SECOND;
   private static final String ADDRESS = "(0x[0-9a-fA-F]{40})\\b";
 
   /** What each service prints once it runs. */
@@ -97,7 +99,7 @@ class TestnetTest {
         Hosts hosts = new Hosts(folder, launcher)) {
       System.out.println("The chain is " + chain.version());
       hosts.connect(List.of(chain.rpc()));
-      followThePage(hosts, rpc);
+      followThePage(hosts, rpc, 0);
     }
   }
 
@@ -112,9 +114,9 @@ class TestnetTest {
         FastBlocks _ = new FastBlocks(rpc);
         FaultProxy late = new FaultProxy(chain.rpc());
         Hosts hosts = new Hosts(folder, launcher)) {
-      late.rule(new LaggingEndpoint(rpc, 4 * FastBlocks.PER_SECOND));
+      late.rule(new LaggingEndpoint(rpc, LAG_BLOCKS));
       hosts.connect(List.of(chain.rpc(), late.url()));
-      followThePage(hosts, rpc);
+      followThePage(hosts, rpc, LAG_BLOCKS);
     }
   }
 
@@ -122,7 +124,7 @@ class TestnetTest {
     return RpcEndpoints.open(RpcConfig.of(List.of(chain.rpc()), TestChain.CHAIN_ID));
   }
 
-  private void followThePage(Hosts hosts, RpcEndpoints rpc) throws Exception {
+  private void followThePage(Hosts hosts, RpcEndpoints rpc, int lagBlocks) throws Exception {
     Terminal team = host(hosts, "team");
     String join = startNetwork(hosts, team);
     AssayContracts contracts =
@@ -138,7 +140,7 @@ class TestnetTest {
             team.set("HEALTH", URI.create(join).resolve("/v1/health"))
                 .run("curl --silent --cacert ../coordinator/tls.crt $HEALTH"))
         .contains("\"probes\":\"UP: on\"");
-    withdraw(contracts.money());
+    withdraw(contracts.money(), rpc, lagBlocks);
     assertThat(page.notRun()).isEmpty();
   }
 
@@ -250,13 +252,16 @@ class TestnetTest {
     eventually(team, doctor, MODEL + ": on sale");
   }
 
-  private void withdraw(MoneyCalls money) throws Exception {
+  private void withdraw(MoneyCalls money, RpcEndpoints rpc, int lagBlocks) throws Exception {
     assertThat(payees).hasSize(7);
     for (var payee : payees.entrySet()) {
       Address account = payee.getValue();
       Terminal.polling("the pay of " + payee.getKey().file(""))
           .until(() -> money.credit(account).signum() > 0);
       BigInteger due = money.tokenBalance(account).add(money.credit(account));
+      long visibleAt = rpc.read("the head", RpcNode::headNumber) + lagBlocks;
+      Terminal.polling("every endpoint to show the pay")
+          .until(() -> rpc.read("the head", RpcNode::headNumber) >= visibleAt);
       System.out.println(step(oracles.contains(payee.getKey()) ? 13 : 12, payee.getKey()));
       assertThat(money.tokenBalance(account)).isGreaterThanOrEqualTo(due);
     }
