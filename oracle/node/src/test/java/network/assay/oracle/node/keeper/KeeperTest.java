@@ -282,8 +282,10 @@ class KeeperTest {
   void aReportThatOvertookItsJobIsSentAgainOnce() throws Exception {
     turnOf(0);
     String snapshot = anvil.ask("evm_snapshot").asString();
-    long jobId = jobs.fixed(++orders, _ -> {});
-    String opening = lastTransactionInput();
+    // A transaction sender would repeat the opening by itself, perhaps before the report.
+    AnvilJobs.Opening opening = jobs.fixedOpening(++orders);
+    long jobId = opening.jobId();
+    send(CONSUMER, opening.intent());
     TxIntent report =
         jobs.nextReport(
             new PackedVerdict(jobId, VerdictCode.OK, DOLLAR, Keccak.hashUtf8("result")),
@@ -292,7 +294,7 @@ class KeeperTest {
 
     anvil.ask("evm_revert", snapshot);
     send(CONSUMER, report);
-    anvil.as(AnvilProcess.FUNDED_KEY.address(), contracts.deployment().place("JobMarket"), opening);
+    send(CONSUMER, opening.intent());
     assertThat(contracts.market().job(jobId).state()).isEqualTo(JobState.RUNNING);
 
     assertThat(keepers.values().stream().map(SteppedKeeper::step)).containsExactly(1L, 0L);
@@ -301,10 +303,6 @@ class KeeperTest {
     assertThat(logged("JobMarket", "VerdictSkipped(uint64,uint8)", 0))
         .as("one skip with the reason UNKNOWN_JOB, and none from a second repetition")
         .isEqualTo(1);
-  }
-
-  private static String lastTransactionInput() {
-    return anvil.ask("eth_getBlockByNumber", "latest", true).at("/transactions/0/input").asString();
   }
 
   @Test

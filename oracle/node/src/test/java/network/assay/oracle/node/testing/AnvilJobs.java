@@ -273,7 +273,22 @@ public final class AnvilJobs implements AutoCloseable {
     return open(Offer.FIXED, number, beforeOpening);
   }
 
+  /** A job's id, and the transaction that opens it. */
+  public record Opening(long jobId, TxIntent intent) {}
+
+  /** A container job for one dollar, which is not sent. */
+  public Opening fixedOpening(long number) {
+    return opening(Offer.FIXED, number);
+  }
+
   private long open(int unit, long number, LongConsumer beforeOpening) throws Exception {
+    Opening opening = opening(unit, number);
+    beforeOpening.accept(opening.jobId());
+    sent(opening.intent());
+    return opening.jobId();
+  }
+
+  private Opening opening(int unit, long number) {
     Deployment at = contracts.deployment();
     Eip712Domain terms = at.markets().ofUnit(unit);
     BigInteger price = unit == Offer.FIXED ? DOLLAR : DOLLAR.divide(BigInteger.valueOf(100));
@@ -316,7 +331,6 @@ public final class AnvilJobs implements AutoCloseable {
             number);
     Bytes32 orderHash = order.digest(terms);
     long jobId = JobIds.of(unit, orderHash, 1);
-    beforeOpening.accept(jobId);
     Bytes32 inputRoot = Keccak.hashUtf8("input");
     PaymentAuthorization pays =
         PaymentAuthorization.forOrder(
@@ -325,11 +339,11 @@ public final class AnvilJobs implements AutoCloseable {
         new MarketCalls.Payment(0, until, pays.sign(at.tokenDomain(), CONSUMER));
     Signature accept =
         new Accept(jobId, orderHash, offer.digest(terms), inputRoot).sign(terms, DEVICE);
-    sent(
+    return new Opening(
+        jobId,
         unit == Offer.FIXED
             ? contracts.market().openAccepted(id(), order, payment, offer, inputRoot, accept)
             : contracts.metered().open(id(), order, payment, offer, inputRoot, accept));
-    return jobId;
   }
 
   /** Doubts a verdict without a reason, and has the panel drawn. */
