@@ -273,6 +273,9 @@ class GovernanceCommandTest {
         IntStream.range(1, 8)
             .mapToObj(i -> oracle(i) + ":" + pin(i))
             .collect(Collectors.joining(" "));
+    assertThat(
+            governance("propose rotate " + members.replace(pin(2).toString(), pin(1).toString())))
+        .contains(oracle(2) + " has the pin of " + oracle(1));
     assertThat(governance("propose rotate " + members))
         .contains("Rotate to a committee of 7", "has staked $0.00 of the required $10.00");
     chain.pass(60);
@@ -335,6 +338,9 @@ class GovernanceCommandTest {
   void thePrintedCommandExecutesNewTermsOfBothRouters() {
     assertThat(governance("propose question-terms --timeout=2d")).contains("from 1m to 1d");
     String output = governance("propose question-terms --oracle-fee=0.02 --timeout=20m");
+    assertThat(governance("ls"))
+        .contains("Set the terms of AnswerRouterV2: oracle fee $0.02, byte fee $0.00001")
+        .doesNotContain("Unknown call");
     chain.pass(60);
 
     String printed = output.replaceFirst("(?s).*run: \\./assay ([^\n]+).*", "$1");

@@ -153,7 +153,7 @@ public final class ProposeCommand implements Runnable {
               .network()
               .orElseThrow(() -> session.usage("Give the members as KEY:PIN, or --network FILE."))
               .plan(session.contracts().governance().manager());
-      return drafts(session).rotate(plan.keys(), plan.pins());
+      return rotation(session, plan.keys(), plan.pins());
     }
     if (members.size() < 4 || members.size() > Committee.SIZE_MAX || members.size() % 3 != 1) {
       throw new IllegalArgumentException(
@@ -170,6 +170,18 @@ public final class ProposeCommand implements Runnable {
       }
       keys.add(Units.address(parts[0]));
       pins.add(Bytes32.fromHex(parts[1].toLowerCase(Locale.ROOT)));
+    }
+    return rotation(session, keys, pins);
+  }
+
+  /** Nodes find each other by their pins, so a copied one would take another member's calls. */
+  private static Draft rotation(Session session, List<Address> keys, List<Bytes32> pins) {
+    for (int i = 0; i < pins.size(); i++) {
+      Address first = keys.get(pins.indexOf(pins.get(i)));
+      if (!first.equals(keys.get(i))) {
+        throw new IllegalArgumentException(
+            "%s has the pin of %s. Each node needs its own TLS key.".formatted(keys.get(i), first));
+      }
     }
     return drafts(session).rotate(keys, pins);
   }

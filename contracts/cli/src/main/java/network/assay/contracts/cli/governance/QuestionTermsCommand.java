@@ -32,6 +32,8 @@ import picocli.CommandLine.Spec;
 final class QuestionTermsCommand implements Callable<Integer> {
   private static final BigInteger FEE_MAX = BigInteger.valueOf(0xffff_ffffL);
   private static final List<String> ROUTERS = List.of("AnswerRouter", "AnswerRouterV2");
+  private static final String REPLACES_ALL =
+      "A proposal sets all five terms. If another is pending, cancel it, and include its changes.";
 
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private Proposing proposing = new Proposing();
@@ -94,7 +96,7 @@ final class QuestionTermsCommand implements Callable<Integer> {
         changes.add(new Draft.Change(name, text(now), text(next)));
       }
     }
-    return new Draft(calls, changes, List.of());
+    return new Draft(calls, changes, List.of(REPLACES_ALL));
   }
 
   private Structs.AnswerDeliveryTerms changed(Structs.AnswerDeliveryTerms now) {

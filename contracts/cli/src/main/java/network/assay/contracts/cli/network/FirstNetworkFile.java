@@ -45,7 +45,9 @@ record FirstNetworkFile(
                     || !new HostPort(String.valueOf(url.getHost()), 1).isLoopback());
     if (!isUsable) {
       throw new ConfigProblem(
-          "Your users need an endpoint that they can reach, and a URL with a path may hold your API key. Name one to publish with --public-rpc.");
+          publicRpc.isEmpty()
+              ? "Your users need an endpoint that they can reach, and a URL with a path may hold your API key. Name one to publish with --public-rpc."
+              : "--public-rpc is on loopback, where your users cannot reach it.");
     }
   }
 

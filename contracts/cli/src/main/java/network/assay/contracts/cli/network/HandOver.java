@@ -49,6 +49,7 @@ record HandOver(
   Outcome advance(Optional<Address> operator, BigInteger weiEach) throws IOException {
     operator.ifPresent(wallet -> Recipients.require(funds.chain().deployment(), wallet));
     TeamFolder folder = funds.folder();
+    folder.awaitEarlierStep(funds.progress());
     JsonNode proposal = assignAndPropose(folder.networkFile());
     AtomicWriter.DURABLE.write(entryFile(seat), Json.write(node));
     cancelReplaced(folder, proposal.path("id").asString(""));
@@ -76,9 +77,7 @@ record HandOver(
   }
 
   private boolean isOwn() {
-    Path key = funds.folder().root().resolve(seat.name()).resolve("oracle.key");
-    return Files.exists(key)
-        && funds.folder().account(seat.name() + "/oracle.key").equals(node.key());
+    return funds.folder().account(seat.name() + "/oracle.key").equals(node.key());
   }
 
   /** A line that stayed after a failure would become part of the next seat's proposal. */
@@ -111,6 +110,7 @@ record HandOver(
       throw new ConfigProblem(
           node.key() + " already has another seat or role. Each seat needs its own key.");
     }
+    requireOwnPin();
     HostPort _ = ingress(node);
     AtomicWriter.PRIVATE.write(
         path,
@@ -119,6 +119,28 @@ record HandOver(
           NetworkFile _ = NetworkFile.read(draft);
         });
     return NetworkFile.read(path);
+  }
+
+  /** With a copied pin, another node would pass the check for this one, and then lose its calls. */
+  private void requireOwnPin() throws IOException {
+    for (Seat other : Seat.all()) {
+      boolean isTeams = !isOwn() && funds.folder().pin(other).equals(node.pin());
+      boolean isNewcomers =
+          !other.equals(seat)
+              && keptEntry(other).filter(kept -> kept.pin().equals(node.pin())).isPresent();
+      if (isTeams || isNewcomers) {
+        throw new ConfigProblem(
+            "ENTRY has the pin of a node of %s. Each node needs its own TLS key."
+                .formatted(other.name()));
+      }
+    }
+  }
+
+  private Optional<NetworkFile.Oracle> keptEntry(Seat of) throws IOException {
+    return Files.exists(entryFile(of))
+        ? Optional.of(
+            Json.read(Files.readString(entryFile(of)), NetworkFile.Oracle.class, of.name()))
+        : Optional.empty();
   }
 
   /** Also adds the node to the description. A repeat proposes nothing twice. */
@@ -201,15 +223,12 @@ record HandOver(
   }
 
   private NetworkFile.Oracle panelNode(Seat of, Address key) throws IOException {
-    if (Files.exists(entryFile(of))) {
-      var kept = Json.read(Files.readString(entryFile(of)), NetworkFile.Oracle.class, of.name());
-      if (kept.key().equals(key)) {
-        return kept;
-      }
-    }
-    throw new ConfigProblem(
-        "The proposal also gives %s to %s. Run hand-over for that seat, with its ENTRY or with own."
-            .formatted(of.name(), key));
+    return keptEntry(of)
+        .filter(kept -> kept.key().equals(key))
+        .orElseThrow(() ->
+            new ConfigProblem(
+                "The proposal also gives %s to %s. Run hand-over for that seat, with its ENTRY or with own."
+                    .formatted(of.name(), key)));
   }
 
   /** The other nodes would permanently remove a member without stake, and wait for a silent one. */

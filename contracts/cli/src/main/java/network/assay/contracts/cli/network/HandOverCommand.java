@@ -59,9 +59,9 @@ final class HandOverCommand implements Callable<Integer> {
 
   @Option(
       names = "--folder",
-      defaultValue = TeamFolder.DEFAULT,
-      description = "The folder of 'network init'. Default: ${DEFAULT-VALUE}.")
-  private Path root = Path.of("");
+      description = "The folder of 'network init'. Default: assay-network, or else this folder.")
+  private Path root =
+      Path.of(Files.isDirectory(Path.of(TeamFolder.DEFAULT)) ? TeamFolder.DEFAULT : ".");
 
   @Option(
       names = "--deployment",
@@ -88,6 +88,11 @@ final class HandOverCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Seat seat = Seat.named(seatName);
     Optional<Address> wallet = operator.map(Units::address);
+    if (!Files.exists(root.resolve(TeamFolder.NETWORK_FILE))) {
+      throw new ConfigProblem(
+          "There is no %s. Name the folder of 'network init' with --folder."
+              .formatted(root.resolve(TeamFolder.NETWORK_FILE)));
+    }
     NetworkFile file = NetworkFile.read(root.resolve(TeamFolder.NETWORK_FILE));
     TeamFolder folder = folder(file.chainId());
     NetworkFile.Oracle node =

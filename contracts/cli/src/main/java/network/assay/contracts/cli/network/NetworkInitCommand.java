@@ -172,27 +172,37 @@ final class NetworkInitCommand implements Callable<Integer> {
   }
 
   private FirstNetworkFile wanted() {
-    HostPort coordinator = HostPort.parse(host, COORDINATOR_PORT);
-    if (!coordinator.host().equals(host)) {
-      throw new ConfigProblem("Give --address without a port. The roles use fixed ports.");
+    if (host.matches("[^\\[]*[:/].*|.*]:.*")) {
+      throw new ConfigProblem(
+          "Give --address as a host's name or IP address, such as assay.example or [::1]. The roles use fixed ports.");
     }
+    HostPort coordinator = HostPort.parse(host, COORDINATOR_PORT);
     Path local = Path.of(model);
     String source = Files.exists(local) ? local.toAbsolutePath().normalize().toString() : model;
     return new FirstNetworkFile(
         rpc, publicRpc, coordinator, source, key.asSigner(), hasFreeDollars);
   }
 
-  /** Uses keys of its own, so that it leaves no file. */
   private void plan(FirstNetworkFile wanted, RpcEndpoints chain) throws IOException {
+    TeamFolder folder = new TeamFolder(root, chain.chainId());
+    Cost cost;
+    if (Files.exists(folder.startMarker())) {
+      requireSameNetwork(folder, wanted, chain);
+      cost = cost(prepare(folder, wanted, chain));
+    } else {
+      cost = costOfNewNetwork(wanted, chain);
+    }
+    print(
+        cost,
+        "%s\n%s\nNothing was sent. To go on, use --yes in place of --plan."
+            .formatted(cost.text(), ONE_PARTY));
+  }
+
+  /** Uses keys of its own, so that it leaves no file. */
+  private Cost costOfNewNetwork(FirstNetworkFile wanted, RpcEndpoints chain) throws IOException {
     Path scratch = Files.createTempDirectory("assay-plan");
     try {
-      Cost cost = cost(prepare(new TeamFolder(scratch, chain.chainId()), wanted, chain));
-      print(
-          cost,
-          cost.text()
-              + "\n"
-              + ONE_PARTY
-              + "\nNothing was sent. To go on, use --yes in place of --plan.");
+      return cost(prepare(new TeamFolder(scratch, chain.chainId()), wanted, chain));
     } finally {
       CacheFiles.deleteTree(scratch);
     }
@@ -200,21 +210,28 @@ final class NetworkInitCommand implements Callable<Integer> {
 
   private void setUp(FirstNetworkFile wanted, RpcEndpoints chain) throws IOException {
     TeamFolder folder = new TeamFolder(root, chain.chainId());
+    folder.awaitEarlierStep(this::progress);
+    requireSameNetwork(folder, wanted, chain);
+    if (!Files.exists(root.resolve(ComposeProject.FILE))) {
+      create(folder, wanted, chain);
+    } else {
+      NetworkSetup setup = prepare(folder, wanted, chain);
+      if (eth.isPresent()) {
+        progress("The refill takes about " + Cost.about(setup.rolesWei()) + ".");
+        setup.giveGas();
+      }
+    }
+    report(folder, wanted);
+  }
+
+  private void requireSameNetwork(TeamFolder folder, FirstNetworkFile wanted, RpcEndpoints chain)
+      throws IOException {
     if (Files.exists(folder.networkFile())) {
       wanted.reconcile(folder);
     }
     if (Files.exists(folder.book())) {
       requireDeployed(folder, chain);
     }
-    if (!Files.exists(root.resolve(ComposeProject.FILE))) {
-      create(folder, wanted, chain);
-    } else {
-      NetworkSetup setup = prepare(folder, wanted, chain);
-      if (eth.isPresent()) {
-        setup.giveGas();
-      }
-    }
-    report(folder, wanted);
   }
 
   private void requireDeployed(TeamFolder folder, RpcEndpoints chain) {
@@ -238,6 +255,7 @@ final class NetworkInitCommand implements Callable<Integer> {
               .formatted(model));
     }
     NetworkSetup setup = prepare(folder, wanted, chain);
+    setup.funds().requireEnoughToStake(setup.weiEach());
     Cost cost = cost(setup);
     if (cost.totalWei().compareTo(cost.balanceWei()) > 0) {
       throw new ConfigProblem(

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
@@ -31,20 +30,29 @@ record NetworkSetup(
 
   private static final int COORDINATOR_SHARES = 6;
 
-  /** The eight nodes and the operator's wallet have one share of ETH each. */
-  private static final int SHARES = Seat.all().size() + 1 + PROVIDER_SHARES + COORDINATOR_SHARES;
-
   private static final BigInteger PROVIDER_DOLLARS = BigInteger.valueOf(1_000_000_000);
-  private static final BigInteger TEAM_DOLLARS = BigInteger.valueOf(100_000_000);
+  private static final BigInteger BUYER_DOLLARS = BigInteger.valueOf(100_000_000);
   private static final int FIRST_MANAGEMENT_PORT = 7600;
+
+  private record GasTarget(List<Address> accounts, BigInteger wei) {}
 
   /** The ETH that the roles' accounts still lack. */
   BigInteger rolesWei() {
-    BigInteger held =
-        Stream.concat(nodes().stream(), Stream.of(operator(), provider(), coordinatorAccount()))
-            .map(account -> funds.rpc().compareBalance(account.hex()))
-            .reduce(BigInteger.ZERO, BigInteger::add);
-    return shares(SHARES).subtract(held).max(BigInteger.ZERO);
+    return gasTargets().stream()
+        .flatMap(target -> target.accounts().stream().map(each -> missing(each, target.wei())))
+        .reduce(BigInteger.ZERO, BigInteger::add);
+  }
+
+  private BigInteger missing(Address account, BigInteger wei) {
+    return wei.subtract(funds.rpc().compareBalance(account.hex())).max(BigInteger.ZERO);
+  }
+
+  private List<GasTarget> gasTargets() {
+    return List.of(
+        new GasTarget(nodes(), weiEach),
+        new GasTarget(List.of(operator()), weiEach),
+        new GasTarget(List.of(provider()), shares(PROVIDER_SHARES)),
+        new GasTarget(List.of(coordinatorAccount()), shares(COORDINATOR_SHARES)));
   }
 
   void run(String modelName) throws IOException {
@@ -106,14 +114,11 @@ record NetworkSetup(
     giveGas();
     funds.topUp(List.of(operator()), unstaked, BigInteger.ZERO);
     funds.topUp(List.of(provider()), PROVIDER_DOLLARS, BigInteger.ZERO);
-    funds.topUp(List.of(funds.team().address()), TEAM_DOLLARS, BigInteger.ZERO);
+    funds.topUp(List.of(folder.account(TeamFolder.BUYER_KEY)), BUYER_DOLLARS, BigInteger.ZERO);
   }
 
   void giveGas() {
-    funds.topUp(nodes(), BigInteger.ZERO, weiEach);
-    funds.topUp(List.of(operator()), BigInteger.ZERO, weiEach);
-    funds.topUp(List.of(provider()), BigInteger.ZERO, shares(PROVIDER_SHARES));
-    funds.topUp(List.of(coordinatorAccount()), BigInteger.ZERO, shares(COORDINATOR_SHARES));
+    gasTargets().forEach(target -> funds.topUp(target.accounts(), BigInteger.ZERO, target.wei()));
   }
 
   private void setUp(Seat seat) throws IOException {

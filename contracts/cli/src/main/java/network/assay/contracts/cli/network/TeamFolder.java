@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -11,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import network.assay.contracts.cli.config.DescriptionFile;
 import network.assay.contracts.cli.config.DurableFile;
@@ -18,10 +21,12 @@ import network.assay.contracts.cli.config.Launcher;
 import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.client.assay.DeploymentException;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.NodeCertificate;
 import network.assay.contracts.service.compose.ComposeProject;
+import network.assay.contracts.support.AtomicWriter;
 import tools.jackson.databind.JsonNode;
 
 /** The folder of a network that one team runs: its files, and the commands that work in it. */
@@ -29,6 +34,10 @@ record TeamFolder(Path root, Path book) {
   static final String DEFAULT = "assay-network";
   static final String NETWORK_FILE = "network.jsonc";
   static final String OPERATOR_KEY = "operator.key";
+
+  /** The team buys with this key, so that no running program holds the key that mints. */
+  static final String BUYER_KEY = "buyer.key";
+
   static final String COORDINATOR = "coordinator";
   static final String PROVIDER = "provider";
 
@@ -55,17 +64,55 @@ record TeamFolder(Path root, Path book) {
     return DescriptionFile.beside(book());
   }
 
-  /** The key in a file of this folder, which is created if it is missing. */
+  /** The account of a key file in this folder. The first call creates the key. */
   Address account(String file) {
-    return KeyFiles.loadOrGenerate(root.resolve(file), Optional.empty()).address();
+    return Address.fromHex(
+        publicPart(file, key -> KeyFiles.loadOrGenerate(key, Optional.empty()).address().hex()));
   }
 
+  /** The team's own node for a seat. */
   NetworkFile.Oracle node(Seat seat, String host) {
     return new NetworkFile.Oracle(
         Optional.of(seat.name()),
         account(seat.name() + "/oracle.key"),
-        NodeCertificate.loadOrGenerate(root.resolve(seat.name()).resolve("tls.pem")).pin(),
+        pin(seat),
         Optional.of(host + ":" + seat.port()));
+  }
+
+  Bytes32 pin(Seat seat) {
+    return Bytes32.fromHex(
+        publicPart(
+            seat.name() + "/tls.pem", pem -> NodeCertificate.loadOrGenerate(pem).pin().hex()));
+  }
+
+  /** Keeps a key's public part, because its role can move away and must not get a new key here. */
+  private String publicPart(String file, Function<Path, String> loadOrGenerate) {
+    Path key = root.resolve(file);
+    Path kept = root.resolve(".assay/public").resolve(file + ".txt");
+    try {
+      if (!Files.exists(key) && Files.exists(kept)) {
+        return Files.readString(kept);
+      }
+      String part = loadOrGenerate.apply(key);
+      AtomicWriter.DURABLE.write(kept, part);
+      return part;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** A step of a killed command must not run beside its repetition. */
+  void awaitEarlierStep(Consumer<String> progress) throws IOException {
+    runningStep()
+        .find()
+        .ifPresent(process -> {
+          progress.accept("Waiting for process " + process.pid() + " of an earlier command.");
+          var _ = process.onExit().join();
+        });
+  }
+
+  private RunningStep runningStep() {
+    return new RunningStep(root.resolve(".assay/step"));
   }
 
   /** Gives the coordinator the current description. Its container may run as another user. */
@@ -97,6 +144,7 @@ record TeamFolder(Path root, Path book) {
         .forEach(variables::remove);
     variables.put("ASSAY_MODELS", root.resolve(ComposeProject.MODELS).toAbsolutePath().toString());
     Process process = command.start();
+    runningStep().remember(process.toHandle());
     String output;
     try (InputStream in = process.getInputStream()) {
       output = new String(in.readNBytes(OUTPUT_BYTES_MAX), UTF_8);

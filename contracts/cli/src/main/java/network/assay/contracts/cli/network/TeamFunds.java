@@ -16,6 +16,7 @@ import network.assay.contracts.client.send.Tips;
 import network.assay.contracts.client.sign.TxSigner;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.Amounts;
+import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.network.DeploymentFile;
 import network.assay.contracts.service.wallet.Chain;
 import network.assay.contracts.service.wallet.Operation;
@@ -25,20 +26,33 @@ record TeamFunds(TeamFolder folder, RpcEndpoints rpc, TxSigner team, Consumer<St
   /** An account's default gas, in new storage slots: about 22 million gas under Osaka rules. */
   private static final long SLOTS = 1_000;
 
+  private static final long STAKING_SLOTS = 200;
+
   /** Gas can be nearly free today, and cost more tomorrow. This is 0.002 ETH. */
   private static final BigInteger WEI_MIN = BigInteger.valueOf(2_000_000_000_000_000L);
 
   /** The ETH of one account. */
   BigInteger weiEach(Optional<String> given) {
-    return given
-        .map(Amounts::parseEth)
-        .orElseGet(() -> {
-          BigInteger price =
-              rpc.read("the base fee", RpcNode::head).baseFeePerGas().add(Tips.of(rpc));
-          long gas = SLOTS * new GasEstimator(rpc, team.address()).slotGas();
-          BigDecimal wei = new BigDecimal(price.multiply(BigInteger.valueOf(gas)).max(WEI_MIN));
-          return wei.round(new MathContext(2, RoundingMode.UP)).toBigInteger();
-        });
+    return given.map(Amounts::parseEth).orElseGet(() -> roundedUp(cost(SLOTS).max(WEI_MIN)));
+  }
+
+  /** With less ETH, the operator's wallet would wait for gas after the deployment. */
+  void requireEnoughToStake(BigInteger weiEach) {
+    BigInteger needed = roundedUp(cost(STAKING_SLOTS));
+    if (weiEach.compareTo(needed) < 0) {
+      throw new ConfigProblem(
+          "--eth must be at least %s, which pays for staking.".formatted(Amounts.eth(needed)));
+    }
+  }
+
+  private BigInteger cost(long slots) {
+    BigInteger price = rpc.read("the base fee", RpcNode::head).baseFeePerGas().add(Tips.of(rpc));
+    long gas = slots * new GasEstimator(rpc, team.address()).slotGas();
+    return price.multiply(BigInteger.valueOf(gas));
+  }
+
+  private static BigInteger roundedUp(BigInteger wei) {
+    return new BigDecimal(wei).round(new MathContext(2, RoundingMode.UP)).toBigInteger();
   }
 
   Chain chain() {

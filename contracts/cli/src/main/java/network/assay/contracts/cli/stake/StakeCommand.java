@@ -164,7 +164,10 @@ public final class StakeCommand {
         "stake retire-device " + device,
         operation -> {
           new OwnDevice(operation, device).retire();
-          return new Result(Map.of("retired", device), "Device " + device + " is retired.");
+          return new Result(
+              Map.of("retired", device),
+              "Device %s is retired. To replace it, run assay agent init with a new --folder: docs/provide/agent.md#replace-a-device-key."
+                  .formatted(device));
         });
   }
 

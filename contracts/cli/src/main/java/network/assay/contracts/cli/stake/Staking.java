@@ -101,6 +101,9 @@ final class Staking {
       }
       operation.send("resign", "Removing the key from the committee.", id -> stake.resign(id, key));
     }
+    if (!resigns) {
+      operation.progress("Keep its node running until assay oracle status shows no overlap.");
+    }
     if (bond.availableAt() == 0) {
       operation.send(
           CHANGE,

@@ -52,7 +52,7 @@ final class InviteCommand implements Runnable {
   @Option(
       names = "--cancel",
       paramLabel = "CODE",
-      arity = "1..100",
+      arity = "1..*",
       description = "Cancel these codes instead.")
   private List<String> cancelled = List.of();
 
@@ -60,6 +60,9 @@ final class InviteCommand implements Runnable {
 
   @Override
   public void run() {
+    if (cancelled.size() > COUNT_MAX) {
+      throw new ConfigProblem("--cancel takes at most " + COUNT_MAX + " codes.");
+    }
     if (!cancelled.isEmpty()) {
       List<Address> addresses =
           cancelled.stream().map(code -> InvitationCode.parse(code).address()).toList();

@@ -3,6 +3,7 @@ package network.assay.contracts.client.governance;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import network.assay.contracts.bindings.abi.AccessManagerAbi;
+import network.assay.contracts.bindings.abi.AnswerRouterAbi;
 import network.assay.contracts.bindings.abi.Bounds;
 import network.assay.contracts.bindings.abi.DisputeCourtAbi;
 import network.assay.contracts.bindings.abi.FeeRouterAbi;
@@ -62,6 +64,7 @@ public final class CallText {
     addModules();
     addMarkets();
     addTelemetry();
+    addQuestions();
   }
 
   public String of(ContractCall outer) {
@@ -140,6 +143,27 @@ public final class CallText {
         c ->
             "Publish the device class \"%s\" with the file hash %s."
                 .formatted(Units.printable(c.spec().name()), Keccak.hash(c.spec().file())));
+  }
+
+  private void addQuestions() {
+    for (String router : List.of("AnswerRouter", "AnswerRouterV2")) {
+      rule(router, AnswerRouterAbi.SetTermsCall.TYPE, c -> terms(router, c.terms()));
+    }
+  }
+
+  private static String terms(String router, Structs.AnswerDeliveryTerms terms) {
+    return "Set the terms of %s: oracle fee %s, byte fee %s, gas fee %s, provider fee %s, timeout %s."
+        .formatted(
+            router,
+            dollars(terms.oracleFee()),
+            dollars(terms.byteFee()),
+            dollars(terms.gasFee()),
+            dollars(terms.providerFee()),
+            Units.duration(terms.timeoutS()));
+  }
+
+  private static String dollars(long units) {
+    return Units.dollars(BigInteger.valueOf(units));
   }
 
   private static String split(Structs.FeeRouterSplit split) {

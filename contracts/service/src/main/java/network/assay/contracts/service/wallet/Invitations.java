@@ -57,7 +57,8 @@ public record Invitations(Chain chain) {
   /** The amount that an invitation gives now, or 0. */
   public BigInteger worth(Address invitation) {
     var found = read(TeamDollarAbi.invitationOf(invitation));
-    return chain.nowS() > found.expiresAt() ? BigInteger.ZERO : found.amount();
+    boolean isValid = found.amount().signum() > 0 && chain.nowS() <= found.expiresAt();
+    return isValid ? found.amount() : BigInteger.ZERO;
   }
 
   public TxIntent invite(String id, List<Address> invitations, BigInteger amount, long expiresAtS) {

@@ -83,6 +83,10 @@ public final class KeyOptions {
     if (file == null && inline != null) {
       return KeySigner.of(parse(inline.strip()));
     }
+    if (file == null && !Files.exists(DEFAULT_FILE) && System.getenv("ASSAY_SIGNER") != null) {
+      throw new ConfigProblem(
+          "This command does not read $ASSAY_SIGNER. Give --key a file with {\"web3signer\": \"URL\", \"address\": \"0x…\"}.");
+    }
     if (!Files.exists(file())) {
       throw new ConfigProblem(
           "There is no key file %s. Name yours with --key, or create one with assay wallet new."

@@ -1,5 +1,6 @@
 # Start with: docker compose up --detach --wait
 # Never run a role from its folder while its container runs. Two processes with one key can lose its stake.
+# When a role moves or retires, delete its block. Otherwise the next "up" starts it again.
 x-defaults: &defaults
   network_mode: host
   restart: unless-stopped

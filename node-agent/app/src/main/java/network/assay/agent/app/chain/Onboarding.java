@@ -71,7 +71,9 @@ public final class Onboarding {
     }
     if (!known.active()) {
       throw new PortException(
-          "Device " + device + " was deactivated permanently. Create a new device key.");
+          "Device "
+              + device
+              + " was deactivated permanently. Run assay agent init with a new --folder: docs/provide/agent.md#replace-a-device-key.");
     }
     if (!known.deviceClass().equals(deviceClass)) {
       throw new PortException(

@@ -110,16 +110,28 @@ class TeamNetworkTest {
         .contains("This needs about", "Nothing was sent");
     assertThat(team.file("assay-network")).doesNotExist();
     assertThat(team.run("! " + init + " --free-dollars --eth 1000000")).contains("lower --eth");
+    if (StoryChain.kind() == TestChain.Kind.ANVIL) {
+      assertThat(team.run("! " + init + " --eth 0")).contains("pays for staking");
+    }
     team.start("setsid sh -c 'echo $$ >init.pid; exec " + init + "'", "Setting up oracle-3");
-    team.run("kill -9 -$(cat init.pid)");
+    team.run("kill -9 $(cat init.pid)");
 
     String output = team.run(init);
     assertThat(output).contains("You hold every seat");
     team.set("NETWORK", find("ASSAY_NETWORK='(.+)'", output));
     assertThat(team.run("! " + init + " --free-dollars")).contains("another --free-dollars");
-    assertThat(team.run(init + " --eth 0.5")).contains("Sending");
+    refillAMovedNode(team, init);
     ComposeHost.useLocalImages(team.file("assay-network"));
     team.runLong(page.take("2. Start it").getFirst(), Duration.ofMinutes(10));
+  }
+
+  private static void refillAMovedNode(Terminal team, String init) throws Exception {
+    team.run("mv assay-network/oracle-1 moved");
+    assertThat(team.run(init.replace("--yes", "--plan --eth 0.5")))
+        .contains("0 ETH for the contracts");
+    assertThat(team.run(init + " --eth 0.5")).contains("The refill takes", "Sending");
+    assertThat(team.file("assay-network/oracle-1")).doesNotExist();
+    team.run("mv moved assay-network/oracle-1");
   }
 
   /** Returns the command that asks the model. */
@@ -169,6 +181,9 @@ class TeamNetworkTest {
     String command = "./assay network hand-over panel-2 \"$ENTRY\"";
     team.run("./assay wallet new --key other.key");
     team.run("! ./assay network hand-over panel-1 \"$ENTRY\" --key other.key");
+    String pin = find("\"pin\": \"(\\w+)", team.run("grep oracle-1 assay-network/network.jsonc"));
+    team.set("COPY", team.get("ENTRY").replaceFirst("0x\\w{64}", pin));
+    assertThat(team.run("! " + command.replace("ENTRY", "COPY"))).contains("a node of oracle-1");
     assertThat(team.run(command + " --key team.key"))
         .contains("The change is proposed for panel-2.", "Sending")
         .doesNotContain("--stake");
@@ -176,7 +191,7 @@ class TeamNetworkTest {
     assertThat(team.run(proposals)).contains("waiting until");
     eventually(team, "curl -fsS http://127.0.0.1:8480/network.json", "127.0.0.1:7811");
 
-    assertThat(team.run("./assay network hand-over panel-2 own"))
+    assertThat(team.run("cd assay-network; ../assay network hand-over panel-2 own"))
         .contains("replaces the pending", "must keep running");
     assertThat(team.run(proposals)).doesNotContain("waiting until");
   }
