@@ -43,6 +43,15 @@ record Failover(
     }
   }
 
+  boolean hasOtherDevice(Purchases.Ask ask, InferenceSession first) {
+    try {
+      Candidates others = Candidates.of(chain, book, ask).without(first.device());
+      return others.chooseIfAny(first.consumer()).isPresent();
+    } catch (RequestRefused _) {
+      return false;
+    }
+  }
+
   /** Whether another device could start on the request now. */
   boolean isReady(Purchases.Ask ask, StoredSession first) {
     return store

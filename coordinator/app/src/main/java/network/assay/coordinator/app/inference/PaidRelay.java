@@ -30,8 +30,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Signs and serves the requests of x402 clients, on a second device if the first fails. */
 public final class PaidRelay {
-  /** After these, a session can serve no further request. */
-  public static final Set<String> SESSION_OVER =
+  /** After these, a session cannot serve the request. */
+  private static final Set<String> SESSION_OVER =
       Set.of(
           "SESSION_EXHAUSTED",
           "SESSION_ENDED",
@@ -175,6 +175,13 @@ public final class PaidRelay {
                 session.id(),
                 new PromptPieces(JsonMapper.shared().readTree(ask.body())),
                 cache));
+  }
+
+  /** A deposit waits for its absent device, unless a new payment could buy from another. */
+  public boolean endsDeposit(Purchases.Ask ask, StoredSession first, RequestRefused refusal) {
+    return refusal.code().equals(Refusals.DEVICE_UNAVAILABLE)
+        ? failover.hasOtherDevice(ask, first.terms())
+        : SESSION_OVER.contains(refusal.code());
   }
 
   /** Has the rest of a payment refunded, from both of its sessions. */

@@ -168,6 +168,26 @@ class PurchasesTest extends X402Test {
   }
 
   @Test
+  void aDepositOutlastsTheOutageOfTheOnlyDevice() {
+    String payment = sign(quote(WHOLE, "Assay-Deposit", "5000"), wallet, 1);
+    String key =
+        rig.send(request(WHOLE, "Assay-Deposit", "5000", X402.SIGNATURE, payment))
+            .header("Assay-Api-Key");
+    HttpRequest.Builder next = request(WHOLE).setHeader("Authorization", "Bearer " + key);
+
+    device.behaviour = Behaviour.UNAVAILABLE;
+    rig.send(next).assertError(503, "DEVICE_UNAVAILABLE");
+    device.behaviour = Behaviour.HONEST;
+    assertThat(rig.send(next).status()).isEqualTo(200);
+
+    device.behaviour = Behaviour.UNAVAILABLE;
+    FakeDevice _ = rig.device(false);
+    Reply ended = rig.send(next);
+    ended.assertError(402, "PAYMENT_REQUIRED");
+    assertThat(ended.raw().body()).contains("This API key is closed");
+  }
+
+  @Test
   void aDepositPaysForLaterRequestsWithoutTransactions() {
     JsonNode quote = quote(WHOLE, "Assay-Deposit", "5000");
     assertThat(quote.path("amount").asString()).isEqualTo("5000");

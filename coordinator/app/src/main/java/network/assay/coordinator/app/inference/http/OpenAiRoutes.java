@@ -15,7 +15,6 @@ import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.coordinator.app.inference.InferenceModule;
-import network.assay.coordinator.app.inference.PaidRelay;
 import network.assay.coordinator.app.inference.Purchases;
 import network.assay.coordinator.app.inference.StoredSession;
 import network.assay.coordinator.app.json.RequestBodies;
@@ -40,6 +39,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Serves OpenAI's routes for manifest models, paid with x402; see docs/buy/x402.md. */
 final class OpenAiRoutes {
+  private static final String KEY_CANNOT_PAY =
+      "This API key is closed, expired, used up or for another model. Create one at /account, or pay with x402.";
+
   private static final String AUDIT_HEADER = "Assay-Audit";
   private static final int USUAL_ANSWER_TOKENS = 4_096;
   private static final Set<String> PROXY_ROUTES =
@@ -172,7 +174,7 @@ final class OpenAiRoutes {
       reply.finish(purchases.relay().spend(target.ask(), session, reply));
     } catch (RuntimeException e) {
       if (e instanceof RequestRefused refused
-          && PaidRelay.SESSION_OVER.contains(refused.code())
+          && purchases.relay().endsDeposit(target.ask(), session, refused)
           && !events.hasStarted()) {
         purchases.relay().endAll(session);
         return false;
@@ -216,7 +218,8 @@ final class OpenAiRoutes {
               .map(session -> session.terms().consumer())
               .or(() -> PaidRequests.payerOf(request))
               .orElse(Address.ZERO);
-      requirePayment(target, payer, X402.SIGNATURE + " header is required", request, response);
+      String error = deposit.isPresent() ? KEY_CANNOT_PAY : X402.SIGNATURE + " header is required";
+      requirePayment(target, payer, error, request, response);
       return;
     }
     PaymentPayload payment = PaymentPayload.decode(header);
