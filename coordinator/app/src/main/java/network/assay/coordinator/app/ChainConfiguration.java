@@ -107,7 +107,8 @@ class ChainConfiguration {
       AssayContracts contracts, TransactionSender sender, LongSupplier clockMs) {
     int perHour = Faucet.perHour(at, config.faucetPerHour());
     return perHour > 0
-        ? new Faucet(at.chainId(), perHour, contracts.money()::faucet, sender::submit, clockMs)
+        ? new Faucet(
+            at.chainId(), perHour, contracts.money()::faucet, sender::submit, sender::gas, clockMs)
         : null;
   }
 

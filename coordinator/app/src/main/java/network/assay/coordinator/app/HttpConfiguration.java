@@ -157,8 +157,8 @@ public class HttpConfiguration {
   }
 
   /**
-   * Any page may call the API: it has no cookies, so a page can do only what any program can. This
-   * filter comes first, so that a page can also read why a limit refused it.
+   * Any page may call the API. It has no cookies, so a page can do only what any program on its
+   * visitor's network can. This filter comes first, so that a page can read why a limit refused it.
    */
   @Bean
   FilterRegistrationBean<CorsFilter> crossOrigin() {

@@ -6,6 +6,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.Address;
@@ -26,11 +27,13 @@ import org.springframework.web.bind.annotation.RestController;
 public class AccountController {
   private final Chain chain;
   private final Balances balances;
+  private final ReadGate gate;
   private final FiguresService figures;
 
   public AccountController(AssayContracts contracts, FiguresService figures, LongSupplier clockMs) {
     this.chain = new Chain(contracts.rpc(), contracts.deployment(), Optional.empty());
     this.balances = new Balances(chain, clockMs);
+    this.gate = new ReadGate(clockMs);
     this.figures = figures;
   }
 
@@ -45,13 +48,9 @@ public class AccountController {
   BalanceResponse balance(@PathVariable("address") String address, HttpServletRequest request)
       throws InterruptedException {
     Address account = Address.fromHex(address);
-    try {
-      Balance balance = balances.read(account, Upload.of(request).client());
-      return BalanceResponse.of(
-          balance, balance.notSearched().isEmpty() ? List.of() : indexedSessions(account));
-    } catch (RpcException _) {
-      throw chainUnavailable();
-    }
+    Balance balance = read(request, () -> balances.read(account));
+    return BalanceResponse.of(
+        balance, balance.notSearched().isEmpty() ? List.of() : indexedSessions(account));
   }
 
   /**
@@ -76,18 +75,21 @@ public class AccountController {
   StakeResponse stake(
       @PathVariable("address") String address,
       @Parameter(description = "Adds the delegation to this provider") @RequestParam("provider")
-          Optional<String> provider) {
+          Optional<String> provider,
+      HttpServletRequest request)
+      throws InterruptedException {
     Address account = Address.fromHex(address);
-    try {
-      return StakeResponse.read(chain, account, provider.map(Address::fromHex));
-    } catch (RpcException _) {
-      throw chainUnavailable();
-    }
+    Optional<Address> backed = provider.map(Address::fromHex);
+    return read(request, () -> StakeResponse.read(chain, account, backed));
   }
 
-  /** The cause can contain the endpoint's address, which may have an API key. */
-  private static RefusedException chainUnavailable() {
-    return RefusedException.unavailable(
-        "CHAIN_UNAVAILABLE", "The chain is not responding. Try again shortly.");
+  private <T> T read(HttpServletRequest request, Supplier<T> read) throws InterruptedException {
+    try {
+      return gate.pass(Upload.of(request).client(), read);
+    } catch (RpcException _) {
+      // The cause can contain the endpoint's address, which may have an API key.
+      throw RefusedException.unavailable(
+          "CHAIN_UNAVAILABLE", "The chain is not responding. Try again shortly.");
+    }
   }
 }

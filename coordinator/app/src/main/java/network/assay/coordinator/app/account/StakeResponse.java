@@ -24,8 +24,11 @@ record StakeResponse(
       BigInteger providerStake,
       @Schema(description = "How much more the provider can take") BigInteger room,
       int commissionBps,
+      @Schema(description = "The commission that the provider has announced") int nextCommissionBps,
       BigInteger shares,
-      BigInteger amount) {}
+      BigInteger amount,
+      BigInteger unbonding,
+      @Schema(description = "When the first part of it can be collected") long availableAtS) {}
 
   static StakeResponse read(Chain chain, Address account, Optional<Address> provider) {
     Address manager = chain.deployment().stake();
@@ -54,7 +57,10 @@ record StakeResponse(
         backing.own(),
         backing.capacity().subtract(backing.delegated()).max(BigInteger.ZERO),
         commission.bps(),
+        commission.nextBps(),
         held.shares(),
-        held.amount());
+        held.amount(),
+        held.unbonding(),
+        held.availableAt());
   }
 }

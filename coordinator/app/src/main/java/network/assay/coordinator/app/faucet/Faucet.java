@@ -11,7 +11,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.send.GasOutlook;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.client.send.TxOutcome;
 import network.assay.contracts.protocol.Address;
@@ -37,6 +39,9 @@ public final class Faucet {
   /** On other chains, one caller gets this part of an hour's addresses. */
   private static final int CALLER_SHARES = 10;
 
+  /** The faucet leaves the gas of so many calls for sales. */
+  private static final int CALLS_KEPT = 50;
+
   private static final long TIMEOUT_S = 30;
 
   /** {@code TransactionSender::submit}: the same id is sent once, also after a restart. */
@@ -54,6 +59,7 @@ public final class Faucet {
   private final boolean givesGas;
   private final Mint money;
   private final Submit sender;
+  private final Supplier<Optional<GasOutlook>> gas;
   private final LongSupplier clockMs;
   private final int perHour;
 
@@ -62,11 +68,18 @@ public final class Faucet {
 
   private long hour;
 
-  public Faucet(long chainId, int perHour, Mint money, Submit sender, LongSupplier clockMs) {
+  public Faucet(
+      long chainId,
+      int perHour,
+      Mint money,
+      Submit sender,
+      Supplier<Optional<GasOutlook>> gas,
+      LongSupplier clockMs) {
     this.givesGas = chainId == CHAIN_ID;
     this.perHour = perHour;
     this.money = money;
     this.sender = sender;
+    this.gas = gas;
     this.clockMs = clockMs;
   }
 
@@ -94,6 +107,7 @@ public final class Faucet {
       throw RefusedException.notFound(
           "NO_SUCH_PAGE", "Only a development chain gives gas. Ask with dollarsOnly.");
     }
+    requireSpare(withGas ? COINS : BigInteger.ZERO);
     long now = clockMs.getAsLong() / HOUR_MS;
     count(to, caller, now);
     String gift = " " + to.hex() + " " + now;
@@ -105,6 +119,18 @@ public final class Faucet {
     CompletableFuture<TxOutcome> coins =
         sender.submit(TxIntent.pay("faucet coins" + gift, to, COINS));
     return List.of(hash(dollars), hash(coins));
+  }
+
+  private void requireSpare(BigInteger giftWei) {
+    if (gas.get().filter(outlook -> spareWei(outlook).compareTo(giftWei) < 0).isPresent()) {
+      throw RefusedException.unavailable(
+          "FAUCET_EMPTY", "The coordinator keeps the rest of its ETH for sales. Retry later.");
+    }
+  }
+
+  private static BigInteger spareWei(GasOutlook outlook) {
+    GasOutlook kept = outlook.reserving(CALLS_KEPT * outlook.callGas());
+    return kept.balanceWei().subtract(kept.pendingWei());
   }
 
   private synchronized void count(Address to, String caller, long now) {

@@ -10,7 +10,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import network.assay.contracts.client.rpc.TxReceipt;
+import network.assay.contracts.client.send.GasOutlook;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.client.send.TxOutcome;
 import network.assay.coordinator.app.flow.TestParties;
@@ -29,8 +31,12 @@ public class FaucetTest {
   }
 
   /** One whose transactions are mined at once; the journal knows each id once. */
-  public static Optional<Faucet> on(
-      long chainId, Set<String> journal, java.util.function.LongSupplier clockMs) {
+  public static Optional<Faucet> on(long chainId, Set<String> journal, LongSupplier clockMs) {
+    return on(chainId, journal, clockMs, Optional.empty());
+  }
+
+  private static Optional<Faucet> on(
+      long chainId, Set<String> journal, LongSupplier clockMs, Optional<GasOutlook> gas) {
     return Optional.of(
         new Faucet(
             chainId,
@@ -40,6 +46,7 @@ public class FaucetTest {
               journal.add(intent.id());
               return CompletableFuture.completedFuture(included(intent));
             },
+            () -> gas,
             clockMs));
   }
 
@@ -58,6 +65,30 @@ public class FaucetTest {
       assertThat(faucet.give(TestParties.address(1), false, "caller")).hasSize(1);
     }
     assertThat(sent).singleElement().asString().startsWith("faucet money");
+  }
+
+  /** Gas costs 1 wei here, and a call takes 1,000. */
+  private Faucet withBalance(long wei) {
+    var gas =
+        new GasOutlook(
+            TestParties.address(9),
+            BigInteger.valueOf(wei),
+            BigInteger.ZERO,
+            BigInteger.ONE,
+            1_000,
+            BigInteger.ONE);
+    return on(31_337, sent, clockMs::get, Optional.of(gas)).orElseThrow();
+  }
+
+  @Test
+  void itLeavesGasForSales() {
+    assertThatThrownBy(() -> withBalance(49_999).give(TestParties.address(1), false, "caller"))
+        .hasMessageContaining("for sales");
+    Faucet faucet = withBalance(Faucet.COINS.longValueExact());
+    assertThatThrownBy(() -> faucet.give(TestParties.address(1), true, "caller"))
+        .hasMessageContaining("for sales");
+    assertThat(sent).isEmpty();
+    assertThat(faucet.give(TestParties.address(1), false, "caller")).hasSize(1);
   }
 
   @Test
