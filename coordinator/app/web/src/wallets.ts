@@ -2,6 +2,7 @@
 import { make } from "./dom";
 import type { WalletCall } from "./deposit";
 import { request } from "./http";
+import { readNetwork } from "./network";
 import { type Hex, toHex, utf8 } from "./protocol/bytes";
 import { recall, store } from "./storage";
 
@@ -156,7 +157,10 @@ export async function signTyped(wallet: Wallet, account: Hex, typedData: unknown
 
 /** Has the account make a call of its own; the hash is no proof that it was made, and may come hours before it is. */
 export async function send(wallet: Wallet, from: Hex, call: WalletCall, declined: string): Promise<Hex> {
-  return (await ask(wallet, "eth_sendTransaction", [{ from, ...call, value: "0x0" }], declined)) as Hex;
+  // The user can switch chains between two transactions. With the id, the wallet refuses a later switch.
+  const chainId = Number(readNetwork().chainId);
+  await requireChain(wallet, chainId);
+  return (await ask(wallet, "eth_sendTransaction", [{ from, ...call, value: "0x0", chainId: `0x${chainId.toString(16)}` }], declined)) as Hex;
 }
 
 /** What this server reads of an account on chain. */

@@ -236,6 +236,14 @@ async function changeStake(action, fields, title) {
   await said("stake", "Done.");
 }
 
+async function collectsFromTheForm() {
+  await page.selectOption("#stake-action", "collect");
+  await press("Review");
+  await said("stake", "Collect up to $2.50");
+  await press("Confirm in the wallet");
+  await said("stake", "Done.");
+}
+
 async function stakes() {
   await chain.request({ method: "anvil_setBalance", params: [wallet.account, "0xde0b6b3a7640000"] });
   const { manager, unbondingMaxS } = await get(`/v1/accounts/${wallet.account}/stake`);
@@ -246,22 +254,27 @@ async function stakes() {
   await page.fill("#stake-amount", "1000");
   await press("Review");
   await said("stake", `only $${formatUnits(before, 6)}`);
+  const { execute } = wallet;
+  // The user switches chains after each transaction.
+  wallet.execute = (call) => execute(call).finally(() => Object.assign(wallet, { chainId: 1 }));
   await changeStake("add", { "#stake-amount": "10" }, "Stake $10.00.");
+  wallet.execute = execute;
   await changeStake("unbond", { "#stake-amount": "4" }, "Unbond $4.00.");
   assert.deepEqual((await read("stakeOf", wallet.account)).slice(0, 3), [10_000_000n, 0n, 4_000_000n]);
   await changeStake("rebond", {}, "Stake the unbonding $4.00 again.");
   await changeStake("unbond", { "#stake-amount": "all" }, "Unbond $10.00.");
   await changeStake("delegate", { "#provider": provider, "#stake-amount": "2.50" }, "Delegate $2.50");
   assert.equal((await read("delegationOf", provider, wallet.account))[1], 2_500_000n);
+  await eventually(async () => assert.equal(await shown("other"), 2_500_000n));
   await changeStake("undelegate", { "#stake-amount": "all" }, "Undelegate $2.50");
   await chain.request({ method: "evm_increaseTime", params: [unbondingMaxS] });
   await chain.request({ method: "evm_mine" });
-  for (const due of [2, 1]) {
-    await eventually(async () => assert.equal(await page.getByRole("button", { name: "Collect" }).count(), due));
-    await press("Collect");
-    await press("Confirm in the wallet");
-    await said("held", "It is collected.");
-  }
+  await eventually(async () => assert.equal(await page.getByRole("button", { name: "Collect" }).count(), 2));
+  await collectsFromTheForm();
+  await eventually(async () => assert.equal(await page.getByRole("button", { name: "Collect" }).count(), 1));
+  await press("Collect");
+  await press("Confirm in the wallet");
+  await said("held", "It is collected.");
   await chain.request({ method: "anvil_setBalance", params: [wallet.account, "0x0"] });
   await look("credit");
   await press("Withdraw");

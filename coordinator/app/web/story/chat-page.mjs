@@ -101,6 +101,25 @@ async function twoTabsKeepBothAnswers() {
   await page.locator("#turns > li").first().waitFor({ state: "detached" });
 }
 
+/** Each request repeats the conversation, so these would fill the browser's storage. */
+async function aLongChatKeepsEveryAnswer() {
+  const TURNS = 12;
+  device.content = "word ".repeat(15_000);
+  for (let i = 0; i < TURNS; i++) assert.match(await ask(`Long ${i}.`), /Signature checked/);
+  await page.reload();
+  assert.equal(await page.getByText("Signature checked").count(), TURNS);
+}
+
+/** A script's own write raises no storage event, so it stands for another tab's that this one missed. */
+async function aReceiptKeepsANewerSession() {
+  device.content = "Yes.";
+  const newer = `0x${"cd".repeat(32)}`;
+  const storedId = () => JSON.parse(localStorage["assay:chat:session"]).id;
+  await page.evaluate((id) => localStorage.setItem("assay:chat:session", JSON.stringify({ ...JSON.parse(localStorage["assay:chat:session"]), id })), newer);
+  await ask("Again.");
+  assert.equal(await page.evaluate(storedId), newer);
+}
+
 try {
   const late = await context.newPage();
   await late.goto(`${url}/chat`);
@@ -119,6 +138,8 @@ try {
   await checksTheDiscount();
   await runsNoScriptAndLoadsNoImage();
   await twoTabsKeepBothAnswers();
+  await aLongChatKeepsEveryAnswer();
+  await aReceiptKeepsANewerSession();
 } finally {
   await browser.close();
 }

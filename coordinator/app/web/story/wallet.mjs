@@ -22,8 +22,9 @@ export async function putWallet(context, { key, chainId, rpc }) {
     eth_chainId: () => `0x${state.chainId.toString(16)}`,
     eth_getTransactionByHash: (params) => client.request({ method: "eth_getTransactionByHash", params }),
     eth_getTransactionReceipt: (params) => client.request({ method: "eth_getTransactionReceipt", params }),
-    eth_sendTransaction: async ([{ from, to, data }]) => {
+    eth_sendTransaction: async ([{ from, to, data, chainId: wanted }]) => {
       if (state.declines) return refuse(4001, "User rejected the request.");
+      if (Number(wanted) !== state.chainId) return refuse(-32602, "The transaction is for another chain.");
       if (from.toLowerCase() !== state.account.toLowerCase()) return refuse(4100, "another account");
       state.sent = await state.execute({ to, data });
       return state.sent;

@@ -4,7 +4,7 @@ import type { WalletCall } from "../deposit";
 import { make, say } from "../dom";
 import { money } from "../money";
 import { readNetwork } from "../network";
-import { awaitSent } from "../sent";
+import { awaitSent, type Effect } from "../sent";
 import { requireChain, send, WalletProblem } from "../wallets";
 import type { Balance } from "./api";
 
@@ -87,8 +87,8 @@ export function review(where: HTMLElement, { title, waiting, risk, steps = "", a
 }
 
 /** Sends a transaction, and waits until its effect is seen. */
-export async function transact(where: HTMLElement, { wallet, account }: Connection, step: string, call: WalletCall, isSeen: () => Promise<boolean>): Promise<void> {
+export async function transact(where: HTMLElement, { wallet, account }: Connection, step: string, call: WalletCall, isSeen: Effect): Promise<void> {
   say(where, "wait", "Look at your wallet.", step);
-  const sent = await send(wallet, account, call, "That step was not sent.");
-  await awaitSent(where, `Pending: ${step}`, wallet, sent, () => isSeen().catch(() => false));
+  const sent = await send(wallet, account, call, "That step was not sent. What an earlier step deposited stays your credit.");
+  await awaitSent(where, `Pending: ${step}`, wallet, sent, (hasSucceeded) => isSeen(hasSucceeded).catch(() => false));
 }

@@ -46,7 +46,18 @@ export interface Stake {
   staked: string;
   unbondable: string;
   unbonding: string;
-  delegation?: { providerStake: string; room: string; commissionBps: number; shares: string; amount: string };
+  delegation?: Delegation;
+}
+
+export interface Delegation {
+  providerStake: string;
+  room: string;
+  commissionBps: number;
+  nextCommissionBps: number;
+  shares: string;
+  amount: string;
+  unbonding: string;
+  availableAtS: number;
 }
 
 const ORDER_PAGES_MAX = 10;

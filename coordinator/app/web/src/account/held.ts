@@ -2,13 +2,14 @@
 import type { WalletCall } from "../deposit";
 import { withdraw } from "../credit";
 import { one, say } from "../dom";
+import type { Hex } from "../protocol/bytes";
 import { type Action, brief, button, dollars, onChain, review, transact, utc } from "./actions";
 import { type Balance, type Holding, readBalance } from "./api";
 import { isRunning } from "./running";
 import { showRows } from "./table";
 
 const WORDS: Record<string, [name: string, note: string]> = {
-  CREDIT: ["Credit", "Refunds and pay, ready to withdraw."],
+  CREDIT: ["Credit", "Refunds, pay and deposits, ready to withdraw or stake."],
   CLAIMABLE: ["Finished jobs", "The network moves this to your credit."],
   PENDING: ["Pending", "It becomes credit when its jobs' challenge windows end."],
   DISPUTED_JOB: ["Disputed job", "The ruling decides how much returns."],
@@ -16,7 +17,7 @@ const WORDS: Record<string, [name: string, note: string]> = {
   INSURANCE: ["Insurance", ""],
   DISPUTE_BOND: ["Dispute bond", "The dispute decides whether it returns."],
   STAKE: ["Stake", "Unbond it below."],
-  DELEGATION: ["Delegated to", "Undelegate it below."],
+  DELEGATION: ["Delegated to", "What the provider pays its delegators is added to it. Undelegate it below."],
   ORACLE_STAKE: ["Stake of oracle", "Unbond it with ./assay oracle exit."],
   UNBONDING: ["Unbonding", "It can be slashed until you collect it."],
   SEAT_DEPOSIT: ["Panel deposit", "It returns with ./assay seat leave."],
@@ -26,12 +27,17 @@ const WORDS: Record<string, [name: string, note: string]> = {
   REWARD: ["Rewards from", "They can be vetoed until they are due."],
 };
 
-const isSame = (a: Holding, b: Holding): boolean => a.kind === b.kind && a.id === b.id && a.amount === b.amount && a.release?.data === b.release?.data;
+/** Without a receipt, only a smaller amount is proof. A provider's holdings also grow, and an incomplete read omits some. */
+async function isCollected(account: Hex, before: Holding, hasSucceeded: boolean): Promise<boolean> {
+  const { holdings, notSearched } = await readBalance(account);
+  const now = holdings.find(({ kind, id, release }) => kind === before.kind && id === before.id && release?.data === before.release?.data);
+  if (hasSucceeded) return now?.amount !== before.amount;
+  return now ? BigInt(now.amount) < BigInt(before.amount) : notSearched.length === 0;
+}
 
 function collect(holding: Holding, release: WalletCall): Action {
   const action: Action = async (where, connection) => {
-    const isGone = async (): Promise<boolean> => !(await readBalance(connection.account)).holdings.some((each) => isSame(each, holding));
-    await transact(where, connection, "Collect the amount that is due.", release, isGone);
+    await transact(where, connection, "Collect the amount that is due.", release, (hasSucceeded) => isCollected(connection.account, holding, hasSucceeded));
     say(where, "good", "It is collected.", "Withdraw any credit that it gave you.");
   };
   const waiting = holding.kind === "UNBONDING" ? "None for the part that is due. What you unbonded later stays until its own time." : "None.";

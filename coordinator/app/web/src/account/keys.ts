@@ -45,7 +45,7 @@ interface Price {
 
 const save = (deposit: Deposit): boolean => store("localStorage", PREFIX + deposit.nonce, JSON.stringify(deposit));
 const lifeS = ({ sessionMaxS }: Listing): number => Math.min(KEY_LIFE_MAX_S, sessionMaxS);
-export const forget = (deposit: Deposit): void => localStorage.removeItem(PREFIX + deposit.nonce);
+const forget = (deposit: Deposit): void => localStorage.removeItem(PREFIX + deposit.nonce);
 
 function deposits(): Deposit[] {
   const all = keysKept().filter((name) => name.startsWith(PREFIX));
@@ -92,26 +92,32 @@ async function fetchKey(where: HTMLElement, deposit: Deposit): Promise<void> {
     if (response.status < 500 && response.status !== 429) forget(deposit);
     throw new ApiError(response.status, await response.json().catch(() => ({})));
   }
-  save({ ...deposit, key });
+  if (!save({ ...deposit, key })) return say(where, "wait", "This browser cannot store your API key. Copy it now.", "", copyButton("Copy the key", key));
   say(where, "good", "Your API key is ready.");
 }
 
 const create: Action = onChain(async (where, connection) => {
-  const unfinished = deposits().find((each) => each.account === connection.account && !each.key && !isOver(each, null));
-  if (unfinished) return fetchKey(where, unfinished);
   const models = one<HTMLSelectElement>("#key-model");
   const amount = baseUnits(one<HTMLInputElement>("#deposit").value);
   if (amount === 0n) throw new Error("The deposit must be more than 0.");
+  const isRepeated = (each: Deposit): boolean => each.account === connection.account && each.model === models.value && each.amount === String(amount);
+  const unfinished = deposits().find((each) => isRepeated(each) && !each.key && !isOver(each, null));
+  if (unfinished) return fetchKey(where, unfinished);
   const deposit = await signDeposit(connection, models.value, models.selectedOptions[0]?.text ?? models.value, String(amount));
   if (!save(deposit)) throw new Error("This browser does not let the page store the key. Nothing was paid.");
   await fetchKey(where, deposit);
 });
 
+/** Ends the key's session, and that of its spare. */
+export async function closeKey(deposit: Deposit): Promise<void> {
+  await accepted(await post("/v1/inference/keys/close", {}, { Authorization: `Bearer ${deposit.key}` }));
+  forget(deposit);
+}
+
 const close =
   (deposit: Deposit): Action =>
   async (where) => {
-    await accepted(await post("/v1/inference/keys/close", {}, { Authorization: `Bearer ${deposit.key}` }));
-    forget(deposit);
+    await closeKey(deposit);
     say(where, "good", "The key is closed.", "The rest of its deposit returns to your wallet.");
   };
 

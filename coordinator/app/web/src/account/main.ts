@@ -38,7 +38,11 @@ function offerWallets(): void {
 function showBalance(balance: Balance): void {
   const escrow = balance.holdings.filter(isRunning).reduce((sum, each) => sum + BigInt(each.amount), 0n);
   const { total, wallet, withdrawable, pending, staked } = balance;
-  for (const [name, amount] of Object.entries({ total, wallet, escrow, withdrawable, pending, staked })) one(`#amount-${name}`).textContent = dollars(amount);
+  const parts = { wallet, escrow, withdrawable, pending, staked };
+  const other = Object.values(parts).reduce((rest: bigint, part) => rest - BigInt(part), BigInt(total));
+  for (const [name, amount] of Object.entries({ total, ...parts })) one(`#amount-${name}`).textContent = dollars(amount);
+  one("#other").hidden = other <= 0n;
+  if (other > 0n) one("#amount-other").textContent = dollars(other);
   if (escrow === 0n && balance.notSearched.length > 0) one("#amount-escrow").textContent = NOT_KNOWN;
   one("#gas").textContent = `${formatEther(BigInt(balance.gasWei))} ETH`;
   if (balance.notSearched.length === 0) one("#balance-say").replaceChildren();
@@ -62,7 +66,8 @@ async function refresh(account: Hex): Promise<void> {
     showHeld(page.balance);
   }
   one("#balances").hidden = false;
-  showKeys(account, page.balance);
+  // An earlier balance can be older than a key, and would hide it.
+  showKeys(account, balance.status === "fulfilled" ? balance.value : null);
   showRunning(page.balance, orders.status === "fulfilled" ? orders.value : []);
   if (spending.status === "fulfilled") showSpending(spending.value.days);
   const failure = [balance, orders, spending].find((each) => each.status === "rejected");

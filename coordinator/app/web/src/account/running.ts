@@ -9,7 +9,7 @@ import { assayDomain } from "../protocol/structs";
 import { signText, signTyped } from "../wallets";
 import { type Action, brief, button, dollars, onChain, utc } from "./actions";
 import type { Balance, Holding, Order } from "./api";
-import { depositOf, forget } from "./keys";
+import { closeKey, depositOf } from "./keys";
 import { showRows } from "./table";
 
 const ORDER_NAMES = { JOB: "Job", RENTAL: "Rental", SERVICE: "Service", CLUSTER: "Cluster node" };
@@ -24,15 +24,18 @@ const stopped = new Set<string>();
 
 export const isRunning = (holding: Holding): boolean => holding.kind === "SESSION" || JOB_KINDS.includes(holding.kind);
 
-async function closeSession({ wallet, account }: Connection, session: Holding): Promise<void> {
+async function closeBySignature({ wallet, account }: Connection, session: Holding): Promise<void> {
   // After an upgrade, an old session belongs to the old market.
   const market = session.release?.to ?? (await call<Listing>("offers")).market;
   const domain = assayDomain(readNetwork().chainId, market);
   const signature = await signTyped(wallet, account, SESSION_CLOSE.typedData({ session: session.id }, domain), "The session stays open.");
   await call<SessionState>(`sessions/${session.id}/close`, { signature });
-  closing.add(session.id);
+}
+
+async function closeSession(connection: Connection, session: Holding): Promise<void> {
   const deposit = depositOf(session.id);
-  if (deposit && !deposit.hasSpare) forget(deposit);
+  await (deposit ? closeKey(deposit) : closeBySignature(connection, session));
+  closing.add(session.id);
 }
 
 const closeSessions = (sessions: Holding[]): Action =>
@@ -41,7 +44,7 @@ const closeSessions = (sessions: Holding[]): Action =>
       say(where, "wait", "Look at your wallet.", `It asks for signature ${index + 1} of ${sessions.length}, and you pay no gas.`);
       await closeSession(connection, session);
     }
-    say(where, "good", sessions.length === 1 ? "The session has ended." : "The sessions have ended.", "The rest returns to your wallet once the provider confirms the total.");
+    say(where, "good", sessions.length === 1 ? "The session has ended." : "The sessions have ended.", "A row disappears when the rest is back in your wallet.");
   });
 
 /** By the coordinator's word for what becomes of the money. */
@@ -72,7 +75,7 @@ const returnsBy = (holding?: Holding): string => (holding?.returnsAtS ? ` The re
 function sessionRow(session: Holding, where: HTMLElement): (Node | string)[] {
   const name = `${depositOf(session.id) ? "API key" : "Session"} ${brief(session.id)}`;
   if (closing.has(session.id)) return [name, dollars(session.amount), `Ended.${returnsBy(session)}`, ""];
-  return [name, dollars(session.amount), `Unused or not yet claimed.${returnsBy(session)}`, button("Close", where, closeSessions([session]))];
+  return [name, dollars(session.amount), `Includes spending that the provider has yet to claim.${returnsBy(session)}`, button("Close", where, closeSessions([session]))];
 }
 
 function orderRow(order: Order, holding: Holding | undefined, where: HTMLElement): (Node | string)[] {

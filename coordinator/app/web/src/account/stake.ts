@@ -5,8 +5,8 @@ import { baseUnits } from "../money";
 import { readNetwork } from "../network";
 import { calldata, type Hex } from "../protocol/bytes";
 import { look } from "../wallets";
-import { type Action, dollars, type Review, review, run, transact, upTo } from "./actions";
-import { readStake, type Stake } from "./api";
+import { type Action, dollars, page, type Review, review, run, transact, upTo, utc } from "./actions";
+import { type Delegation, readStake, type Stake } from "./api";
 
 const FROM_WALLET = "It takes up to three transactions: an approval, a deposit and the stake.";
 
@@ -51,13 +51,14 @@ async function ensureCredit(where: HTMLElement, connection: Connection, amount: 
 function sending({ account, provider, stake }: Change, title: string, data: Hex, credit = 0n): Action {
   const position = async (): Promise<string> => {
     const { staked, delegation } = await readStake(account, provider);
-    return delegation?.shares ?? staked;
+    return delegation ? `${delegation.shares} ${delegation.unbonding}` : staked;
   };
   return async (where, connection) => {
+    if (connection.account !== account) throw new Error("The wallet's account has changed. Review it again.");
     await ensureCredit(where, connection, credit);
     const before = await position();
     await transact(where, connection, title, { to: stake.manager, data }, async () => (await position()) !== before);
-    say(where, "good", "Done.", title);
+    say(where, "good", "Done.", `The chain has confirmed “${title}”`);
   };
 }
 
@@ -96,22 +97,23 @@ async function rebond(change: Change): Promise<Review> {
   };
 }
 
-function delegationIn({ delegation }: Change["stake"]): NonNullable<Change["stake"]["delegation"]> {
+function delegationIn({ delegation }: Stake): Delegation {
   if (!delegation) throw new Error("The coordinator did not describe this provider's stake.");
   return delegation;
 }
 
 async function delegate(change: Change): Promise<Review> {
   const { provider, account, stake } = change;
-  const { room, providerStake, commissionBps } = delegationIn(stake);
+  const { room, providerStake, commissionBps, nextCommissionBps } = delegationIn(stake);
   if (provider === account) throw new Error("An account cannot delegate to itself. Stake instead.");
   const amount = atMost(BigInt(room), await affordable(change), `This provider can take only ${dollars(room)} more, because its own stake is ${dollars(providerStake)}.`);
+  const announced = nextCommissionBps === commissionBps ? "" : ` It has announced a change to ${nextCommissionBps / 100} %.`;
   const title = `Delegate ${dollars(amount)} to ${provider}.`;
   return {
     title,
     waiting: `Getting it back takes ${delay(stake)} after you undelegate it.`,
     steps: FROM_WALLET,
-    risk: `You can lose all of it if this provider is slashed by more than its own stake, now ${dollars(providerStake)}. It decides whether to pay its delegators, and keeps ${commissionBps / 100} % of that.`,
+    risk: `You can lose all of it if this provider is slashed by more than its own stake, now ${dollars(providerStake)}, which it can withdraw. It decides whether to pay its delegators, and keeps ${commissionBps / 100} % of that.${announced}`,
     action: sending(change, title, calldata("delegate(address,uint96)", provider, amount), amount),
   };
 }
@@ -129,17 +131,32 @@ async function undelegate(change: Change): Promise<Review> {
   };
 }
 
-const CHANGES = { add, unbond, rebond, delegate, undelegate };
+/** The balance finds delegations in logs, which a narrow RPC plan cannot search. This needs no search. */
+async function collect(change: Change): Promise<Review> {
+  const { unbonding, availableAtS } = delegationIn(change.stake);
+  const amount = atMost(BigInt(unbonding), null, "Nothing that you delegated to this provider is unbonding.");
+  if (page.balance && page.balance.chainTimeS < availableAtS) throw new Error(`It is due at ${utc(availableAtS)}.`);
+  const title = `Collect up to ${dollars(amount)} from ${change.provider}.`;
+  return {
+    title,
+    waiting: "None for the part that is due. What you undelegated later stays until its own time.",
+    risk: "None. It can go only to this account's credit.",
+    action: sending(change, title, calldata("withdrawUndelegated(address)", change.provider)),
+  };
+}
+
+const CHANGES = { add, unbond, rebond, delegate, undelegate, collect };
 
 const chosen = (): keyof typeof CHANGES => one<HTMLSelectElement>("#stake-action").value as keyof typeof CHANGES;
-const needsProvider = (): boolean => chosen().endsWith("delegate");
+const needsProvider = (): boolean => ["delegate", "undelegate", "collect"].includes(chosen());
+const needsAmount = (): boolean => !["rebond", "collect"].includes(chosen());
 
 const prepare: Action = async (where, { account }) => {
   // The last review must not stay confirmable while this one loads.
   where.replaceChildren();
   const provider = needsProvider() ? one<HTMLInputElement>("#provider").value.trim().toLowerCase() : "";
   if (needsProvider() && !/^0x[0-9a-f]{40}$/.test(provider)) throw new Error("Enter the provider's address: 0x and 40 hexadecimal digits.");
-  const typed = chosen() === "rebond" ? "all" : one<HTMLInputElement>("#stake-amount").value.trim().toLowerCase();
+  const typed = needsAmount() ? one<HTMLInputElement>("#stake-amount").value.trim().toLowerCase() : "all";
   const amount = typed === "all" ? null : baseUnits(typed);
   review(where, await CHANGES[chosen()]({ account, provider, amount, stake: await readStake(account, provider) }));
 };
@@ -147,7 +164,7 @@ const prepare: Action = async (where, { account }) => {
 export function offerStaking(): void {
   const showFields = (): void => {
     one("#provider-field").hidden = !needsProvider();
-    one("#amount-field").hidden = chosen() === "rebond";
+    one("#amount-field").hidden = !needsAmount();
   };
   one("#stake-action").addEventListener("change", showFields);
   one("#stake-form").addEventListener("submit", (event) => {

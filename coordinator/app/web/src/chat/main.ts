@@ -8,7 +8,7 @@ import { call, type Listing, type Offer, type Receipt, type SessionState, stream
 import { nextDiscount } from "./discount";
 import { offerPrices, priceWords, showModels } from "./models";
 import { chatOffers, endSession, type Session, signSession, termsOf } from "./session";
-import { acceptReceipt, deleteTurns, followOtherTabs, save, saveSystemPrompt, saveTurn, state } from "./state";
+import { acceptReceipt, changeSessions, deleteTurns, followOtherTabs, saveSystemPrompt, saveTurn, state } from "./state";
 import { type Discount, type Prompt, signedText, signTurn, type Turn } from "./turn";
 import { dollars, elementOf, showTurn, showTurnSoon } from "./view";
 
@@ -47,6 +47,8 @@ function show(): void {
   if (!session) return;
   one("#session-model").textContent = session.model;
   one("#session-prices").textContent = priceWords(termsOf(session), session.cachedPrice);
+  const payer = termsOf(session).consumer;
+  one("#session-payer").textContent = `${payer.slice(0, 6)}…${payer.slice(-4)}`;
   one("#session-budget").textContent = dollars(termsOf(session).budget);
   one("#session-spent").textContent = dollars(session.spent);
   one("#audit-price").textContent = `(${1 + session.auditFactor} times the price)`;
@@ -122,30 +124,35 @@ async function start(wallet: Wallet): Promise<void> {
   if (budget < BigInt(listing.depositMin)) throw new Error(`The smallest budget is ${dollars(listing.depositMin)}.`);
   requireNoSession();
   const signed = await signSession(wallet, listing, offer, budget);
-  requireNoSession();
-  state.session = signed;
-  if (!save()) {
+  const isStored = changeSessions(() => {
+    requireNoSession();
+    state.session = signed;
+  });
+  if (!isStored) {
     state.session = null;
     throw new Error("This browser does not let the page store the session's key. Nothing was paid.");
   }
   say(status, "wait", "Opening the session.", "This takes one block.");
   show();
-  await updateSession(state.session);
+  await updateSession(signed);
 }
 
 function applySessionState(session: Session, now: SessionState): void {
   if (state.session?.id !== session.id || now.state === state.session.state || now.state === "opening") return;
-  state.session.state = now.state;
+  changeSessions(() => {
+    if (state.session?.id !== session.id) return;
+    state.session.state = now.state;
+    if (now.state === "open") return;
+    state.ended.push(state.session);
+    state.session = null;
+  });
   if (now.state === "open") {
     say(status, "good", "The session is open.");
   } else {
     status.replaceChildren();
     say(one("#refund"), "wait", "The session has ended.", `The rest returns to your wallet once the provider confirms the total, or in ${Math.ceil(session.noticeS / 60)} min.`);
-    state.ended.push(session);
-    state.session = null;
     showOffers();
   }
-  save();
   show();
 }
 
@@ -154,8 +161,9 @@ async function updateRefund(session: Session): Promise<void> {
   if (now.state !== "closed") return;
   const refund = BigInt(termsOf(session).budget) - BigInt(now.spent);
   say(one("#refund"), "good", `${dollars(refund)} was refunded to your wallet.`, `The session cost ${dollars(now.spent)}.`);
-  state.ended = state.ended.filter((each) => each.id !== session.id);
-  save();
+  changeSessions(() => {
+    state.ended = state.ended.filter((each) => each.id !== session.id);
+  });
 }
 
 /** Opens the session, or learns that it has ended. */
@@ -167,8 +175,9 @@ async function updateSession(session: Session): Promise<void> {
     const isOver = e instanceof ApiError && (session.state === "opening" ? e.status < 500 || e.code === "DEVICE_UNAVAILABLE" : e.code === "SESSION_UNKNOWN");
     if (isOver || session.state === "opening") say(status, "bad", "The session is not open.", (e as Error).message);
     if (isOver) {
-      state.session = null;
-      save();
+      changeSessions(() => {
+        if (state.session?.id === session.id) state.session = null;
+      });
       show();
     }
   }
@@ -221,7 +230,7 @@ async function attempt(session: Session, prompt: Prompt, discount: Discount | un
     Object.assign(turn, { state: "failed", problem: ADVICE[code] ?? e.message, answer: "" });
     question.value ||= turn.question;
   });
-  saveTurn(turn);
+  if (!saveTurn(turn)) say(status, "bad", "This browser cannot store the answer.", "Download the receipts that you need, and clear the conversation.");
   showTurn(turn);
   return [turn, code];
 }

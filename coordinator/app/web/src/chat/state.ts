@@ -10,33 +10,52 @@ const ENDED = "assay:chat:ended";
 const TURNS = "assay:chat:turns";
 const SYSTEM = "assay:chat:system";
 
+/** Browsers allow about five million characters, and sessions and API keys need some of them. */
+const TURNS_CHARACTERS_MAX = 2_000_000;
+
+const storedSession = (): Session | null => JSON.parse(recall("localStorage", SESSION) ?? "null");
+const storedEnded = (): Session[] => JSON.parse(recall("localStorage", ENDED) ?? "[]");
 const storedTurns = (): Turn[] => JSON.parse(recall("localStorage", TURNS) ?? "[]");
 
 /** `ended` holds the sessions whose refund has not arrived yet. */
 export const state: { session: Session | null; ended: Session[]; turns: Turn[]; system: string } = {
-  session: JSON.parse(recall("localStorage", SESSION) ?? "null"),
-  ended: JSON.parse(recall("localStorage", ENDED) ?? "[]"),
+  session: storedSession(),
+  ended: storedEnded(),
   turns: storedTurns(),
   system: recall("localStorage", SYSTEM) ?? "",
 };
 
 for (const turn of state.turns) if (turn.state === "streaming") turn.state = "interrupted";
 
-/** Whether the session was stored. */
-export function save(): boolean {
+/** Edits the stored sessions, because this tab's copy can lack another tab's key. Returns whether the session was stored. */
+export function changeSessions(edit: () => void): boolean {
+  state.session = storedSession();
+  state.ended = storedEnded();
+  edit();
   const stored = store("localStorage", SESSION, JSON.stringify(state.session));
   store("localStorage", ENDED, JSON.stringify(state.ended));
   return stored;
 }
 
-/** Changes only this turn in the storage, where other tabs keep theirs. */
-export function saveTurn(turn: Turn): void {
+/** Each request repeats the conversation, so the oldest requests go first. Their answers and receipts stay. */
+function dropOldPayloads(turns: Turn[]): void {
+  let excess = JSON.stringify(turns).length - TURNS_CHARACTERS_MAX;
+  for (const turn of turns) {
+    if (excess <= 0) return;
+    excess -= turn.payload.length;
+    turn.payload = "";
+  }
+}
+
+/** Changes only this turn in the storage, where other tabs keep theirs. Returns whether it is stored. */
+export function saveTurn(turn: Turn): boolean {
   const turns = storedTurns();
   const index = turns.findIndex((each) => each.id === turn.id);
   // Another tab may have taken this turn for an interrupted one, and fetched its receipt.
-  if (turns[index]?.state === "verified" && turn.state !== "verified") return;
-  turns[index < 0 ? turns.length : index] = turn;
-  store("localStorage", TURNS, JSON.stringify(turns));
+  if (turns[index]?.state === "verified" && turn.state !== "verified") return true;
+  turns[index < 0 ? turns.length : index] = { ...turn };
+  dropOldPayloads(turns);
+  return store("localStorage", TURNS, JSON.stringify(turns));
 }
 
 export function deleteTurns(isDeleted: (turn: Turn) => boolean): void {
@@ -67,18 +86,19 @@ export function saveSystemPrompt(text: string): void {
 export async function acceptReceipt(turn: Turn, receipt: Receipt): Promise<void> {
   await checkReceipt(turn, receipt);
   if (turn.receipt && turn.receipt.response !== receipt.response) throw new Error("The provider signed two different answers.");
-  const { session } = state;
-  if (!turn.receipt && session?.id === turn.sessionId) session.spent = String(BigInt(session.spent) + costOf(receipt));
+  changeSessions(() => {
+    const { session } = state;
+    if (!turn.receipt && session?.id === turn.sessionId) session.spent = String(BigInt(session.spent) + costOf(receipt));
+  });
   turn.receipt = receipt;
-  save();
 }
 
 /** Calls back when another tab has changed the session or the conversation. */
 export function followOtherTabs(changed: (before: Session | null) => void): void {
   window.addEventListener("storage", (event) => {
     const before = state.session;
-    if (event.key === SESSION) state.session = JSON.parse(event.newValue ?? "null");
-    else if (event.key === ENDED) state.ended = JSON.parse(event.newValue ?? "[]");
+    if (event.key === SESSION) state.session = storedSession();
+    else if (event.key === ENDED) state.ended = storedEnded();
     else if (event.key === TURNS) adoptTurns(event);
     else return;
     changed(before);

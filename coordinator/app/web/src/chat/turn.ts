@@ -42,7 +42,7 @@ export interface Turn {
   /** The canonical words of session and request. */
   session: Hex;
   request: Hex;
-  /** Base64, as in a receipt. */
+  /** Base64, as in a receipt. Empty once a long conversation has needed its space. */
   payload: string;
   output?: string;
   receipt?: Receipt;

@@ -23,7 +23,7 @@ export const dollars = (units: bigint | string): string => money(BigInt(units));
 const tag = (kind: string, words: string): HTMLElement => make("span", { class: `tag ${kind}` }, words);
 
 function receiptLink(turn: Turn, receipt: Receipt): HTMLElement {
-  const content = turn.output === undefined ? {} : { payload: turn.payload, output: turn.output };
+  const content = turn.output === undefined || turn.payload === "" ? {} : { payload: turn.payload, output: turn.output };
   const file = new Blob([JSON.stringify({ ...receipt, ...content }, null, 2)], { type: "application/json" });
   return make("a", { href: URL.createObjectURL(file), download: `receipt-${turn.id.slice(2, 10)}.json` }, "Download the receipt");
 }

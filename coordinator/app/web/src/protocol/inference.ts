@@ -4,7 +4,7 @@ import { Struct } from "./structs";
 export const INFERENCE_OFFER = new Struct<"device" | "model" | "inputPrice" | "outputPrice">(
   "InferenceOffer(address device,bytes32 model,uint64 inputPrice,uint64 outputPrice,uint16 slots,bytes32 attestation,uint40 expiry)",
 );
-export const INFERENCE_SESSION = new Struct<"device" | "inputPrice" | "outputPrice" | "budget">(
+export const INFERENCE_SESSION = new Struct<"consumer" | "device" | "inputPrice" | "outputPrice" | "budget">(
   "InferenceSession(address consumer,address signer,address device,bytes32 model,uint64 inputPrice,uint64 outputPrice," +
     "uint96 budget,uint8 lane,uint40 expiry,uint64 salt)",
 );

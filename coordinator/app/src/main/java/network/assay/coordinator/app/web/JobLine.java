@@ -50,10 +50,11 @@ public record JobLine(String at, boolean proved, String source, String text, Str
   /** The time line of an attempt; blocks know whole seconds, so within one they come last. */
   static List<JobLine> of(JsonNode attempt, JobKind kind) {
     Set<String> said = new HashSet<>();
-    return attempt
-        .path("timeline")
-        .valueStream()
-        .filter(line -> isShown(line.path("what").asString(""), kind))
+    List<JsonNode> lines = attempt.path("timeline").valueStream().toList();
+    boolean isStoppedOnChain = lines.stream().anyMatch(line -> what(line).equals("JobStopping"));
+    return lines.stream()
+        .filter(line -> isShown(what(line), kind))
+        .filter(line -> !(isStoppedOnChain && what(line).equals("STOPPED")))
         .sorted(
             Comparator.comparingLong((JsonNode line) -> atMs(line) / 1_000)
                 .thenComparing(JobLine::isProved))
@@ -78,6 +79,10 @@ public record JobLine(String at, boolean proved, String source, String text, Str
         line.path("tx").asString(""));
   }
 
+  private static String what(JsonNode line) {
+    return line.path("what").asString("");
+  }
+
   private static long atMs(JsonNode line) {
     return line.path("atMs").asLong(0);
   }
@@ -88,7 +93,7 @@ public record JobLine(String at, boolean proved, String source, String text, Str
 
   private static String said(JsonNode note) {
     String text = note.path("text").asString("");
-    String what = note.path("what").asString("");
+    String what = what(note);
     boolean isCoordinators = note.path("source").asString("").equals("coordinator");
     if (text.isBlank()) {
       return PHASES.getOrDefault(what, what.toLowerCase(Locale.ROOT));
@@ -100,7 +105,7 @@ public record JobLine(String at, boolean proved, String source, String text, Str
 
   private static String event(JsonNode line, JobKind kind) {
     JsonNode values = line.path("values");
-    String name = line.path("what").asString("");
+    String name = what(line);
     return switch (name) {
       case "JobFunded" -> money(values, "amount") + " paid into escrow";
       case "JobOpened" -> money(values, "price") + " paid into escrow; a provider accepted the job";
@@ -115,7 +120,7 @@ public record JobLine(String at, boolean proved, String source, String text, Str
                       ? "the oracles gave their verdict"
                       : "the oracles settled the job",
                   money(values, "paid"));
-      case "JobRefunded" -> money(values, "amount") + " is refunded to you";
+      case "JobRefunded" -> money(values, "amount") + " is refunded to you as credit";
       case "JobExpired" -> "its time ran out";
       case "JobCancelled" -> "cancelled by you";
       case "JobFailed" -> "the provider abandoned the job";

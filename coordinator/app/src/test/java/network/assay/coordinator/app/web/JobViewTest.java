@@ -35,7 +35,9 @@ class JobViewTest {
               {"source": "coordinator", "what": "MATCHED", "text": "attempt 1 of 3 matched at 100"},
               {"source": "coordinator", "what": "PROMISED", "text": "one transaction pays, joins and accepts"},
               {"source": "chain", "what": "RateJobOpened", "values": {"price": "100", "funded": "300000"}},
-              {"source": "chain", "what": "VoucherPaid", "values": {"amount": "6000"}}]
+              {"source": "consumer", "what": "STOPPED", "text": "stopped by its consumer"},
+              {"source": "chain", "what": "VoucherPaid", "values": {"amount": "6000"}},
+              {"source": "chain", "what": "JobStopping"}]
             """);
     assertThat(job.escrow()).isEqualTo("$0.294");
     assertThat(job.lines())
@@ -43,7 +45,8 @@ class JobViewTest {
         .containsExactly(
             "a provider was chosen",
             "$0.30 paid into escrow; a provider accepted the job",
-            "$0.006 paid to the provider for the time used");
+            "$0.006 paid to the provider for the time used",
+            "the job was stopped");
   }
 
   @Test
