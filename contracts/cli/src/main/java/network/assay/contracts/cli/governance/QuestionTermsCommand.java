@@ -10,6 +10,7 @@ import network.assay.contracts.bindings.abi.AnswerRouterAbi;
 import network.assay.contracts.bindings.abi.Structs;
 import network.assay.contracts.client.assay.ContractCall;
 import network.assay.contracts.client.assay.ContractReader;
+import network.assay.contracts.client.governance.CallText;
 import network.assay.contracts.client.governance.Draft;
 import network.assay.contracts.client.governance.GovernanceException;
 import network.assay.contracts.client.governance.Units;
@@ -93,7 +94,8 @@ final class QuestionTermsCommand implements Callable<Integer> {
       Structs.AnswerDeliveryTerms next = changed(now);
       if (!next.equals(now)) {
         calls.add(new ContractCall(router, AnswerRouterAbi.setTerms(next)));
-        changes.add(new Draft.Change(name, text(now), text(next)));
+        changes.add(
+            new Draft.Change(name, CallText.questionTerms(now), CallText.questionTerms(next)));
       }
     }
     return new Draft(calls, changes, List.of(REPLACES_ALL));
@@ -122,19 +124,5 @@ final class QuestionTermsCommand implements Callable<Integer> {
       throw new ConfigProblem("--timeout must be from 1m to 1d.");
     }
     return seconds;
-  }
-
-  private static String text(Structs.AnswerDeliveryTerms terms) {
-    return "oracle %s, byte %s, gas %s, provider %s, timeout %s"
-        .formatted(
-            dollars(terms.oracleFee()),
-            dollars(terms.byteFee()),
-            dollars(terms.gasFee()),
-            dollars(terms.providerFee()),
-            Units.duration(terms.timeoutS()));
-  }
-
-  private static String dollars(long units) {
-    return Amounts.dollars(BigInteger.valueOf(units));
   }
 }

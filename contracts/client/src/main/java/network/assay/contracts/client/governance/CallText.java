@@ -147,14 +147,17 @@ public final class CallText {
 
   private void addQuestions() {
     for (String router : List.of("AnswerRouter", "AnswerRouterV2")) {
-      rule(router, AnswerRouterAbi.SetTermsCall.TYPE, c -> terms(router, c.terms()));
+      rule(
+          router,
+          AnswerRouterAbi.SetTermsCall.TYPE,
+          c -> "Set the terms of %s: %s.".formatted(router, questionTerms(c.terms())));
     }
   }
 
-  private static String terms(String router, Structs.AnswerDeliveryTerms terms) {
-    return "Set the terms of %s: oracle fee %s, byte fee %s, gas fee %s, provider fee %s, timeout %s."
+  /** A router's fees and timeout, as a list. */
+  public static String questionTerms(Structs.AnswerDeliveryTerms terms) {
+    return "oracle fee %s, byte fee %s, gas fee %s, provider fee %s, timeout %s"
         .formatted(
-            router,
             dollars(terms.oracleFee()),
             dollars(terms.byteFee()),
             dollars(terms.gasFee()),
