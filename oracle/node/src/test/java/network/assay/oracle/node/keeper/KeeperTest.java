@@ -286,13 +286,17 @@ class KeeperTest {
     AnvilJobs.Opening opening = jobs.fixedOpening(++orders);
     long jobId = opening.jobId();
     send(CONSUMER, opening.intent());
+    anvil.pass(5);
     TxIntent report =
         jobs.nextReport(
             new PackedVerdict(jobId, VerdictCode.OK, DOLLAR, Keccak.hashUtf8("result")),
             Keccak.hashUtf8("leaf"),
             Map.of(0, KEYS.get(0), 1, KEYS.get(1), 2, KEYS.get(2)));
 
+    // Anvil's revert also turns the clock back, and the contract refuses a report from the future.
+    long reportedAtS = anvil.nowS();
     anvil.ask("evm_revert", snapshot);
+    anvil.ask("evm_setNextBlockTimestamp", reportedAtS);
     send(CONSUMER, report);
     send(CONSUMER, opening.intent());
     assertThat(contracts.market().job(jobId).state()).isEqualTo(JobState.RUNNING);
