@@ -133,19 +133,25 @@ async function chatsFromAListing() {
   await page.getByText("Signature checked").waitFor();
 }
 
-/** The first response is lost, as in a tunnel. The key must still arrive, for one payment. */
-async function makesAnApiKey() {
-  await page.click("nav a[href='/account']");
-  const lose = async (route) => {
+/** Creates a key while the connection fails, either before or after the payment arrives. */
+async function createsAKeyInATunnel(dollars, { paymentArrives }) {
+  await page.route("**/v1/chat/completions", async (route) => {
     if (!route.request().headers()["payment-signature"]) return route.continue();
-    await route.fetch({ timeout: TIMEOUT_MS });
+    if (paymentArrives) await route.fetch({ timeout: TIMEOUT_MS });
     return route.abort();
-  };
-  await page.route("**/v1/chat/completions", lose);
+  });
+  await page.fill("#deposit", dollars);
   await press("Create a key");
   await page.locator("#keys-say .bad").waitFor();
-  await page.unroute("**/v1/chat/completions", lose);
+  await page.unroute("**/v1/chat/completions");
   await page.reload();
+}
+
+/** The key must arrive for one payment, and the amount that the user gave up must stay unpaid. */
+async function makesAnApiKey() {
+  await page.click("nav a[href='/account']");
+  await createsAKeyInATunnel("5.00", { paymentArrives: false });
+  await createsAKeyInATunnel("1.00", { paymentArrives: true });
   await press("Fetch the key");
   await said("keys", "Your API key is ready.");
   await page.click("text=Use it with curl");
@@ -244,6 +250,20 @@ async function collectsFromTheForm() {
   await said("stake", "Done.");
 }
 
+/** The transaction runs out of gas, and an incomplete read omits the holding, as if it were collected. */
+async function aRevertedCollectIsAnError() {
+  const { execute } = wallet;
+  wallet.execute = (call) => execute({ ...call, gas: 23_000n });
+  await press("Collect");
+  const incomplete = { ...(await get(`/v1/accounts/${wallet.account}/balance`)), holdings: [], notSearched: ["unbondings"] };
+  await page.route("**/balance", (route) => route.fulfill({ json: incomplete }));
+  await press("Confirm in the wallet");
+  await page.locator("#held-say :is(.good, .bad)").waitFor();
+  assert.match(await page.textContent("#held-say"), /The chain undid your transaction/);
+  await page.unroute("**/balance");
+  wallet.execute = execute;
+}
+
 async function stakes() {
   await chain.request({ method: "anvil_setBalance", params: [wallet.account, "0xde0b6b3a7640000"] });
   const { manager, unbondingMaxS } = await get(`/v1/accounts/${wallet.account}/stake`);
@@ -272,6 +292,7 @@ async function stakes() {
   await eventually(async () => assert.equal(await page.getByRole("button", { name: "Collect" }).count(), 2));
   await collectsFromTheForm();
   await eventually(async () => assert.equal(await page.getByRole("button", { name: "Collect" }).count(), 1));
+  await aRevertedCollectIsAnError();
   await press("Collect");
   await press("Confirm in the wallet");
   await said("held", "It is collected.");
