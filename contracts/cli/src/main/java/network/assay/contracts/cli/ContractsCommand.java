@@ -11,11 +11,11 @@ import network.assay.contracts.cli.wallet.WalletCommand;
 import network.assay.contracts.client.assay.DeploymentException;
 import network.assay.contracts.client.governance.GovernanceException;
 import network.assay.contracts.client.rpc.RpcException;
-import network.assay.contracts.client.rpc.ScanProgress;
 import network.assay.contracts.client.send.TxOutcome;
 import network.assay.contracts.client.store.StoreException;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.service.AssayVersion;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.JsonProblem;
@@ -82,7 +82,7 @@ public final class ContractsCommand {
   }
 
   public static void main(String[] args) {
-    ScanProgress.reportTo(System.err::println);
+    CacheFiles.resumeSearches();
     System.exit(
         execute(
             new PrintWriter(System.out, true, UTF_8),

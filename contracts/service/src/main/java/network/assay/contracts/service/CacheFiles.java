@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
+import network.assay.contracts.client.rpc.LogCache;
+import network.assay.contracts.client.rpc.ScanProgress;
 
 /** File operations for caches that threads and processes share and that must survive a crash. */
 public final class CacheFiles {
@@ -41,6 +43,12 @@ public final class CacheFiles {
   public static Path cacheHome(Map<String, String> environment) {
     String home = variable(environment, "HOME").orElse(System.getProperty("user.home"));
     return variable(environment, "XDG_CACHE_HOME").map(Path::of).orElse(Path.of(home, ".cache"));
+  }
+
+  /** Makes a command's long searches of the chain show their progress and keep their position. */
+  public static void resumeSearches() {
+    ScanProgress.reportTo(System.err::println);
+    LogCache.keepIn(Optional.of(cacheHome(System.getenv()).resolve("assay/events")));
   }
 
   /** Runs the action while no other thread or process holds the lock file. Not reentrant. */

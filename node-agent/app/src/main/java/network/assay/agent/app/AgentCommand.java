@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import network.assay.agent.app.program.CheckProgramCommand;
@@ -14,6 +15,7 @@ import network.assay.agent.gpu.GpuDiscovery;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.service.AssayVersion;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.cli.CommandLines;
 import network.assay.contracts.service.spring.ServiceStartException;
@@ -75,6 +77,9 @@ public final class AgentCommand {
     if (args.length > 1 && args[1].equals("check")) {
       // The sandbox and the engines log to standard output, which must hold only the results.
       System.setOut(System.err);
+    }
+    if (!List.of(args).contains("up")) {
+      CacheFiles.resumeSearches();
     }
     int code = execute(out, new PrintWriter(System.err, true, UTF_8), args);
     System.exit(code);

@@ -3,9 +3,11 @@ package network.assay.oracle.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
+import java.util.List;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.store.StoreException;
 import network.assay.contracts.service.AssayVersion;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.cli.CommandLines;
 import network.assay.contracts.service.spring.ServiceStartException;
@@ -116,6 +118,9 @@ public final class OracleCommand implements Runnable {
   public static void main(String[] args) {
     // A command's answer is all that it prints; `up` has a log, and sets it up itself.
     LoggingSystem.get(OracleCommand.class.getClassLoader()).setLogLevel("ROOT", LogLevel.OFF);
+    if (!List.of(args).contains("up")) {
+      CacheFiles.resumeSearches();
+    }
     System.exit(
         execute(
             new PrintWriter(System.out, true, UTF_8),

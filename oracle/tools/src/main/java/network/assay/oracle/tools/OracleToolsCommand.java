@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
 import java.util.Arrays;
-import network.assay.contracts.client.rpc.ScanProgress;
 import network.assay.contracts.service.AssayVersion;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.cli.CommandLines;
 import network.assay.oracle.tools.attest.AttestVerifyCommand;
 import network.assay.oracle.tools.device.DeviceCommand;
@@ -60,7 +60,7 @@ public final class OracleToolsCommand {
     System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
     // This starts the logging library, which an offline check does not need.
     if (Arrays.stream(args).anyMatch(arg -> arg.startsWith("--rpc") || arg.equals("--on-chain"))) {
-      ScanProgress.reportTo(System.err::println);
+      CacheFiles.resumeSearches();
     }
     int code =
         execute(

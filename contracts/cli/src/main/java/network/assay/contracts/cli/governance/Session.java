@@ -91,7 +91,7 @@ final class Session implements AutoCloseable {
   /** The events since the deployment. They are read once for each command. */
   GovernanceHistory history() {
     if (history == null) {
-      history = new HistoryCache(this).read();
+      history = GovernanceHistory.readKept(rpc, at, stateFile("events"));
     }
     return history;
   }

@@ -1,5 +1,6 @@
 package network.assay.contracts.client.governance;
 
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,6 +42,11 @@ public record GovernanceHistory(Deployment deployment, List<ChainLog> logs) {
   public static GovernanceHistory read(
       RpcEndpoints rpc, Deployment at, long fromBlock, long toBlock) {
     return new GovernanceHistory(at, rpc.logs().between(filter(at), fromBlock, toBlock));
+  }
+
+  /** The whole history. A later call reads only the blocks that the folder lacks. */
+  public static GovernanceHistory readKept(RpcEndpoints rpc, Deployment at, Path folder) {
+    return new GovernanceHistory(at, rpc.logs().keptIn(folder).all(filter(at), at.deployBlock()));
   }
 
   /** The whole history. Empty if the endpoint's narrow log ranges would make that take too long. */

@@ -85,7 +85,7 @@ public record LogFilter(
   }
 
   /** In JSON-RPC, null matches any value. The list ends with the last position that is not null. */
-  private List<@Nullable List<String>> topics() {
+  List<@Nullable List<String>> topics() {
     List<@Nullable List<String>> topics = new ArrayList<>();
     topics.add(firstTopics.isEmpty() ? null : firstTopics);
     topics.add(secondTopics.isEmpty() ? null : secondTopics);

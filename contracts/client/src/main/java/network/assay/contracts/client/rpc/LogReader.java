@@ -1,9 +1,11 @@
 package network.assay.contracts.client.rpc;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedSet;
 import java.util.function.Predicate;
 import network.assay.contracts.client.rpc.NodeLogs.Page;
 import org.slf4j.Logger;
@@ -12,7 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads logs over any number of blocks. It narrows its range to what an endpoint accepts, prefers
  * the endpoint with the widest range, fails over for each request, and reports the progress of a
- * long scan. Results are in the chain's order.
+ * long scan. Results are in the chain's order. A command resumes a long scan from its {@link
+ * LogCache}.
  *
  * <p>With several endpoints, a second one must confirm each answer. There are three exceptions,
  * which are logged: the others refuse log queries, their range is too narrow for the scan, or only
@@ -27,19 +30,32 @@ public final class LogReader {
   /** With a range at least this wide, a long scan is the chain's fault and not the endpoint's. */
   private static final int WIDE_BLOCKS = 500;
 
+  private static final int UNCACHED_BLOCKS = 128;
   private static final int COMPARISONS_MAX = 3;
+  private static final int GROWTH_MAX = 3;
 
   private final RpcEndpoints rpc;
   private final boolean compared;
+  private final Optional<Path> cacheFolder;
 
   LogReader(RpcEndpoints rpc, boolean compared) {
+    this(rpc, compared, LogCache.processFolder());
+  }
+
+  private LogReader(RpcEndpoints rpc, boolean compared, Optional<Path> cacheFolder) {
     this.rpc = rpc;
     this.compared = compared;
+    this.cacheFolder = cacheFolder;
   }
 
   /** A reader that asks one endpoint, for results that a contract or a hash verifies. */
   public LogReader uncompared() {
-    return new LogReader(rpc, false);
+    return new LogReader(rpc, false, cacheFolder);
+  }
+
+  /** A reader that keeps its long scans in this folder. */
+  public LogReader keptIn(Path folder) {
+    return new LogReader(rpc, compared, Optional.of(folder));
   }
 
   /**
@@ -62,19 +78,21 @@ public final class LogReader {
 
   /** Like {@link #all}, but empty if a narrow range limit would take over 2,000 requests. */
   public Optional<List<ChainLog>> allIfAffordable(LogFilter filter, long from) {
-    return allIfAffordable(filter, from, AFFORDABLE_REQUESTS);
+    return new Scan(filter, from, Long.MAX_VALUE, false).unless(Scan::isTooNarrow);
   }
 
-  /** The same with another limit. */
+  /** Like {@link #all}, but empty if it takes more requests than this, whatever the range limit. */
   public Optional<List<ChainLog>> allIfAffordable(LogFilter filter, long from, long requestsMax) {
-    Scan scan = new Scan(filter, from, Long.MAX_VALUE, false);
-    while (scan.hasNext()) {
-      if (scan.isTooLong(requestsMax)) {
-        return Optional.empty();
-      }
-      var _ = scan.next();
-    }
-    return Optional.of(scan.found);
+    return new Scan(filter, from, Long.MAX_VALUE, false)
+        .unless(scan -> scan.requests >= requestsMax);
+  }
+
+  /** The logs of single blocks, with one request for each. */
+  public List<ChainLog> inBlocks(LogFilter filter, SortedSet<Long> blocks) {
+    long head = head();
+    return blocks.stream()
+        .flatMap(block -> new Scan(filter, block, block, false, head).until(_ -> false).stream())
+        .toList();
   }
 
   /** The logs of blocks from..to, both included. The range ends at the head at the latest. */
@@ -97,6 +115,12 @@ public final class LogReader {
     return new Scan(filter, from, to, true).until(enough);
   }
 
+  private long head() {
+    return compared
+        ? rpc.compareRead("the head", RpcEndpoints.Question::blockNumber)
+        : rpc.read("the head", RpcNode::headNumber);
+  }
+
   private record Answer(RpcNode node, Page page) {}
 
   /** One pass over a range, which shrinks from one end. */
@@ -105,6 +129,7 @@ public final class LogReader {
     private final boolean newestFirst;
     private final List<ChainLog> found = new ArrayList<>();
     private final ScanProgress progress = new ScanProgress();
+    private final Optional<LogCache> cache;
     private long low;
     private long high;
     private long requests;
@@ -112,54 +137,94 @@ public final class LogReader {
     private boolean warned;
 
     Scan(LogFilter filter, long from, long to, boolean newestFirst) {
-      long head =
-          compared
-              ? rpc.compareRead("the head", RpcEndpoints.Question::blockNumber)
-              : rpc.read("the head", RpcNode::headNumber);
+      this(filter, from, to, newestFirst, head());
+    }
+
+    Scan(LogFilter filter, long from, long to, boolean newestFirst, long head) {
       this.filter = filter;
       this.newestFirst = newestFirst;
       this.low = from;
       this.high = Math.min(to, head);
+      this.cache =
+          cacheFolder
+              .filter(_ -> Math.min(to, head) - from > UNCACHED_BLOCKS)
+              .map(folder -> new LogCache(folder, rpc, filter, compared, head));
     }
 
     List<ChainLog> until(Predicate<ChainLog> enough) {
-      boolean isEnough = false;
-      while (hasNext() && !isEnough) {
-        isEnough = next().stream().anyMatch(enough);
-      }
+      read(enough, _ -> false);
       return found;
     }
 
-    boolean hasNext() {
-      return low <= high;
+    Optional<List<ChainLog>> unless(Predicate<Scan> isTooLong) {
+      read(_ -> false, isTooLong);
+      return low > high ? Optional.of(found) : Optional.empty();
+    }
+
+    private void read(Predicate<ChainLog> enough, Predicate<Scan> isTooLong) {
+      try {
+        boolean isEnough = false;
+        while (low <= high && !isEnough && !isTooLong.test(this)) {
+          isEnough = next().stream().anyMatch(enough);
+        }
+      } finally {
+        cache.ifPresent(LogCache::save);
+      }
     }
 
     /** Every endpoint has had its turn before a scan is judged. */
-    boolean isTooLong(long requestsMax) {
-      return requests > 2L * rpc.size()
-          && pageBlocks < WIDE_BLOCKS
-          && (high - low) / pageBlocks >= requestsMax;
+    boolean isTooNarrow() {
+      return requests > 2L * rpc.size() && pageBlocks < WIDE_BLOCKS && !isAffordable(pageBlocks);
     }
 
     private boolean isAffordable(long blocksEach) {
-      return (high - low) / blocksEach < AFFORDABLE_REQUESTS;
+      return unread() / blocksEach < AFFORDABLE_REQUESTS;
     }
 
-    List<ChainLog> next() {
-      Page page = compared ? confirmedPage() : request(_ -> true, low, high).page();
+    private long unread() {
+      return high - low + 1 - kept().stream().mapToLong(Page::blocks).sum();
+    }
+
+    private List<Page> kept() {
+      return cache.map(each -> each.within(low, high)).orElse(List.of());
+    }
+
+    private List<ChainLog> next() {
+      Page page = nextPage();
       found.addAll(newestFirst ? 0 : found.size(), page.logs());
       if (newestFirst) {
         high = page.from() - 1;
       } else {
         low = page.to() + 1;
       }
-      requests++;
-      pageBlocks = page.blocks();
-      progress.advanced(pageBlocks, high - low + 1, pageBlocks < WIDE_BLOCKS);
       return page.logs();
     }
 
+    /** The kept page that comes next, or else blocks from the gap before it. */
+    private Page nextPage() {
+      List<Page> kept = kept();
+      if (kept.isEmpty()) {
+        return fetch(low, high);
+      }
+      if (newestFirst) {
+        Page last = kept.getLast();
+        return last.to() == high ? last : fetch(last.to() + 1, high);
+      }
+      Page first = kept.getFirst();
+      return first.from() == low ? first : fetch(low, first.from() - 1);
+    }
+
+    private Page fetch(long from, long to) {
+      Page page = compared ? confirmedPage(from, to) : request(_ -> true, from, to).page();
+      requests++;
+      pageBlocks = page.blocks();
+      progress.advanced(pageBlocks, unread() - pageBlocks, pageBlocks < WIDE_BLOCKS);
+      cache.ifPresent(each -> each.add(page));
+      return page;
+    }
+
     private Answer request(Predicate<RpcNode> eligible, long from, long to) {
+      LogQuota.take();
       return rpc.readWithLogs(
           "the events of blocks " + from + " to " + to,
           eligible,
@@ -170,9 +235,13 @@ public final class LogReader {
     }
 
     /** A difference may be a reorganisation in progress, so it must persist to count. */
-    private Page confirmedPage() {
+    private Page confirmedPage(long from, long to) {
+      // What one endpoint reads beyond the other's range is wasted, so the range grows gradually.
+      long blocks = Math.max(WideRange.USUAL_BLOCKS, requests == 0 ? 0 : GROWTH_MAX * pageBlocks);
+      long start = newestFirst ? Math.max(from, to - blocks + 1) : from;
+      long end = Math.min(to, start + blocks - 1);
       for (int attempt = 1; ; attempt++) {
-        Answer first = request(_ -> true, low, high);
+        Answer first = request(_ -> true, start, end);
         Optional<Answer> second = secondAnswer(first);
         if (second.isEmpty()) {
           return unconfirmed(first, "no other endpoint answers log queries");

@@ -11,9 +11,6 @@ import network.assay.contracts.protocol.Keccak;
 
 /** Reads logs from one endpoint, within the range limit that it learns from refusals. */
 final class NodeLogs {
-  /** The limit of most paid plans. */
-  private static final int BLOCKS_MAX = 10_000;
-
   /** A wider request that gets no answer may have been too slow. The retry is narrower. */
   private static final int TIMEOUT_BLOCKS_MIN = 500;
 
@@ -23,7 +20,8 @@ final class NodeLogs {
   private static final String NO_BLOCK = Keccak.hashUtf8("no such block").hex();
 
   private final RpcNode node;
-  private final AdaptiveLimit limit = new AdaptiveLimit(BLOCKS_MAX);
+  private final AdaptiveLimit limit = new AdaptiveLimit(WideRange.USUAL_BLOCKS);
+  private final WideRange wide = new WideRange();
   private final AtomicInteger checkIn = new AtomicInteger();
   private volatile boolean unreliable;
 
@@ -35,6 +33,11 @@ final class NodeLogs {
 
     Page within(Page other) {
       return new Page(other.from, other.to, logs.stream().filter(other::covers).toList());
+    }
+
+    /** The blocks of this page that are within first..last. */
+    Page part(long first, long last) {
+      return within(new Page(Math.max(from, first), Math.min(to, last), List.of()));
     }
 
     private boolean covers(ChainLog log) {
@@ -97,16 +100,20 @@ final class NodeLogs {
 
   /** As much of one end of the range as one request gives. */
   Page page(LogFilter filter, long from, long to, boolean newestFirst) {
-    int blocks = (int) Math.min(limit.size(), to - from + 1);
+    int allowed = limit.size() < WideRange.USUAL_BLOCKS ? limit.size() : wide.size();
+    int blocks = (int) Math.min(allowed, to - from + 1);
     while (true) {
       long first = newestFirst ? to - blocks + 1 : from;
       try {
         Page page = request(filter, first, first + blocks - 1);
-        limit.accepted(blocks);
+        limit.accepted(Math.min(blocks, WideRange.USUAL_BLOCKS));
+        wide.accepted(blocks);
         return page;
       } catch (RpcException e) {
         boolean isRefusal = RpcConnection.mayBeTooLarge(e);
-        if (isRefusal || blocks > TIMEOUT_BLOCKS_MIN) {
+        if (blocks > WideRange.USUAL_BLOCKS) {
+          wide.failed();
+        } else if (isRefusal || blocks > TIMEOUT_BLOCKS_MIN) {
           limit.refused(blocks);
         }
         if (blocks == 1 || !isRefusal) {

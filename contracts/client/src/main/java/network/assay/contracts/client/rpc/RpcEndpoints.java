@@ -111,6 +111,10 @@ public final class RpcEndpoints implements AutoCloseable {
     return config.chainId();
   }
 
+  List<URI> urls() {
+    return config.urls();
+  }
+
   public int size() {
     return endpoints.size();
   }

@@ -23,6 +23,10 @@ public final class ScanProgress {
     output = terminal;
   }
 
+  static void report(String line) {
+    output.accept(line);
+  }
+
   /**
    * Counts blocks, and reports if it is time.
    *

@@ -144,7 +144,7 @@ class HostedEndpointTest {
       assertThat(slow.logs().allIfAffordable(filter, 0)).isEmpty();
       assertThat(narrow.calls("eth_getLogs")).isLessThan(20);
       assertThat(fast.logs().allIfAffordable(filter, 0)).contains(List.of());
-      assertThat(wide.calls("eth_getLogs")).isEqualTo(1_101);
+      assertThat(wide.calls("eth_getLogs")).as("growing from 10,000 blocks").isEqualTo(10);
     }
   }
 

@@ -8,11 +8,11 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.util.Map;
 import network.assay.contracts.client.rpc.RpcException;
-import network.assay.contracts.client.rpc.ScanProgress;
 import network.assay.contracts.client.store.StoreException;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.text.SavedText;
 import network.assay.contracts.service.AssayVersion;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.cli.CommandLines;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
@@ -123,7 +123,7 @@ public final class ConsumerCommand implements Runnable {
   public static void main(String[] args) {
     // A command line has no log; its library's word about that is not for the user.
     System.setProperty("slf4j.internal.verbosity", "ERROR");
-    ScanProgress.reportTo(System.err::println);
+    CacheFiles.resumeSearches();
     System.exit(
         execute(
             new PrintWriter(System.out, true, UTF_8),
