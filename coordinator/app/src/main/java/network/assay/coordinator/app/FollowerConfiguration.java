@@ -15,6 +15,7 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.wallet.Withdrawal;
+import network.assay.coordinator.app.account.AccountFeed;
 import network.assay.coordinator.app.chain.ContractsChain;
 import network.assay.coordinator.app.figures.FiguresFeed;
 import network.assay.coordinator.app.figures.QuestionFeed;
@@ -98,6 +99,12 @@ class FollowerConfiguration {
     Lease lease = leases.lease("figures");
     return new LeasedFollower(
         lease, () -> FiguresFeed.follower(lease, rpc, at, poll.multipliedBy(4)));
+  }
+
+  @Bean
+  LeasedFollower accountFollower(LeaseManager leases, RpcEndpoints rpc) {
+    Lease lease = leases.lease("accounts");
+    return new LeasedFollower(lease, () -> AccountFeed.follower(lease, rpc, at, poll));
   }
 
   @Bean

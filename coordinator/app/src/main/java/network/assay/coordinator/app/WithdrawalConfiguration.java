@@ -5,6 +5,7 @@ import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.coordinator.app.account.AccountController;
+import network.assay.coordinator.app.account.LogQuotaFilter;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.chain.JournalledSender;
 import network.assay.coordinator.app.gas.Allowances;
@@ -24,7 +25,7 @@ import org.springframework.context.annotation.Import;
 
 /** Accounts' balances, and withdrawals and transfers without ETH. */
 @Configuration(proxyBeanMethods = false)
-@Import({AccountController.class, GasController.class})
+@Import({AccountController.class, LogQuotaFilter.class, GasController.class})
 class WithdrawalConfiguration {
   private final Database database;
   private final Chain chain;

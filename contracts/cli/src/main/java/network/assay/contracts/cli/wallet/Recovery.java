@@ -30,7 +30,6 @@ import network.assay.contracts.service.holdings.Escrows;
 import network.assay.contracts.service.holdings.Holding;
 import network.assay.contracts.service.holdings.Holding.Kind;
 import network.assay.contracts.service.holdings.Holdings;
-import network.assay.contracts.service.holdings.SearchDepth;
 import network.assay.contracts.service.wallet.Chain;
 import network.assay.contracts.service.wallet.Operation;
 import network.assay.contracts.service.wallet.Vault;
@@ -84,8 +83,7 @@ final class Recovery {
     this.chain = operation.chain();
     this.signer = signer;
     this.coordinator = chain.coordinator();
-    this.holdings =
-        Holdings.search(chain, signer.address(), searchAll ? SearchDepth.ALL : SearchDepth.USUAL);
+    this.holdings = Holdings.of(chain, signer.address(), searchAll, operation::progress).searched();
   }
 
   Outcome run(Address recipient) {

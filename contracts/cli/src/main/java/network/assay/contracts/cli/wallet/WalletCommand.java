@@ -19,7 +19,6 @@ import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.SigningKeys;
 import network.assay.contracts.service.holdings.Balance;
 import network.assay.contracts.service.holdings.Holdings;
-import network.assay.contracts.service.holdings.SearchDepth;
 import network.assay.contracts.service.wallet.Chain;
 import network.assay.contracts.service.wallet.GasPrepayment;
 import network.assay.contracts.service.wallet.KeyOptions;
@@ -47,7 +46,7 @@ import picocli.CommandLine.Spec;
         "%nAfter an interruption, run the same command again in the same folder. Nothing is sent twice.")
 public final class WalletCommand {
   private static final String SEARCH_ALL =
-      "Search the whole chain, however many requests that takes.";
+      "Search the whole chain without the coordinator's index, however many requests that takes.";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -90,9 +89,8 @@ public final class WalletCommand {
           @Nullable String address) {
     Address account = options.account(address);
     Balance balance =
-        options.read(chain ->
-            Balance.read(
-                Holdings.of(chain, account, searchAll ? SearchDepth.ALL : SearchDepth.USUAL)));
+        options.read(
+            chain -> Balance.read(Holdings.of(chain, account, searchAll, options::progress)));
     options.print(new Result(balance, balance.text()));
   }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import network.assay.contracts.bindings.abi.ModelRegistryAbi;
 import network.assay.contracts.bindings.abi.Structs;
 import network.assay.contracts.client.rpc.ChainLog;
@@ -98,7 +99,14 @@ public final class ModelCalls {
 
   /** Like {@link #all}, but empty if the endpoints' log ranges are too narrow for the search. */
   public Optional<List<Entry>> allIfAffordable() {
-    return rpc.logs().allIfAffordable(registrations(), at.deployBlock()).map(this::entries);
+    return allIfAffordable(List.of(), at.deployBlock());
+  }
+
+  /** The same, given the registrations before a block. */
+  public Optional<List<Entry>> allIfAffordable(List<ChainLog> earlier, long fromBlock) {
+    return rpc.logs()
+        .allIfAffordable(registrations(), fromBlock)
+        .map(later -> entries(Stream.concat(earlier.stream(), later.stream()).toList()));
   }
 
   /** One registrar's entries of a family, oldest first. Reads no logs. */

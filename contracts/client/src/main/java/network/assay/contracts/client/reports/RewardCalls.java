@@ -3,6 +3,7 @@ package network.assay.contracts.client.reports;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import network.assay.contracts.bindings.abi.Bounds;
 import network.assay.contracts.bindings.abi.NetworkReportsAbi;
@@ -69,8 +70,16 @@ public final class RewardCalls {
 
   /** Reads the ledger that was published with a root. */
   public RewardLedger ledger(RewardRoot root) {
+    return ledger(root, _ -> Optional.empty());
+  }
+
+  /** The same, but takes a page from {@code copies} if it has the right hash. */
+  public RewardLedger ledger(RewardRoot root, Function<Bytes32, Optional<byte[]>> copies) {
     Bytes bytes = Bytes.start();
-    root.pages().forEach(hash -> bytes.raw(page(hash)));
+    for (Bytes32 hash : root.pages()) {
+      Optional<byte[]> copy = copies.apply(hash).filter(page -> Keccak.hash(page).equals(hash));
+      bytes.raw(copy.orElseGet(() -> page(hash)));
+    }
     return RewardLedger.decode(bytes.toArray());
   }
 

@@ -1,22 +1,34 @@
 package network.assay.contracts.client.rpc;
 
-import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
-/** Limits the log queries of one piece of work, whichever searches it makes on its thread. */
-public final class LogQuota {
-  private static final ScopedValue<AtomicInteger> LEFT = ScopedValue.newInstance();
+/** Limits the log queries of this thread's searches until it is closed. */
+public final class LogQuota implements AutoCloseable {
+  private static final ThreadLocal<@Nullable LogQuota> CURRENT = new ThreadLocal<>();
 
-  private LogQuota() {}
+  private final @Nullable LogQuota outer = CURRENT.get();
+  private int left;
+
+  private LogQuota(int queries) {
+    this.left = queries;
+  }
 
   /** A search beyond the quota fails with {@link RpcException.Unavailable}. */
-  public static <T, X extends Throwable> T within(int queries, ScopedValue.CallableOp<T, X> work)
-      throws X {
-    return ScopedValue.where(LEFT, new AtomicInteger(queries)).call(work);
+  public static LogQuota of(int queries) {
+    LogQuota quota = new LogQuota(queries);
+    CURRENT.set(quota);
+    return quota;
   }
 
   static void take() {
-    if (LEFT.isBound() && LEFT.get().decrementAndGet() < 0) {
+    LogQuota quota = CURRENT.get();
+    if (quota != null && --quota.left < 0) {
       throw new RpcException.Unavailable("the request needs too many log queries", null);
     }
+  }
+
+  @Override
+  public void close() {
+    CURRENT.set(outer);
   }
 }

@@ -138,10 +138,13 @@ class OldChainTest {
 
   @Test
   void interruptedSearchesFromBothEndsAreResumed() {
-    assertThatThrownBy(() -> LogQuota.within(20, () -> rpc.logs().all(FILTER, 0)))
-        .hasMessageContaining("too many log queries");
-    assertThatThrownBy(() -> LogQuota.within(20, () -> rpc.logs().newest(FILTER, 0, _ -> false)))
-        .hasMessageContaining("too many log queries");
+    try (LogQuota _ = LogQuota.of(20)) {
+      assertThatThrownBy(() -> rpc.logs().all(FILTER, 0)).hasMessageContaining("too many");
+    }
+    try (LogQuota _ = LogQuota.of(20)) {
+      assertThatThrownBy(() -> rpc.logs().newest(FILTER, 0, _ -> false))
+          .hasMessageContaining("too many");
+    }
     assertThat(queriesOfAll()).as("the middle").isEqualTo(10);
   }
 

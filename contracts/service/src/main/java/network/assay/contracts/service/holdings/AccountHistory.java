@@ -11,17 +11,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import network.assay.contracts.bindings.abi.AnswerRouterAbi;
-import network.assay.contracts.bindings.abi.DisputeCourtAbi;
 import network.assay.contracts.bindings.abi.EventType;
 import network.assay.contracts.bindings.abi.InferenceMarketAbi;
-import network.assay.contracts.bindings.abi.InferenceMarketAbi.WindowQueued;
-import network.assay.contracts.bindings.abi.InsurancePoolAbi;
-import network.assay.contracts.bindings.abi.JobMarketAbi;
-import network.assay.contracts.bindings.abi.ModelRegistryAbi;
-import network.assay.contracts.bindings.abi.OracleStakeAbi;
-import network.assay.contracts.bindings.abi.RateMarketAbi;
-import network.assay.contracts.bindings.abi.StakeManagerAbi;
+import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.BlockSearch;
 import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.client.rpc.LogFilter;
@@ -33,8 +25,8 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.service.wallet.Chain;
 
 /**
- * The events with which an account put money into a contract. The chain has no list of them, so its
- * logs are searched, once for each position in which an event names the account.
+ * An account's {@link OpeningEvents}. The contracts have no list of them, so they come from an
+ * index, and from a search of the blocks that it has not reached.
  */
 public final class AccountHistory {
   /** Each purchase costs one request for its state. */
@@ -46,11 +38,16 @@ public final class AccountHistory {
   /** A later search reads so many blocks again, because a reorganisation can replace them. */
   private static final int REREAD_BLOCKS = 32;
 
-  private static final int QUICK_REQUESTS_MAX = 30;
+  /** Without a search, an index that is further behind than this is reported as a gap. */
+  private static final Duration INDEX_LAG_MAX = Duration.ofMinutes(1);
+
+  /** Without a search, only so many of the newest events are checked. */
+  public static final int UNSEARCHED_EVENTS_MAX = 200;
 
   private final Chain chain;
   private final Address account;
   private final SearchDepth depth;
+  private final AccountIndex index;
   private final List<ChainLog> logs = new ArrayList<>();
   private final Set<ChainLog> ended = new HashSet<>();
   private final Set<String> gaps = new LinkedHashSet<>();
@@ -63,46 +60,64 @@ public final class AccountHistory {
   private boolean hasSearchFailed;
   private boolean hasFailed;
 
-  AccountHistory(Chain chain, Address account, SearchDepth depth) {
+  AccountHistory(Chain chain, Address account, SearchDepth depth, AccountIndex index) {
     this.chain = chain;
     this.account = account;
     this.depth = depth;
+    this.index = index;
   }
 
   /** Searches the blocks since the last search, or all of them if that one failed. */
   void refresh() {
-    long head = chain.rpc().read("the head", RpcNode::head).number();
-    fromBlock = hasSearchFailed ? 0 : Math.max(0, searchedThroughBlock - REREAD_BLOCKS);
-    searchedThroughBlock = head;
-    if (fromBlock == 0) {
-      unsearched.clear();
-    }
+    BlockHeader head = chain.rpc().read("the head", RpcNode::head);
+    boolean startsOver = hasSearchFailed || depth == SearchDepth.NONE;
+    fromBlock = startsOver ? 0 : Math.max(0, searchedThroughBlock - REREAD_BLOCKS);
+    searchedThroughBlock = head.number();
     logs.removeIf(log -> log.blockNumber() >= fromBlock);
     gaps.clear();
     hasFailed = false;
-    logs.addAll(search("models' deposits", 1, ModelRegistryAbi.ModelRegistered.TYPE));
-    logs.addAll(
-        search(
-            "sessions, questions, insurance, delegations and bonds",
-            2,
-            InferenceMarketAbi.SessionOpened.TYPE,
-            InferenceMarketAbi.SessionClosed.TYPE,
-            WindowQueued.TYPE,
-            AnswerRouterAbi.Asked.TYPE,
-            InsurancePoolAbi.CoverBought.TYPE,
-            StakeManagerAbi.Delegated.TYPE,
-            OracleStakeAbi.OracleRegistered.TYPE,
-            DisputeCourtAbi.VerdictChallenged.TYPE,
-            DisputeCourtAbi.OpeningDemanded.TYPE));
-    logs.addAll(
-        search(
-            "jobs and rentals",
-            3,
-            JobMarketAbi.JobFunded.TYPE,
-            JobMarketAbi.JobOpened.TYPE,
-            RateMarketAbi.RateJobOpened.TYPE));
+    if (fromBlock == 0) {
+      unsearched.clear();
+      readIndex(head.number());
+    }
+    if (depth == SearchDepth.NONE) {
+      attempt("the newest purchases", () -> noteWhatIsNotIndexed(head));
+    } else {
+      for (OpeningEvents each : OpeningEvents.values()) {
+        LogFilter filter = each.filter(chain.deployment(), account);
+        attempt(each.what, () -> logs.addAll(searchBack(each.what, filter)));
+      }
+    }
     dropClosedSessions();
     hasSearchFailed = hasFailed;
+  }
+
+  private void readIndex(long head) {
+    try {
+      Optional<AccountIndex.Open> open = index.find(account, head);
+      open.ifPresent(found -> logs.addAll(found.logs()));
+      fromBlock = open.map(found -> found.throughBlock() + 1).orElse(0L);
+    } catch (RpcException | ProtocolException unconfirmed) {
+      fromBlock = 0; // The search covers these blocks, and reports an endpoint's error.
+    }
+  }
+
+  private void noteWhatIsNotIndexed(BlockHeader head) {
+    if (logs.size() > UNSEARCHED_EVENTS_MAX) {
+      logs.subList(0, logs.size() - UNSEARCHED_EVENTS_MAX).clear();
+      addGap("purchases before the newest %d.".formatted(UNSEARCHED_EVENTS_MAX));
+    }
+    if (fromBlock <= head.number()) {
+      long lagS = head.timestampS() - chain.rpc().header(fromBlock).timestampS();
+      if (fromBlock == 0 || lagS > INDEX_LAG_MAX.toSeconds()) {
+        hasFailed = true;
+        addGap("purchases since block %d, which are not indexed yet.".formatted(fromBlock));
+      }
+    }
+  }
+
+  AccountIndex index() {
+    return index;
   }
 
   /** Each x402 request is a session, so closed ones must not count towards the limit. */
@@ -115,32 +130,21 @@ public final class AccountHistory {
     logs.removeIf(log -> closed.contains(log.topics().get(1)));
   }
 
-  /** The network's events whose indexed parameter at this position is the account. */
-  private List<ChainLog> search(String what, int position, EventType<?>... events) {
-    Set<Address> contracts = new HashSet<>(chain.deployment().marketAddresses());
-    chain.deployment().contracts().values().forEach(each -> contracts.add(each.address()));
-    LogFilter filter = LogFilter.of(contracts).events(events).naming(position, account);
-    List<ChainLog> found = new ArrayList<>();
-    attempt(what, () -> found.addAll(searchBack(what, filter)));
-    return found;
-  }
-
   private List<ChainLog> searchBack(String what, LogFilter filter) {
     LogReader reader = chain.rpc().logs();
     long first = Math.max(fromBlock, chain.deployment().deployBlock());
     Optional<List<ChainLog>> found =
-        switch (depth) {
-          case QUICK -> reader.allIfAffordable(filter, first, QUICK_REQUESTS_MAX);
-          case USUAL -> reader.allIfAffordable(filter, first);
-          case ALL -> Optional.of(reader.all(filter, first));
-        };
+        depth == SearchDepth.ALL
+            ? Optional.of(reader.all(filter, first))
+            : reader.allIfAffordable(filter, first);
     if (found.isPresent()) {
       return found.get();
     }
     String reason = ": the RPC endpoint cannot search enough blocks. Use another, or --search-all.";
-    for (Duration lookback : depth == SearchDepth.QUICK ? List.<Duration>of() : LOOKBACKS) {
+    for (Duration lookback : LOOKBACKS) {
       long sinceS = chain.nowS() - lookback.toSeconds();
-      found = reader.allIfAffordable(filter, BlockSearch.lastUpTo(chain.rpc(), sinceS) + 1);
+      long since = Math.max(first, BlockSearch.lastUpTo(chain.rpc(), sinceS) + 1);
+      found = reader.allIfAffordable(filter, since);
       if (found.isPresent()) {
         unsearched.add(what + " from before " + Instant.ofEpochSecond(sinceS) + reason);
         return found.get();
@@ -163,6 +167,12 @@ public final class AccountHistory {
 
   public <E> Stream<E> events(Address contract, EventType<E> type) {
     return logsOf(contract, type).stream().flatMap(log -> log.decode(type).stream());
+  }
+
+  /** The events whose first indexed parameter is this job's id. */
+  List<ChainLog> about(long jobId) {
+    String word = "0x%064x".formatted(jobId);
+    return logs.stream().filter(log -> log.topics().get(1).equals(word)).toList();
   }
 
   /** What these purchases still hold. One that has ended is not read again. */

@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongFunction;
 import network.assay.contracts.bindings.abi.AnswerRouterAbi.Asked;
 import network.assay.contracts.bindings.abi.InferenceMarketAbi.SessionOpened;
 import network.assay.contracts.bindings.abi.InsurancePoolAbi.CoverBought;
@@ -14,9 +15,12 @@ import network.assay.contracts.bindings.abi.JobMarketAbi.JobOpened;
 import network.assay.contracts.bindings.abi.RateMarketAbi.RateJobOpened;
 import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.AssayEvent;
+import network.assay.contracts.client.assay.AssayEvents;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.DisputeCalls.Shown;
 import network.assay.contracts.client.assay.InferenceCalls;
+import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.assay.InsuranceCalls;
 import network.assay.contracts.client.assay.JobCardFold;
@@ -24,6 +28,7 @@ import network.assay.contracts.client.assay.JobFacts;
 import network.assay.contracts.client.assay.MarketCalls;
 import network.assay.contracts.client.assay.RateCalls;
 import network.assay.contracts.client.assay.RateFacts;
+import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobCard;
@@ -40,30 +45,35 @@ public record Escrows(AccountHistory history, Address account, long nowS) {
 
   /** Those of proxies, of the chat page and of x402 payments and deposits. */
   List<Holding> sessions(InferenceCalls market) {
-    return history.open(
-        market.domain().verifyingContract(),
-        SessionOpened.TYPE,
-        each -> session(market, each.id()));
+    Address contract = market.domain().verifyingContract();
+    if (history.events(contract, SessionOpened.TYPE).findAny().isEmpty()) {
+      return List.of();
+    }
+    InferenceParams params = market.params();
+    return history.open(contract, SessionOpened.TYPE, each -> session(market, params, each.id()));
   }
 
-  private Optional<Holding> session(InferenceCalls market, Bytes32 session) {
+  private Optional<Holding> session(
+      InferenceCalls market, InferenceParams params, Bytes32 session) {
     InferenceState.Session state = market.session(session);
     if (state.balance().signum() == 0) {
       return Optional.empty();
     }
     String advice =
-        isRunning(market, session, nowS)
+        nowS < state.endsAt() && !isSettled(market, params, session)
             ? "To close it now: assay wallet recover"
             : "It has ended. The provider can still collect for what it served.";
     return Optional.of(
         Holding.of(Kind.SESSION, session.hex(), state.balance(), advice)
-            .releasedAt(
-                state.endsAt() + market.params().noticeS() + 1, id -> market.close(id, session)));
+            .releasedAt(state.endsAt() + params.noticeS() + 1, id -> market.close(id, session)));
   }
 
   public static boolean isRunning(InferenceCalls market, Bytes32 session, long nowS) {
-    boolean isSettled = market.params().clears() && market.clearing().isSettled(session);
-    return !isSettled && nowS < market.session(session).endsAt();
+    return !isSettled(market, market.params(), session) && nowS < market.session(session).endsAt();
+  }
+
+  private static boolean isSettled(InferenceCalls market, InferenceParams params, Bytes32 session) {
+    return params.clears() && market.clearing().isSettled(session);
   }
 
   List<Holding> jobs(AssayContracts contracts) {
@@ -71,30 +81,32 @@ public record Escrows(AccountHistory history, Address account, long nowS) {
     List<Holding> jobs = new ArrayList<>();
     jobs.addAll(
         history.open(
-            at.market(),
-            JobOpened.TYPE,
-            job -> fixed(contracts.market(), job.jobId(), job.orderHash())));
+            at.market(), JobOpened.TYPE, job -> fixed(contracts, job.jobId(), job.orderHash())));
     jobs.addAll(
         history.open(
-            at.market(),
-            JobFunded.TYPE,
-            job -> fixed(contracts.market(), job.jobId(), job.orderHash())));
+            at.market(), JobFunded.TYPE, job -> fixed(contracts, job.jobId(), job.orderHash())));
     at.find("RateMarket")
-        .map(market ->
-            history.open(market, RateJobOpened.TYPE, job -> metered(contracts.metered(), job)))
+        .map(market -> history.open(market, RateJobOpened.TYPE, job -> metered(contracts, job)))
         .ifPresent(jobs::addAll);
     return jobs;
   }
 
-  private Optional<Holding> fixed(MarketCalls market, long jobId, Bytes32 order) {
+  private Optional<Holding> fixed(AssayContracts contracts, long jobId, Bytes32 order) {
+    MarketCalls market = contracts.market();
     JobFacts job = market.job(jobId);
     if (job.state() == JobState.DISPUTED) {
-      return disputed(jobId, market.shown(jobId), BigInteger.ZERO);
+      return disputed(jobId, shown(contracts, jobId, market::shown), BigInteger.ZERO);
     }
     if (!HOLDING.contains(job.state())) {
       return Optional.empty();
     }
-    JobCard card = market.shown(jobId).card().orElseThrow();
+    // Only the assignment of a funded job changes its card.
+    JobCard card =
+        fold(contracts, history.about(jobId))
+            .card()
+            .filter(
+                first -> job.state() == JobState.FUNDED || !first.provider().equals(Address.ZERO))
+            .orElseGet(() -> shown(contracts, jobId, market::shown).card().orElseThrow());
     String advice =
         job.state() == JobState.FUNDED || job.state() == JobState.ASSIGNED
             ? "To cancel it: assay job stop "
@@ -104,12 +116,13 @@ public record Escrows(AccountHistory history, Address account, long nowS) {
             .releasedAt(job.deadline() + 1, id -> market.expire(id, jobId, card)));
   }
 
-  private Optional<Holding> metered(RateCalls market, RateJobOpened opened) {
+  private Optional<Holding> metered(AssayContracts contracts, RateJobOpened opened) {
+    RateCalls market = contracts.metered();
     long jobId = opened.jobId();
     RateFacts job = market.job(jobId);
     BigInteger unpaid = job.funded().subtract(job.paid());
     if (job.state() == JobState.DISPUTED) {
-      return disputed(jobId, market.shown(jobId), unpaid);
+      return disputed(jobId, shown(contracts, jobId, market::shown), unpaid);
     }
     if (!HOLDING.contains(job.state())) {
       return Optional.empty();
@@ -122,9 +135,27 @@ public record Escrows(AccountHistory history, Address account, long nowS) {
                 + opened.orderHash().hex()
                 + " (if its container has ended, assay job wait may close it sooner)";
     String advice = "At most this returns. " + (job.stopping() ? "It is stopping." : stop);
+    JobCard card = fold(contracts, history.about(jobId)).card().orElseThrow();
     return Optional.of(
         Holding.of(Kind.METERED_JOB, JobIds.text(jobId), unpaid, advice)
-            .releasedAt(job.closesAt() + 1, id -> market.close(id, jobId, market.card(jobId))));
+            .releasedAt(job.closesAt() + 1, id -> market.close(id, jobId, card)));
+  }
+
+  private JobCardFold shown(
+      AssayContracts contracts, long jobId, LongFunction<JobCardFold> search) {
+    JobCardFold indexed = fold(contracts, history.index().ofJob(jobId));
+    return indexed.card().isPresent() ? indexed : search.apply(jobId);
+  }
+
+  private static JobCardFold fold(AssayContracts contracts, List<ChainLog> logs) {
+    AssayEvents events = new AssayEvents(contracts.deployment());
+    JobCardFold fold = new JobCardFold();
+    for (ChainLog log : logs) {
+      if (events.decode(log).orElse(null) instanceof AssayEvent.OfJob event) {
+        fold.take(event);
+      }
+    }
+    return fold;
   }
 
   /** A dispute takes the price of the last verdict out of both parties' pending money. */

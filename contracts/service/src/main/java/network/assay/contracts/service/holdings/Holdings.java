@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.client.assay.AssayContracts;
@@ -17,14 +18,25 @@ import network.assay.contracts.service.wallet.Chain;
 /** Everything that the network's contracts hold for one account. No two holdings overlap. */
 public record Holdings(Chain chain, AccountHistory history, Address account) {
   /** Reads nothing yet. Each {@link Balance#read} then searches only the new blocks. */
-  public static Holdings of(Chain chain, Address account, SearchDepth depth) {
-    return new Holdings(chain, new AccountHistory(chain, account, depth), account);
+  public static Holdings of(Chain chain, Address account, SearchDepth depth, AccountIndex index) {
+    return new Holdings(chain, new AccountHistory(chain, account, depth, index), account);
   }
 
-  public static Holdings search(Chain chain, Address account, SearchDepth depth) {
-    Holdings holdings = of(chain, account, depth);
-    holdings.history.refresh();
-    return holdings;
+  /** For a command, which asks the coordinator's index unless it must search the whole chain. */
+  public static Holdings of(
+      Chain chain, Address account, boolean searchAll, Consumer<String> progress) {
+    AccountIndex index =
+        chain
+            .coordinator()
+            .filter(_ -> !searchAll)
+            .<AccountIndex>map(url -> new RemoteIndex(chain, url, progress))
+            .orElse(AccountIndex.NONE);
+    return of(chain, account, searchAll ? SearchDepth.ALL : SearchDepth.USUAL, index);
+  }
+
+  public Holdings searched() {
+    history.refresh();
+    return this;
   }
 
   /** Their current state. */

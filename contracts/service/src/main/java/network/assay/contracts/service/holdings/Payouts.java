@@ -71,7 +71,9 @@ record Payouts(AccountHistory history, Address account, long nowS) {
   List<Holding> rewards(RewardCalls calls) {
     List<Holding> all = new ArrayList<>();
     for (Distributor source : calls.distributors()) {
-      AccountRewards rewards = AccountRewards.read(calls, source, account);
+      AccountRewards rewards =
+          AccountRewards.read(
+              source, account, root -> calls.ledger(root, history.index()::rewardPage));
       String name = source.source().name().toLowerCase(Locale.ROOT);
       all.add(
           Holding.of(Kind.REWARD, name, rewards.claimable(), "")

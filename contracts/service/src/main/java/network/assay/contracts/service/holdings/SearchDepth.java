@@ -1,14 +1,11 @@
 package network.assay.contracts.service.holdings;
 
-/**
- * How many requests a search of an account's history may take from an endpoint with a narrow log
- * range.
- */
+/** How far the chain is searched for what an index does not cover. */
 public enum SearchDepth {
-  /** A few dozen, for a service that answers anyone. */
-  QUICK,
+  /** Not at all, for a service that answers anyone. */
+  NONE,
 
-  /** A few thousand. If the whole chain needs more, it searches the last days. */
+  /** Completely, unless a narrow log range allows only the last days. */
   USUAL,
 
   ALL

@@ -2,9 +2,11 @@ package network.assay.contracts.service.rewards;
 
 import java.math.BigInteger;
 import java.util.Optional;
+import java.util.function.Function;
 import network.assay.contracts.client.reports.Distributor;
 import network.assay.contracts.client.reports.Distributor.Published;
 import network.assay.contracts.client.reports.RewardCalls;
+import network.assay.contracts.client.reports.RewardRoot;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.rewards.RewardLedger;
@@ -25,15 +27,20 @@ public record AccountRewards(
     RewardLedger ledger) {
 
   public static AccountRewards read(RewardCalls calls, Distributor distributor, Address account) {
+    return read(distributor, account, calls::ledger);
+  }
+
+  public static AccountRewards read(
+      Distributor distributor, Address account, Function<RewardRoot, RewardLedger> ledgers) {
     Bytes32 claimableRoot = distributor.claimableRoot();
     Optional<Published> newest = distributor.published(distributor.weeks().standing());
     Optional<Published> waiting = newest.filter(each -> !each.root().root().equals(claimableRoot));
-    RewardLedger latest = ledger(calls, newest);
+    RewardLedger latest = ledger(ledgers, newest);
     RewardLedger current =
         waiting.isEmpty()
             ? latest
             : ledger(
-                calls,
+                ledgers,
                 distributor
                     .published(waiting.get().root().previousWeek())
                     .filter(each -> each.root().root().equals(claimableRoot)));
@@ -49,7 +56,8 @@ public record AccountRewards(
         current);
   }
 
-  private static RewardLedger ledger(RewardCalls calls, Optional<Published> published) {
-    return published.map(each -> calls.ledger(each.root())).orElse(RewardLedger.EMPTY);
+  private static RewardLedger ledger(
+      Function<RewardRoot, RewardLedger> ledgers, Optional<Published> published) {
+    return published.map(Published::root).map(ledgers).orElse(RewardLedger.EMPTY);
   }
 }

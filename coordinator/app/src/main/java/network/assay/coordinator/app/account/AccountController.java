@@ -8,14 +8,21 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.rpc.LogQuota;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.holdings.Balance;
+import network.assay.contracts.service.holdings.Holdings;
+import network.assay.contracts.service.holdings.RemoteIndex.Candidates;
+import network.assay.contracts.service.holdings.RemoteIndex.RewardPage;
+import network.assay.contracts.service.holdings.SearchDepth;
 import network.assay.contracts.service.wallet.Chain;
 import network.assay.coordinator.app.explorer.DaySpending;
 import network.assay.coordinator.app.explorer.SessionLine;
 import network.assay.coordinator.app.figures.FiguresService;
 import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.uploads.Upload;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -26,13 +33,14 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 public class AccountController {
   private final Chain chain;
-  private final Balances balances;
+  private final StoredIndex index;
   private final ReadGate gate;
   private final FiguresService figures;
 
-  public AccountController(AssayContracts contracts, FiguresService figures, LongSupplier clockMs) {
+  public AccountController(
+      AssayContracts contracts, Database database, FiguresService figures, LongSupplier clockMs) {
     this.chain = new Chain(contracts.rpc(), contracts.deployment(), Optional.empty());
-    this.balances = new Balances(chain, clockMs);
+    this.index = new StoredIndex(database, contracts.deployment());
     this.gate = new ReadGate(clockMs);
     this.figures = figures;
   }
@@ -48,18 +56,50 @@ public class AccountController {
   BalanceResponse balance(@PathVariable("address") String address, HttpServletRequest request)
       throws InterruptedException {
     Address account = Address.fromHex(address);
-    Balance balance = read(request, () -> balances.read(account));
-    return BalanceResponse.of(
-        balance, balance.notSearched().isEmpty() ? List.of() : indexedSessions(account));
+    Holdings holdings = Holdings.of(chain, account, SearchDepth.NONE, index);
+    try (LogQuota _ = LogQuota.of(0)) {
+      Balance balance = read(request, () -> Balance.read(holdings));
+      return BalanceResponse.of(
+          balance, balance.notSearched().isEmpty() ? List.of() : indexedSessions(account));
+    }
   }
 
-  /**
-   * A free RPC plan is too narrow for a search, and a wallet must still be able to close its
-   * sessions.
-   */
+  /** A wallet must be able to close its sessions while the index of accounts catches up. */
   private List<SessionLine> indexedSessions(Address account) {
     return figures.recent(
         new SessionsOf(account), (tx, span) -> SessionLine.open(tx, span, account));
+  }
+
+  @Operation(summary = "The blocks in which an account's open purchases and deposits began")
+  @GetMapping("/v1/accounts/{address}/candidates")
+  Candidates candidates(
+      @PathVariable("address") String address,
+      @Parameter(description = "The caller's newest block") @RequestParam("head")
+          Optional<Long> head) {
+    return index
+        .candidates(Address.fromHex(address), head.orElse(Long.MAX_VALUE))
+        .orElseThrow(AccountController::notIndexed);
+  }
+
+  @Operation(summary = "The blocks in which models and programs were registered")
+  @GetMapping("/v1/registrations")
+  Candidates registrations(
+      @Parameter(description = "The caller's newest block") @RequestParam("head")
+          Optional<Long> head) {
+    return index
+        .registrations(head.orElse(Long.MAX_VALUE))
+        .orElseThrow(AccountController::notIndexed);
+  }
+
+  @Operation(summary = "A page of a reward ledger")
+  @GetMapping("/v1/reward-pages/{hash}")
+  RewardPage rewardPage(@PathVariable("hash") String hash) {
+    return new RewardPage(
+        index.rewardPage(Bytes32.fromHex(hash)).orElseThrow(AccountController::notIndexed));
+  }
+
+  private static RefusedException notIndexed() {
+    return RefusedException.notFound("NOT_FOUND", "The index cannot answer. Search the chain.");
   }
 
   @Operation(summary = "What an account paid on each of the last 30 days")

@@ -56,7 +56,7 @@ public final class FiguresFeed implements ChainHandler {
         config("figures", wanted, at, pollInterval));
   }
 
-  static FollowerConfig config(
+  public static FollowerConfig config(
       String name, Set<Address> contracts, Deployment at, Duration pollInterval) {
     FollowerConfig defaults = FollowerConfig.of(name, contracts, at.deployBlock());
     return new FollowerConfig(

@@ -31,7 +31,7 @@ public final class TestDatabase {
           network_devices network_through network_seen complaints payments sessions inference_sessions
           inference_receipts inference_ratios network_orders network_reports network_feed_values
           network_device_hours rentals rental_vouchers rental_tranches volume_files acceptances job_vouchers
-          volume_reservations network_events network_windows gas_accounts gas_charges
+          volume_reservations network_events network_windows gas_accounts gas_charges account_events
           """
               .split("\\s+"));
 

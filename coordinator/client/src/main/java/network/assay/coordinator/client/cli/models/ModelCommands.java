@@ -25,6 +25,8 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ModelNames;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.service.holdings.RemoteIndex;
+import network.assay.contracts.service.wallet.Chain;
 import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.KnownModels;
@@ -100,7 +102,7 @@ public final class ModelCommands implements Runnable {
       @Option(
               names = "--all-events",
               description =
-                  "Find entries without a manifest even if narrow log ranges make that take hours.")
+                  "Search the whole chain without the coordinator's index, even if that takes hours.")
           boolean allEvents) {
     Deployment at = options.addressBook();
     List<Map<String, Object>> out = new ArrayList<>();
@@ -111,7 +113,8 @@ public final class ModelCommands implements Runnable {
       List<ListedModel> published = catalog.published();
       List<ListedModel> listed = catalog.listed();
       Address governor = contracts.models().governor();
-      for (ModelCalls.Entry entry : allEvents ? contracts.models().all() : entries(contracts)) {
+      for (ModelCalls.Entry entry :
+          allEvents ? contracts.models().all() : entries(contracts, options)) {
         Map<String, Object> members = members(entry, entry.registrar().equals(governor));
         published.stream()
             .filter(model -> model.id().equals(entry.id()))
@@ -180,8 +183,15 @@ public final class ModelCommands implements Runnable {
   }
 
   /** Only the registry's logs list every entry. Without them, its state gives the usable ones. */
-  private List<ModelCalls.Entry> entries(AssayContracts contracts) {
-    Optional<List<ModelCalls.Entry>> all = contracts.models().allIfAffordable();
+  private List<ModelCalls.Entry> entries(AssayContracts contracts, ClientOptions options) {
+    Chain chain = new Chain(contracts.rpc(), contracts.deployment(), options.namedCoordinator());
+    ModelCalls registry = contracts.models();
+    Optional<List<ModelCalls.Entry>> all =
+        chain
+            .coordinator()
+            .flatMap(url -> new RemoteIndex(chain, url, Output.progress(spec)).registrations())
+            .map(indexed -> registry.allIfAffordable(indexed.logs(), indexed.throughBlock() + 1))
+            .orElseGet(registry::allIfAffordable);
     if (all.isPresent()) {
       return all.get();
     }
