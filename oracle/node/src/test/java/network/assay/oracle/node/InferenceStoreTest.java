@@ -111,18 +111,26 @@ class InferenceStoreTest {
     assertThat(WindowStore.putRequest(tx, REQUEST, WINDOW, BYTES)).isFalse();
     WindowStore.putResult(tx, REQUEST, BYTES);
     WindowStore.putRatio(tx, REQUEST, BYTES);
-    WindowStore.prune(tx, 101);
+    assertThat(WindowStore.pruneOne(tx, 101)).as("the earlier release's window").isTrue();
+    assertThat(WindowStore.pruneOne(tx, 101)).isFalse();
     assertThat(WindowStore.unarchived(tx)).containsExactly(window);
     assertThat(WindowStore.proposal(tx, WINDOW)).contains(BYTES);
 
     WindowStore.archive(tx, WINDOW, Set.of(REQUEST));
-    WindowStore.prune(tx, 100);
+    assertThat(WindowStore.pruneOne(tx, 100)).isFalse();
     assertThat(WindowStore.unarchived(tx)).isEmpty();
     assertThat(WindowStore.request(tx, REQUEST).orElseThrow().selected()).isTrue();
     assertThat(WindowStore.request(tx, REQUEST).orElseThrow().result()).contains(BYTES);
     assertThat(WindowStore.request(tx, REQUEST).orElseThrow().ratio()).contains(BYTES);
 
-    WindowStore.prune(tx, 101);
+    WindowStore.putWindow(
+        tx, new Acknowledged(LEAF, Address.ZERO, LEAF, Signature.NONE, 99), BYTES);
+    WindowStore.archive(tx, LEAF, Set.of());
+    assertThat(WindowStore.pruneOne(tx, 101)).isTrue();
+    assertThat(WindowStore.window(tx, WINDOW))
+        .as("the older one goes first, and alone")
+        .isPresent();
+    assertThat(WindowStore.pruneOne(tx, 101)).isTrue();
     assertThat(WindowStore.window(tx, WINDOW)).isEmpty();
     assertThat(WindowStore.request(tx, REQUEST)).isEmpty();
   }

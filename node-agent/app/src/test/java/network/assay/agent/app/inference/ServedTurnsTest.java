@@ -192,6 +192,25 @@ class ServedTurnsTest {
     }
   }
 
+  @Test
+  void pruningKeepsWhatItDeletedBeforeAFailure(@TempDir Path folder) {
+    try (SqliteStore store = SqliteStore.open(folder.resolve("journal.db"))) {
+      InferenceJournal journal = new InferenceJournal(store);
+      JdbcStore db = new JdbcStore(store);
+      db.update(
+          "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i+1 FROM n WHERE i<500)"
+              + " INSERT INTO response SELECT i, i, '', '0', 0, '', x'', 0, '', 0 FROM n");
+      db.update(
+          "CREATE TRIGGER last BEFORE DELETE ON response WHEN old.turn=500"
+              + " BEGIN SELECT RAISE(ABORT, 'stop'); END");
+
+      assertThatThrownBy(() -> journal.prune(0, Long.MAX_VALUE)).hasMessageContaining("stop");
+      assertThat(db.list("SELECT turn FROM response", (row, _) -> row.getLong(1)))
+          .as("each batch of 200 has its own transaction")
+          .hasSize(100);
+    }
+  }
+
   private static long storedBytes(SqliteStore store) {
     return new JdbcStore(store)
         .list("SELECT total(length(opening)) FROM content", (row, _) -> row.getLong(1))

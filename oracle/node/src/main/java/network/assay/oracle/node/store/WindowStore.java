@@ -125,9 +125,14 @@ public final class WindowStore {
     }
   }
 
-  /** Deletes archived windows, with their requests, that could last be charged before this time. */
-  public static void prune(Connection tx, long beforeS) {
-    sql(tx, "DELETE FROM inference_window WHERE chargeable_until_s<? AND proposal IS NULL", beforeS)
-        .update();
+  /**
+   * Deletes the oldest archived window, with its requests, if it could last be charged before this
+   * time. Returns whether there was one.
+   */
+  public static boolean pruneOne(Connection tx, long beforeS) {
+    String delete =
+        "DELETE FROM inference_window WHERE id=(SELECT id FROM inference_window"
+            + " WHERE chargeable_until_s<? AND proposal IS NULL ORDER BY chargeable_until_s LIMIT 1)";
+    return sql(tx, delete, beforeS).update() > 0;
   }
 }

@@ -63,8 +63,8 @@ public final class InferenceJournal {
 
   private static final long ENCLAVE_KEPT_MS = Duration.ofDays(7).toMillis();
 
-  private static final String IS_NO_BASE =
-      " AND id NOT IN (SELECT base FROM content WHERE base IS NOT NULL)";
+  /** For one transaction, so that a sale waits only briefly. */
+  private static final int PRUNED_ROWS_MAX = 200;
 
   private final JdbcStore db;
   private final ExpiredPay expired;
@@ -193,7 +193,7 @@ public final class InferenceJournal {
   /** The latest responses since this time on whose content no other builds, oldest first. */
   public List<ServedResponse> uncontinued(long sinceMs, int countMax) {
     return db.list(
-            RESPONSES + "served_ms>=?" + IS_NO_BASE + " ORDER BY turn DESC LIMIT ?",
+            RESPONSES + "served_ms>=?" + isNoBase("response") + " ORDER BY turn DESC LIMIT ?",
             (row, _) -> served(row),
             sinceMs,
             countMax)
@@ -302,27 +302,29 @@ public final class InferenceJournal {
 
   /** Deletes what nobody can ask for any more. */
   public void prune(long nowMs, long chainTimeS) {
-    db.transaction(tx -> {
-      // Each round deletes a conversation's last turns, which frees the ones before them.
-      int deleted;
-      do {
-        deleted =
-            tx.sql(
-                    "DELETE FROM content WHERE served_ms<? AND (SELECT claim FROM response WHERE id=content.id)=''"
-                        + IS_NO_BASE)
-                .params(nowMs - REPEAT_MS)
-                .update();
-      } while (deleted > 0);
-      tx.sql("DELETE FROM response WHERE claim='' AND expiry<?" + IS_NO_BASE)
-          .params(chainTimeS - AFTER_EXPIRY_S)
-          .update();
-      tx.sql("DELETE FROM finished_session WHERE expiry<?")
-          .params(chainTimeS - AFTER_EXPIRY_S)
-          .update();
-      return tx.sql("DELETE FROM enclave WHERE saved_ms<?")
-          .params(nowMs - ENCLAVE_KEPT_MS)
-          .update();
-    });
+    // A batch deletes a conversation's last turns, which frees the ones before them.
+    deleteInBatches(
+        "content",
+        "served_ms<? AND (SELECT claim FROM response WHERE id=content.id)=''" + isNoBase("content"),
+        nowMs - REPEAT_MS);
+    deleteInBatches(
+        "response", "claim='' AND expiry<?" + isNoBase("response"), chainTimeS - AFTER_EXPIRY_S);
+    deleteInBatches("finished_session", "expiry<?", chainTimeS - AFTER_EXPIRY_S);
+    deleteInBatches("enclave", "saved_ms<?", nowMs - ENCLAVE_KEPT_MS);
+  }
+
+  private static String isNoBase(String table) {
+    return " AND NOT EXISTS (SELECT 1 FROM content later WHERE later.base=" + table + ".id)";
+  }
+
+  private void deleteInBatches(String table, String condition, long before) {
+    String delete =
+        "DELETE FROM %s WHERE rowid IN (SELECT rowid FROM %s WHERE %s LIMIT ?)"
+            .formatted(table, table, condition);
+    int deleted;
+    do {
+      deleted = db.transaction(tx -> tx.sql(delete).params(before, PRUNED_ROWS_MAX).update());
+    } while (deleted > 0);
   }
 
   private static ServedResponse served(ResultSet row) throws SQLException {

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class FollowedWindows {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedWindows.class);
 
-  /** Finished windows share one transaction. After a crash they are simply followed again. */
+  /** After a crash, finished windows are simply followed again. */
   private static final long ARCHIVE_EVERY_S = 600;
 
   /** How long receipts can be looked up after a window's sessions can no longer be charged. */
@@ -156,17 +156,23 @@ public final class FollowedWindows {
         : committed.stream().allMatch(id -> view.isOver(id, view.window(id)));
   }
 
+  /** Each window has its own transaction, so that a vote waits for one window at most. */
   private void archive(long nowS) {
-    List<FollowedWindow> finished =
-        windows.values().stream().filter(FollowedWindow::isFinished).toList();
-    context
-        .store()
-        .inTransaction(tx -> {
-          finished.forEach(window ->
-              WindowStore.archive(tx, window.acknowledged().id(), window.selected().keySet()));
-          WindowStore.prune(tx, nowS - RECEIPTS_S);
-          return true;
-        });
-    finished.forEach(window -> windows.remove(window.acknowledged().id()));
+    for (FollowedWindow window : windows.values()) {
+      if (window.isFinished()) {
+        Bytes32 id = window.acknowledged().id();
+        context
+            .store()
+            .inTransaction(tx -> {
+              WindowStore.archive(tx, id, window.selected().keySet());
+              return true;
+            });
+        windows.remove(id);
+      }
+    }
+    boolean wasPruned = true;
+    while (wasPruned) {
+      wasPruned = context.store().inTransaction(tx -> WindowStore.pruneOne(tx, nowS - RECEIPTS_S));
+    }
   }
 }

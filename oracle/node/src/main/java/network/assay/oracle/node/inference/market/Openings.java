@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import network.assay.contracts.client.store.Store;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditRatio;
@@ -22,6 +23,9 @@ import network.assay.oracle.node.store.WindowStore;
 
 /** The stored openings and their verdicts, by the response's leaf. Thread-safe. */
 public final class Openings {
+  /** For one transaction, so that a vote waits only briefly. */
+  private static final int DELETED_MAX = 100;
+
   private final AuditContext context;
   private final Store store;
   private final Map<Bytes32, Held> held = new ConcurrentHashMap<>();
@@ -134,13 +138,15 @@ public final class Openings {
     held.put(changed.leaf(), changed);
   }
 
-  public synchronized void delete(List<Bytes32> leaves) {
-    if (!leaves.isEmpty()) {
-      store.inTransaction(tx -> {
-        leaves.forEach(leaf -> OpeningStore.delete(tx, leaf));
-        return true;
-      });
-      leaves.forEach(held::remove);
-    }
+  public void delete(List<Bytes32> leaves) {
+    leaves.stream().gather(Gatherers.windowFixed(DELETED_MAX)).forEach(this::deleteBatch);
+  }
+
+  private synchronized void deleteBatch(List<Bytes32> leaves) {
+    store.inTransaction(tx -> {
+      leaves.forEach(leaf -> OpeningStore.delete(tx, leaf));
+      return true;
+    });
+    leaves.forEach(held::remove);
   }
 }
