@@ -16,18 +16,20 @@ import network.assay.contracts.client.rpc.ScanProgress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads old blocks in ranges: their logs, then the headers of blocks that have logs. A range with
- * very many logs is halved; one with few is doubled, up to the configured size.
+ * Reads old blocks in ranges: their logs, then the headers of blocks that have logs. A query with
+ * very many logs is halved. One with few is doubled, up to what the endpoint allows.
  */
 final class BlockRanges {
-  /** The first range: enough to learn how dense the logs are. */
+  /** The first query: enough to learn how dense the logs are. */
   private static final int FIRST_BLOCKS = 64;
 
   /** Logs that one answer should have at most: some 12 MB of JSON, far from the answer's bound. */
   private static final int LOGS_WANTED_MAX = 20_000;
 
-  /** Where an endpoint allows only narrow log queries, a range takes at most this many. */
+  /** A range has up to this many log queries, which share the checks of its ends. */
   private static final int REQUESTS_MAX = 40;
+
+  private static final int NARROW_BLOCKS = 500;
 
   private final FollowerConfig config;
   private final Set<String> addresses;
@@ -43,11 +45,20 @@ final class BlockRanges {
   /** Blocks with logs, and the range's last one, of a range from {@code from} to {@code endMax}. */
   List<BlockLogs> read(RpcNode node, long from, long endMax, @Nullable BlockRef tip) {
     ScanProgress scan = progress == null ? new ScanProgress() : progress;
-    int allowed = REQUESTS_MAX * node.logBlocksMax();
-    long to = Math.min(endMax, from + Math.min(size, allowed) - 1);
-    List<BlockLogs> blocks = readRange(node, from, to, tip);
-    adapt(blocks.stream().mapToInt(block -> block.logs().size()).sum());
-    scan.advanced(to - from + 1, endMax - to, allowed < config.rangeBlocksMax());
+    int width = Math.min(size, node.logBlocksMax());
+    BlockHeader end = require(node, Math.min(endMax, from + (long) REQUESTS_MAX * width - 1));
+    List<ChainLog> logs = new ArrayList<>();
+    long to = from - 1;
+    while (to < end.number() && logs.size() < LOGS_WANTED_MAX / 2) {
+      long first = to + 1;
+      to = Math.min(end.number(), to + Math.min(size, node.logBlocksMax()));
+      List<ChainLog> found = node.logs(first, to, addresses);
+      adapt(found.size());
+      logs.addAll(found);
+      scan.advanced(to - first + 1, endMax - to, node.logBlocksMax() < NARROW_BLOCKS);
+    }
+    List<BlockLogs> blocks = blocks(node, logs, to == end.number() ? end : require(node, to));
+    checkUnchanged(node, from, tip, end);
     progress = to == endMax ? null : scan;
     return blocks;
   }
@@ -58,14 +69,6 @@ final class BlockRanges {
     } else if (logs <= LOGS_WANTED_MAX / 2) {
       size = Math.min(config.rangeBlocksMax(), size * 2);
     }
-  }
-
-  private List<BlockLogs> readRange(RpcNode node, long from, long to, @Nullable BlockRef tip) {
-    BlockHeader end = require(node, to);
-    List<ChainLog> logs = node.logs(from, to, addresses);
-    List<BlockLogs> blocks = blocks(node, logs, end);
-    checkUnchanged(node, from, tip, end);
-    return blocks;
   }
 
   /** The blocks that have these logs, and the block {@code end} in any case. */

@@ -13,7 +13,7 @@ import network.assay.contracts.protocol.Address;
  * @param startBlock the first block that matters: the deployment's
  * @param windowBlocks how deep a reorganisation is survived, at least 64; on a fast chain at least
  *     256 s
- * @param rangeBlocksMax blocks a log query spans at most while catching up, 1 to 2,000
+ * @param rangeBlocksMax blocks a log query spans at most while catching up, 1 to 100,000
  * @param pollInterval pause when there is nothing new; a chain with regular blocks is polled less
  *     often
  * @param staleAfter without a successful look at the chain for so long, health is DOWN
@@ -64,17 +64,17 @@ public record FollowerConfig(
     want(startBlock >= 0, "startBlock of at least 0", startBlock);
     want(windowBlocks >= 64, "windowBlocks of at least 64", windowBlocks);
     want(
-        rangeBlocksMax >= 1 && rangeBlocksMax <= 2_000,
-        "rangeBlocksMax from 1 to 2000",
+        rangeBlocksMax >= 1 && rangeBlocksMax <= 100_000,
+        "rangeBlocksMax from 1 to 100000",
         rangeBlocksMax);
     want(pollInterval.toMillis() > 0, "pollInterval above 0", pollInterval);
     want(staleAfter.compareTo(pollInterval) > 0, "staleAfter above pollInterval", staleAfter);
   }
 
-  /** A window of 128 blocks, ranges of 2,000, a look every 250 ms, stale after 15 s. */
+  /** A window of 128 blocks, ranges of 100,000, a look every 250 ms, stale after 15 s. */
   public static FollowerConfig of(String name, Set<Address> addresses, long startBlock) {
     return new FollowerConfig(
-        name, addresses, startBlock, 128, 2_000, Duration.ofMillis(250), Duration.ofSeconds(15));
+        name, addresses, startBlock, 128, 100_000, Duration.ofMillis(250), Duration.ofSeconds(15));
   }
 
   /** The same with what this process's operator does after too deep a reorganisation. */

@@ -50,7 +50,7 @@ final class NodeLogs {
   }
 
   int blocksMax() {
-    return limit.size();
+    return limit.size() < WideRange.USUAL_BLOCKS ? limit.size() : wide.size();
   }
 
   /**
@@ -100,8 +100,7 @@ final class NodeLogs {
 
   /** As much of one end of the range as one request gives. */
   Page page(LogFilter filter, long from, long to, boolean newestFirst) {
-    int allowed = limit.size() < WideRange.USUAL_BLOCKS ? limit.size() : wide.size();
-    int blocks = (int) Math.min(allowed, to - from + 1);
+    int blocks = (int) Math.min(blocksMax(), to - from + 1);
     while (true) {
       long first = newestFirst ? to - blocks + 1 : from;
       try {

@@ -122,6 +122,20 @@ class ChainFollowerTest {
   }
 
   @Test
+  void aCatchUpMakesFewCallsBesidesItsLogQueries() {
+    emit(1);
+    anvil.ask("anvil_mine", 1_500, 0);
+    emit(2);
+    anvil.ask("anvil_mine", 100, 0);
+    assertThat(follower().step()).isTrue();
+
+    assertThat(handler.values()).containsExactly(1L, 2L);
+    assertThat(proxy.calls().get("eth_getLogs")).isEqualTo(31);
+    assertThat(proxy.calls().values().stream().mapToLong(Long::longValue).sum())
+        .isLessThan(31 + 10);
+  }
+
+  @Test
   void severalLogsOfOneBlockKeepTheirOrder() {
     anvil.ask("evm_setAutomine", false);
     LongStream.rangeClosed(1, 5).forEach(i -> anvil.ask("eth_sendTransaction", emission(i)));
