@@ -1,6 +1,7 @@
 package network.assay.contracts.client.reports;
 
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -15,6 +16,7 @@ import network.assay.contracts.bindings.abi.RewardDistributorAbi;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.client.rpc.LogFilter;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.Address;
@@ -129,8 +131,14 @@ public final class Distributor {
     }
     var event = RewardDistributorAbi.RewardsFunded.TYPE;
     LogFilter filter = LogFilter.of(List.of(address)).events(event);
+    List<ChainLog> logs = new ArrayList<>();
+    long from = known.getKey() + 1;
+    if (known.getKey() == at.deployBlock()) {
+      from = contracts.rpc().archive().replay(filter, from, block, logs::add);
+    }
+    logs.addAll(contracts.rpc().logs().between(filter, from, block));
     BigInteger funded =
-        contracts.rpc().logs().between(filter, known.getKey() + 1, block).stream()
+        logs.stream()
             .flatMap(log -> log.decode(event).stream())
             .map(RewardDistributorAbi.RewardsFunded::amount)
             .reduce(known.getValue(), BigInteger::add);

@@ -21,6 +21,7 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.stats.LedgerEvents.Range;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Devices, sales and fees, from the contracts' events. It needs no historical state, so any RPC
@@ -135,6 +136,9 @@ public final class JobLedger {
       return top;
     }
     long head = head();
+    if (top == null) {
+      top = readArchive(head);
+    }
     for (long from = nextBlock(); from <= head; from = nextBlock()) {
       top = read(from, Math.min(head, from + CHUNK_BLOCKS - 1));
     }
@@ -142,6 +146,15 @@ public final class JobLedger {
       throw new RpcException.Unavailable("The chain has not reached " + wanted + " yet.", null);
     }
     return top;
+  }
+
+  private @Nullable BlockHeader readArchive(long head) {
+    events.dropAbove(-1); // An earlier attempt may have failed halfway.
+    long next = rpc.archive().replay(filter, firstBlock, head, this::add);
+    if (next > firstBlock) {
+      checkpoints.addLast(rpc.header(next - 1));
+    }
+    return checkpoints.peekLast();
   }
 
   private long head() {

@@ -1,6 +1,7 @@
 package network.assay.oracle.node.app;
 
 import java.math.BigInteger;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -81,6 +82,7 @@ public record NodeResources(
     NodeCertificate tls = NodeCertificate.load(config.tlsFile());
     Deployment deployment = ConfiguredFiles.deployment(config);
     RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(config.rpcUrls(), deployment.chainId()));
+    rpc.archive().keepIn(archiveFolder(config));
     try {
       return open(config, key, tls, deployment, rpc, judge, auditors);
     } catch (RuntimeException e) {
@@ -197,6 +199,11 @@ public record NodeResources(
       store.close();
       throw e;
     }
+  }
+
+  /** Holds only a copy of old events, so it may be deleted. */
+  public static Path archiveFolder(OracleConfig config) {
+    return config.dataFolder().resolve("events");
   }
 
   /** The node's own file, or what it shares with another node: then this waits for its turn. */

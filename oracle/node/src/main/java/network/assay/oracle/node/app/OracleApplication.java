@@ -3,6 +3,7 @@ package network.assay.oracle.node.app;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Optional;
 import network.assay.contracts.service.DiskHealth;
 import network.assay.contracts.service.network.DescribedOracles;
@@ -34,6 +35,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
 
 /** The beans of an active node. A bean that takes the engine is closed before it. */
 @Configuration(proxyBeanMethods = false)
@@ -136,6 +138,11 @@ class OracleApplication {
   @Bean
   AppealMonitor appealMonitor() {
     return resources.appeals();
+  }
+
+  @Bean
+  SchedulingConfigurer archiveUpkeep() {
+    return tasks -> tasks.addFixedDelayTask(resources.rpc().archive()::keepUp, Duration.ofHours(1));
   }
 
   @Bean

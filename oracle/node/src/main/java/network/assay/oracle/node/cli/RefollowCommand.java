@@ -1,5 +1,6 @@
 package network.assay.oracle.node.cli;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import network.assay.contracts.client.HealthReading;
@@ -8,6 +9,7 @@ import network.assay.oracle.node.app.NodeResources;
 import network.assay.oracle.node.chain.FollowedChain;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.error.OracleProblem;
+import org.springframework.util.FileSystemUtils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -31,12 +33,14 @@ public final class RefollowCommand implements Callable<Integer> {
   private Path config = Path.of("");
 
   @Override
-  public Integer call() throws InterruptedException {
-    NodeResources parts = stopped(OracleConfig.read(config, System.getenv()));
+  public Integer call() throws IOException, InterruptedException {
+    OracleConfig settings = OracleConfig.read(config, System.getenv());
+    NodeResources parts = stopped(settings);
     try {
       if (!(parts.parts().chain() instanceof FollowedChain chain)) {
         throw new OracleProblem("this node follows no chain");
       }
+      FileSystemUtils.deleteRecursively(NodeResources.archiveFolder(settings));
       chain.startAgain();
       String told = "";
       for (HealthReading now = chain.health(); !now.isUp(); now = chain.health()) {

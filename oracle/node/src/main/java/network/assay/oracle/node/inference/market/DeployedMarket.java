@@ -2,6 +2,7 @@ package network.assay.oracle.node.inference.market;
 
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +16,9 @@ import network.assay.contracts.client.assay.DeviceCalls;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.client.rpc.LogFilter;
+import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.GasOutlook;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.send.TxIntent;
@@ -135,13 +138,17 @@ public final class DeployedMarket implements Market {
   public List<Address> providers() {
     LogFilter joins =
         LogFilter.of(List.of(domain().verifyingContract())).events(ProviderJoined.TYPE);
-    return contracts
-        .rpc()
-        .logs()
-        .uncompared()
-        .allIfAffordable(joins, contracts.deployment().deployBlock())
-        .orElseThrow(() -> new ChainException("No endpoint serves logs of 500 blocks at once."))
-        .stream()
+    RpcEndpoints rpc = contracts.rpc();
+    List<ChainLog> logs = new ArrayList<>();
+    long first = contracts.deployment().deployBlock();
+    long next = rpc.archive().replay(joins, first, rpc.heads().latest().number(), logs::add);
+    logs.addAll(
+        rpc.logs()
+            .uncompared()
+            .allIfAffordable(joins, next)
+            .orElseThrow(
+                () -> new ChainException("No endpoint serves logs of 500 blocks at once.")));
+    return logs.stream()
         .flatMap(log -> log.decode(ProviderJoined.TYPE).stream())
         .map(ProviderJoined::provider)
         .distinct()
