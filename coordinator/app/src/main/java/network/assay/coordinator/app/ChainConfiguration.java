@@ -63,6 +63,7 @@ class ChainConfiguration {
   @Bean
   RpcEndpoints rpc(CoordinatorHealth health) {
     RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(config.rpcUrls(), at.chainId()));
+    rpc.heads().allowIdle();
     health.add("chain", rpc::health);
     return rpc;
   }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.coordinator.app.agents.OracleDirectory;
 import network.assay.coordinator.app.api.AcceptanceController;
@@ -33,6 +34,7 @@ import network.assay.coordinator.app.api.ReceiptAccess;
 import network.assay.coordinator.app.api.ReportsController;
 import network.assay.coordinator.app.api.StreamController;
 import network.assay.coordinator.app.api.VoucherController;
+import network.assay.coordinator.app.api.WakeFilter;
 import network.assay.coordinator.app.builtin.ChatController;
 import network.assay.coordinator.app.builtin.EmbeddingsController;
 import network.assay.coordinator.app.chain.Chain;
@@ -181,6 +183,12 @@ public class HttpConfiguration {
     // Spring creates filters first, which must not change the order in which the modules start.
     Supplier<Payers> later = SingletonSupplier.of(() -> payers.getIfAvailable(() -> Payers.NONE));
     return new LimitFilter(config.limits(), request -> later.get().of(request), clockMs);
+  }
+
+  @Bean
+  WakeFilter wakeFilter(ObjectProvider<RpcEndpoints> rpc) {
+    Supplier<RpcEndpoints> later = SingletonSupplier.of(rpc::getObject);
+    return new WakeFilter(() -> later.get().heads().keepAwake());
   }
 
   @Bean

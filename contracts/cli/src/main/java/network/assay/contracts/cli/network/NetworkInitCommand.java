@@ -11,10 +11,12 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.client.assay.CheckResult;
+import network.assay.contracts.client.chains.internal.RpcNeeds;
 import network.assay.contracts.client.check.DeploymentCheck;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
@@ -119,7 +121,8 @@ final class NetworkInitCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
-  private record Cost(BigInteger contractsWei, BigInteger rolesWei, BigInteger balanceWei) {
+  private record Cost(
+      BigInteger contractsWei, BigInteger rolesWei, BigInteger balanceWei, long rpcCallsPerDay) {
     BigInteger totalWei() {
       return contractsWei.add(rolesWei);
     }
@@ -136,7 +139,7 @@ final class NetworkInitCommand implements Callable<Integer> {
     }
   }
 
-  private record Ready(String network, String composeFile, String warning) {}
+  private record Ready(String network, String composeFile, String warning, long rpcCallsPerDay) {}
 
   @Override
   public Integer call() throws IOException {
@@ -192,21 +195,21 @@ final class NetworkInitCommand implements Callable<Integer> {
     Cost cost;
     if (Files.exists(folder.startMarker())) {
       requireSameNetwork(folder, wanted, chain);
-      cost = cost(prepare(folder, wanted, chain));
+      cost = cost(prepare(folder, wanted, chain), chain);
     } else {
       cost = costOfNewNetwork(wanted, chain);
     }
     print(
         cost,
-        "%s\n%s\nNothing was sent. To go on, use --yes in place of --plan."
-            .formatted(cost.text(), ONE_PARTY));
+        "%s\n%s\n%s\nNothing was sent. To go on, use --yes in place of --plan."
+            .formatted(cost.text(), callsText(cost.rpcCallsPerDay()), ONE_PARTY));
   }
 
   /** Uses keys of its own, so that it leaves no file. */
   private Cost costOfNewNetwork(FirstNetworkFile wanted, RpcEndpoints chain) throws IOException {
     Path scratch = Files.createTempDirectory("assay-plan");
     try {
-      return cost(prepare(new TeamFolder(scratch, chain.chainId()), wanted, chain));
+      return cost(prepare(new TeamFolder(scratch, chain.chainId()), wanted, chain), chain);
     } finally {
       CacheFiles.deleteTree(scratch);
     }
@@ -225,7 +228,7 @@ final class NetworkInitCommand implements Callable<Integer> {
         setup.giveGas();
       }
     }
-    report(folder, wanted);
+    report(folder, wanted, callsPerDay(chain));
   }
 
   private void requireSameNetwork(TeamFolder folder, FirstNetworkFile wanted, RpcEndpoints chain)
@@ -260,7 +263,7 @@ final class NetworkInitCommand implements Callable<Integer> {
     }
     NetworkSetup setup = prepare(folder, wanted, chain);
     setup.funds().requireEnoughToStake(setup.weiEach());
-    Cost cost = cost(setup);
+    Cost cost = cost(setup, chain);
     if (cost.totalWei().compareTo(cost.balanceWei()) > 0) {
       throw new ConfigProblem(
           "%s Send ETH to %s, or lower --eth, and run the command again."
@@ -285,27 +288,48 @@ final class NetworkInitCommand implements Callable<Integer> {
     return new NetworkSetup(folder, file, wanted.coordinator(), funds, funds.weiEach(eth));
   }
 
-  private static Cost cost(NetworkSetup setup) throws IOException {
+  private static Cost cost(NetworkSetup setup, RpcEndpoints chain) throws IOException {
     JsonNode plan = setup.folder().assay("deploy --plan --network " + TeamFolder.NETWORK_FILE);
     return new Cost(
         plan.path("costWei").asBigInteger(),
         setup.rolesWei(),
-        plan.path("balanceWei").asBigInteger());
+        plan.path("balanceWei").asBigInteger(),
+        callsPerDay(chain));
   }
 
-  private void report(TeamFolder folder, FirstNetworkFile wanted) {
+  private static long callsPerDay(RpcEndpoints chain) {
+    RpcNeeds needs = RpcNeeds.measure(chain);
+    return Seat.all().size() * needs.callsPerDay(RpcNeeds.Role.ORACLE)
+        + needs.callsPerDay(RpcNeeds.Role.COORDINATOR)
+        + needs.callsPerDay(RpcNeeds.Role.AGENT);
+  }
+
+  private static String callsText(long callsPerDay) {
+    return String.format(
+        Locale.ROOT,
+        "While idle, all roles together make about %,d RPC calls a day with one endpoint. Work adds more.",
+        callsPerDay);
+  }
+
+  private void report(TeamFolder folder, FirstNetworkFile wanted, long callsPerDay) {
     NetworkDescription description = NetworkAddress.parse(folder.description().toString()).load();
     String address = wanted.coordinatorUrl() + "#" + description.id();
     Path compose = root.resolve(ComposeProject.FILE);
     print(
-        new Ready(address, compose.toString(), ONE_PARTY),
+        new Ready(address, compose.toString(), ONE_PARTY, callsPerDay),
         """
         The network is set up in %s. Back it up: it has every role's keys. Also back up your own key, which mints and governs.
+        %s
         %s
         Start it with:  docker compose --project-directory %s up --detach --wait
         Users join it:  export ASSAY_NETWORK=%s\
         """
-            .formatted(root, ONE_PARTY, ShellWords.quote(root), ShellWords.quote(address)));
+            .formatted(
+                root,
+                callsText(callsPerDay),
+                ONE_PARTY,
+                ShellWords.quote(root),
+                ShellWords.quote(address)));
   }
 
   private void print(Object result, String text) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import network.assay.contracts.client.HealthReading;
@@ -41,6 +42,9 @@ public final class ChainFollower implements AutoCloseable {
   /** A fast chain's window covers this time, even if that is more than the configured blocks. */
   private static final Duration WINDOW_MIN = Duration.ofSeconds(256);
 
+  /** A caller goes on with the old head if the endpoint takes longer than this. */
+  private static final Duration WAKE_MAX = Duration.ofSeconds(3);
+
   private final RpcEndpoints rpc;
   private final CheckpointStore store;
   private final ChainHandler handler;
@@ -51,6 +55,10 @@ public final class ChainFollower implements AutoCloseable {
 
   private @Nullable Examined examined;
   private volatile boolean closed;
+
+  /** Closed from the first look at the idle pace until the end of the next at the normal pace. */
+  private volatile CountDownLatch awake = new CountDownLatch(0);
+
   private volatile BlockPace pace = BlockPace.UNKNOWN;
   private volatile @Nullable Thread thread;
   private volatile @Nullable Thread comparing;
@@ -93,6 +101,10 @@ public final class ChainFollower implements AutoCloseable {
     try (HeadSource.Registration _ = rpc.heads().onChange(() -> LockSupport.unpark(self))) {
       while (!closed) {
         boolean progressed = false;
+        boolean isIdle = rpc.heads().isIdle();
+        if (isIdle && awake.getCount() == 0) {
+          awake = new CountDownLatch(1);
+        }
         try {
           progressed = step(rpc.heads().recent(config.pollInterval().dividedBy(2)));
           pause = config.pollInterval();
@@ -100,10 +112,30 @@ public final class ChainFollower implements AutoCloseable {
           trouble(e);
           pause = Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX));
         }
+        if (!isIdle) {
+          awake.countDown();
+        }
         if (!progressed && !closed) {
           LockSupport.parkNanos(pause.toNanos());
         }
       }
+    }
+  }
+
+  /**
+   * Ends the idle pace, and waits until the blocks that it skipped are delivered. Any number of
+   * callers cost no more than the normal pace. Never call it from the handler.
+   */
+  public void wake() {
+    boolean wasIdle = rpc.heads().isIdle();
+    rpc.heads().keepAwake();
+    if (wasIdle) {
+      LockSupport.unpark(thread);
+    }
+    try {
+      var _ = awake.await(WAKE_MAX.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

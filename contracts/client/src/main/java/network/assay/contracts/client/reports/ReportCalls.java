@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import network.assay.contracts.bindings.abi.Bounds;
 import network.assay.contracts.bindings.abi.NetworkReportsAbi;
@@ -88,6 +89,11 @@ public final class ReportCalls {
   public Optional<PostedReport> latest() {
     long round = reader.read(address, NetworkReportsAbi.latestReport()).round();
     return round == 0 ? Optional.empty() : Optional.of(round(round));
+  }
+
+  /** {@link #latest} for a loop. It is read again after the contract's events. */
+  public Supplier<Optional<PostedReport>> watchLatest() {
+    return contracts.rpc().watch(List.of(address), this::latest);
   }
 
   public Optional<PostedReport> report(long hour) {

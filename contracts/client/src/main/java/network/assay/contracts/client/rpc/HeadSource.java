@@ -112,12 +112,21 @@ public final class HeadSource {
     idle.keepAwake(clockNs.getAsLong());
   }
 
-  private synchronized boolean isIdle() {
+  /**
+   * Shortens the idle step after the current head, but not below the normal one. Unlike {@link
+   * #keepAwake}, it costs one step, so a caller with a deadline repeats it at each head.
+   */
+  public synchronized void readWithin(Duration time) {
+    idle.shortenStep(time);
+  }
+
+  /** Whether the shared head can be an idle step old. */
+  public synchronized boolean isIdle() {
     return isFast() && idle.isIdle(clockNs.getAsLong());
   }
 
   private Duration step() {
-    return isIdle() ? IdlePace.STEP : FastPace.STEP;
+    return isIdle() ? idle.step() : FastPace.STEP;
   }
 
   /** The newest block's timestamp. At the idle pace, the time since its reading is added. */
@@ -211,6 +220,7 @@ public final class HeadSource {
       if (!isNew) {
         return;
       }
+      idle.resetStep();
     }
     listeners.forEach(Runnable::run);
   }

@@ -7,13 +7,14 @@ import java.time.Duration;
  * Not thread-safe.
  */
 final class IdlePace {
-  static final Duration STEP = Duration.ofSeconds(20);
+  private static final Duration STEP = Duration.ofSeconds(20);
 
   /** Outlasts the 24 s in which a mined transaction becomes final. */
   private static final Duration QUIET = Duration.ofSeconds(30);
 
   private boolean allowed;
   private long activeNs;
+  private Duration step = STEP;
 
   void allow(long nowNs) {
     allowed = true;
@@ -22,6 +23,20 @@ final class IdlePace {
 
   void keepAwake(long nowNs) {
     activeNs = nowNs;
+  }
+
+  Duration step() {
+    return step;
+  }
+
+  void shortenStep(Duration wanted) {
+    if (wanted.compareTo(step) < 0) {
+      step = wanted.compareTo(FastPace.STEP) < 0 ? FastPace.STEP : wanted;
+    }
+  }
+
+  void resetStep() {
+    step = STEP;
   }
 
   boolean isIdle(long nowNs) {

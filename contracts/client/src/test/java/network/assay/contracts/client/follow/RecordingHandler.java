@@ -15,12 +15,12 @@ import network.assay.contracts.client.store.SqliteStore;
  * Keeps the values of the logs that stand, in the checkpoint's own transactions. A value seen twice
  * would break the key.
  */
-final class RecordingHandler implements ChainHandler {
+public final class RecordingHandler implements ChainHandler {
   private final SqliteStore store;
   volatile boolean failing;
   int rollbacks;
 
-  RecordingHandler(SqliteStore store) {
+  public RecordingHandler(SqliteStore store) {
     this.store = store;
     store.migrate(
         "recording",
@@ -53,7 +53,7 @@ final class RecordingHandler implements ChainHandler {
     }
   }
 
-  List<Long> values() {
+  public List<Long> values() {
     return store.inTransaction(tx -> {
       List<Long> values = new ArrayList<>();
       try (PreparedStatement ask =

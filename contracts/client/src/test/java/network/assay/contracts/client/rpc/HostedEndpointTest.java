@@ -165,8 +165,8 @@ class HostedEndpointTest {
     var fast = new RpcNeeds(Duration.ofMillis(200), OptionalInt.empty());
     var limited = new RpcNeeds(Duration.ofMillis(200), OptionalInt.of(10));
     assertThat(slow.summary(RpcNeeds.Role.ORACLE)).contains("19,000 RPC calls a day");
-    assertThat(fast.callsPerDay(RpcNeeds.Role.ORACLE)).isGreaterThan(4 * 86_400);
-    assertThat(fast.callsPerDay(RpcNeeds.Role.AGENT)).isBetween(17_280L, 30_000L);
+    assertThat(RpcNeeds.Role.values())
+        .allSatisfy(role -> assertThat(fast.callsPerDay(role)).isBetween(17_280L, 30_000L));
     assertThat(limited.callsPerDay(RpcNeeds.Role.AGENT)).isGreaterThan(43_200);
     assertThat(limited.warning().orElseThrow()).contains("only 10 blocks", "43,200 calls");
   }

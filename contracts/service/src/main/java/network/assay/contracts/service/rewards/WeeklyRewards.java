@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import network.assay.contracts.client.assay.AssayContracts;
@@ -41,6 +42,7 @@ public final class WeeklyRewards {
   private final JobLedger jobs;
   private final Function<Bytes32, HourScores> scores;
   private final long weekS;
+  private final Supplier<Optional<PostedReport>> latestReport;
   private final LruCache<Long, WeekQuality> qualities = new LruCache<>(CACHED_WEEKS);
 
   /** A root to sign, and the ledger to publish with it. */
@@ -59,6 +61,7 @@ public final class WeeklyRewards {
     this.jobs = jobs;
     this.scores = scores;
     this.weekS = rewards.weekS();
+    this.latestReport = reports.watchLatest();
   }
 
   public RewardCalls calls() {
@@ -69,8 +72,8 @@ public final class WeeklyRewards {
   public Optional<Long> lastClosedWeek(long nowS) {
     Schedule schedule = reports.schedule();
     long abandoned = schedule.hourAt(nowS) - REPORT_DELAY_HOURS;
-    return reports
-        .latest()
+    return latestReport
+        .get()
         .map(latest -> schedule.hourEndS(Math.max(latest.hour(), abandoned)) / weekS - 1);
   }
 

@@ -62,6 +62,14 @@ public interface Chain extends DeviceUse, TokenLedger {
   /** Chain time: the newest block's timestamp, Unix seconds. */
   long nowS();
 
+  /** Keeps the chain's polling at its normal pace for a while. Makes no request. */
+  default void keepAwake() {}
+
+  /** Whether the chain is polled slowly, because nobody has needed it for a while. */
+  default boolean isIdle() {
+    return false;
+  }
+
   /** The block interval, for margins and waits. */
   default BlockPace pace() {
     return BlockPace.UNKNOWN;

@@ -152,7 +152,17 @@ public final class ContractsChain implements Chain, PaymentCalls {
   public long nowS() {
     BlockHeader head = ask(() -> rpc.heads().latest());
     pace.updateAndGet(known -> known.observe(head.number(), head.timestampS()));
-    return head.timestampS();
+    return rpc.heads().isFast() ? ask(rpc.heads()::timeS) : head.timestampS();
+  }
+
+  @Override
+  public boolean isIdle() {
+    return rpc.heads().isIdle();
+  }
+
+  @Override
+  public void keepAwake() {
+    rpc.heads().keepAwake();
   }
 
   @Override

@@ -23,6 +23,9 @@ public final class BlockListener implements ChainHandler {
   @Override
   public void onBlock(BlockHeader header, List<ChainLog> logs, Connection connection) {
     List<JobEvent> events = logs.stream().flatMap(log -> chain.event(log).stream()).toList();
+    if (!events.isEmpty()) {
+      chain.keepAwake();
+    }
     Transaction tx = Transaction.on(connection);
     feed.onBlock(events, header.timestampS(), tx);
     logs.forEach(log -> CreditMoves.take(tx, log, header.timestampS()));

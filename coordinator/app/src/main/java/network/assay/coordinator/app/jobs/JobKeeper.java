@@ -111,6 +111,9 @@ public final class JobKeeper {
   }
 
   private void tend(Attempt attempt, long nowS, List<Attempt> waiting) {
+    if (attempt.state() != JobState.REPORTED && !attempt.state().terminal()) {
+      chain.keepAwake();
+    }
     boolean late = nowS > attempt.deadlineS();
     switch (attempt.state()) {
       case NONE -> unpaid(attempt, nowS);

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import network.assay.contracts.client.rpc.RpcEndpoints;
-import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobState;
 import network.assay.coordinator.app.agents.AssignmentHub;
@@ -90,8 +89,7 @@ public final class CoordinatorMetrics {
   private static double lagBlocks(RpcEndpoints rpc, LeasedFollower follower) {
     return follower
         .height()
-        .map(
-            height -> Math.max(0.0, rpc.read("the head", RpcNode::head).number() - (double) height))
+        .map(height -> Math.max(0.0, rpc.heads().latest().number() - (double) height))
         .orElse(Double.NaN);
   }
 

@@ -35,6 +35,7 @@ import network.assay.coordinator.match.Request;
 final class UnitOffers {
   private static final long SLOW_BLOCK_MS = 2_000;
   private static final long RECHECK_BLOCKS = 50;
+  private static final long IDLE_RECHECK_MS = 600_000;
 
   private final Chain chain;
   private final LongSupplier clockMs;
@@ -108,6 +109,9 @@ final class UnitOffers {
 
   /** Agents repeat their offer every few seconds, and checking it takes five RPC calls. */
   private synchronized boolean isRepeated(Standing offer, long nowMs) {
+    if (chain.isIdle()) {
+      return offers.repeat(offer, nowMs - IDLE_RECHECK_MS, nowMs);
+    }
     long intervalMs = chain.pace().intervalMs();
     return intervalMs >= SLOW_BLOCK_MS
         && offers.repeat(offer, nowMs - RECHECK_BLOCKS * intervalMs, nowMs);

@@ -118,6 +118,20 @@ public interface Chain extends ChainRecord, AutoCloseable {
     return List.of();
   }
 
+  /** Ends the idle pace for a caller. Blocks briefly, until {@link #head} is fresh. */
+  default void wake() {}
+
+  /** Keeps the idle pace from passing this chain time. It holds until the next head. */
+  default void lookAt(long timeS) {}
+
+  /** From now on, {@link #lookAt} each multiple of this time. */
+  default void lookEvery(long periodS) {}
+
+  /** Asks for the next head at the normal pace, because work is in progress. */
+  default void lookSoon() {
+    lookAt(0);
+  }
+
   HealthReading health();
 
   /** Begins to follow; before it nothing is delivered. */

@@ -94,7 +94,8 @@ public final class FollowedChain implements Chain, ChainHandler {
   private volatile Set<Address> removedKeys = Set.of();
   private volatile @Nullable Head head;
   private @Nullable ChainListener listener;
-  private @Nullable ChainFollower follower;
+  private volatile @Nullable ChainFollower follower;
+  private final List<Long> periodsS = new CopyOnWriteArrayList<>();
   private final List<ChainObserver> observers = new CopyOnWriteArrayList<>();
 
   public FollowedChain(
@@ -190,6 +191,7 @@ public final class FollowedChain implements Chain, ChainHandler {
   @Override
   public void start(ChainListener to) {
     sender.start();
+    rpc.heads().allowIdle();
     follow(checkpoint(), to);
   }
 
@@ -263,6 +265,7 @@ public final class FollowedChain implements Chain, ChainHandler {
     }
     ChainTable.putHead(tx, now);
     head = now;
+    periodsS.forEach(periodS -> lookAt((now.timestampS() / periodS + 1) * periodS));
     listener().onHead(now);
     observers.forEach(observer -> observer.onHead(now));
     confirm(now.block());
@@ -285,6 +288,9 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   private void tell(Connection tx, BlockHeader header, AssayEvent event) {
+    if (event instanceof AssayEvent.AboutJob) {
+      rpc.heads().keepAwake(); // A job's next event usually follows soon.
+    }
     switch (event) {
       case AssayEvent.CommitteeRotated rotated -> rotated(tx, header, rotated);
       case AssayEvent.ReportAccepted report ->
@@ -397,8 +403,29 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   @Override
+  public void wake() {
+    ChainFollower running = follower;
+    if (running != null) {
+      running.wake();
+    }
+  }
+
+  @Override
+  public void lookAt(long timeS) {
+    rpc.heads().readWithin(Duration.ofSeconds(timeS - head().timestampS()));
+  }
+
+  @Override
+  public void lookEvery(long periodS) {
+    periodsS.add(periodS);
+  }
+
+  /** Empty at the idle pace, because a device that waits for a slot keeps this node awake. */
+  @Override
   public List<Head> skipped(Head after, Head before) {
-    if (!rpc.heads().isFast() || before.block() - after.block() > RpcNode.BATCH_MAX) {
+    if (!rpc.heads().isFast()
+        || rpc.heads().isIdle()
+        || before.block() - after.block() > RpcNode.BATCH_MAX) {
       return List.of();
     }
     List<Long> numbers = LongStream.range(after.block() + 1, before.block()).boxed().toList();

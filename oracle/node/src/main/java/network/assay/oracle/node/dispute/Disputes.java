@@ -134,10 +134,15 @@ public final class Disputes implements AutoCloseable {
       return List.of();
     }
     programs.ifPresent(files -> files.prune(nowS));
-    return store.inTransaction(tx -> {
-      DisputeFiles.forgetExpired(tx, nowS);
-      return DisputeStore.jobs(tx);
-    });
+    List<Long> jobs =
+        store.inTransaction(tx -> {
+          DisputeFiles.forgetExpired(tx, nowS);
+          return DisputeStore.jobs(tx);
+        });
+    if (!jobs.isEmpty()) {
+      chain.lookAt(nowS + round.toSeconds());
+    }
+    return jobs;
   }
 
   private void advance(long jobId) {

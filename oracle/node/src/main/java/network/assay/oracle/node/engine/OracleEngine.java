@@ -215,7 +215,8 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
             inference.map(InferenceAudits::services),
             disputes,
             metrics,
-            sight);
+            sight,
+            chain::wake);
     inside = new EngineState(parts, loop, links, sight, committees, cases, metrics);
     health = new OracleHealth(inside);
     inference.ifPresent(each -> health.warn("audits", each::health));

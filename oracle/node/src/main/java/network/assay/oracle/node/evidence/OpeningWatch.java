@@ -76,6 +76,9 @@ public final class OpeningWatch {
   /** Counts the time since the last head against every unopened sample. */
   public void onHead(Turn turn, Chain.Head head) {
     pace = pace.observe(head.block(), head.timestampS());
+    if (!cases.all().isEmpty()) {
+      chain.lookSoon();
+    }
     long seconds = clock.advance(head.block(), head.timestampS(), turn.nowMs());
     for (OpenCase open : List.copyOf(cases.all())) {
       if (seconds > 0 && isWindowRunning(open)) {

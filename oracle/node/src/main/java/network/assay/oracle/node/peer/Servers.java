@@ -51,7 +51,8 @@ public final class Servers implements AutoCloseable {
       Optional<LargeServices> large,
       Optional<EvidenceServices> disputes,
       Metrics metrics,
-      PeerProgress sight)
+      PeerProgress sight,
+      Runnable wake)
       throws IOException {
     Predicate<Bytes32> invited =
         pin -> {
@@ -65,6 +66,7 @@ public final class Servers implements AutoCloseable {
     ServerBuilder<?> forAgents =
         transport
             .forAgents(ingressAt.host(), ingressAt.port(), crowdedOut)
+            .intercept(new Waking(wake))
             .maxInboundMessageSize(INGRESS_BYTES_MAX)
             .addStreamTracerFactory(new LargeMessages(INGRESS_BYTES_MAX))
             .addService(ServerInterceptors.intercept(ingressService, new CallLimit(metrics)))
@@ -84,6 +86,7 @@ public final class Servers implements AutoCloseable {
       ServerBuilder<?> forPeers =
           transport
               .forPeers(peersAt.host(), peersAt.port(), invited, crowdedOut)
+              .intercept(new Waking(wake))
               .addStreamTracerFactory(new UnreadableMessageCounter(metrics))
               .maxInboundMessageSize(peerBytesMax())
               .addService(authenticated(peerService, directory, metrics, sight));

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import network.assay.contracts.client.reports.NetworkReport;
+import network.assay.contracts.client.reports.PostedReport;
 import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
@@ -30,6 +31,7 @@ final class ChainReporter implements Reporter {
 
   private final TelemetryParts parts;
   private final ReportCalls reports;
+  private final Supplier<Optional<PostedReport>> posted;
   private final TelemetryStore store;
   private final Tallies tallies;
   private final HourReports scoring;
@@ -43,6 +45,7 @@ final class ChainReporter implements Reporter {
       Metrics metrics) {
     this.parts = parts;
     this.reports = parts.reports();
+    this.posted = reports.watchLatest();
     this.store = store;
     this.tallies = tallies;
     this.scoring = scoring;
@@ -51,8 +54,11 @@ final class ChainReporter implements Reporter {
 
   @Override
   public Latest latest() {
-    return reports
-        .latest()
+    return latest(posted.get());
+  }
+
+  private Latest latest(Optional<PostedReport> found) {
+    return found
         .map(report -> new Latest(report.hour(), report.digest()))
         .orElseGet(() -> new Latest(firstHour() - 1, Bytes32.ZERO));
   }
@@ -129,7 +135,7 @@ final class ChainReporter implements Reporter {
   }
 
   private void post(NetworkReport report, long epoch, QuorumSignatures quorum) {
-    if (parts.purse().closed().isPresent() || latest().hour() >= report.hour()) {
+    if (parts.purse().closed().isPresent() || latest(reports.latest()).hour() >= report.hour()) {
       return;
     }
     try {
@@ -138,7 +144,7 @@ final class ChainReporter implements Reporter {
       metrics.count("telemetry_reports_posted");
       LOG.info("Posted the telemetry report of hour {}.", report.hour());
     } catch (Retries.NotDone e) {
-      if (latest().hour() < report.hour()) {
+      if (latest(reports.latest()).hour() < report.hour()) {
         LOG.warn("The report of hour {} was not posted: {}", report.hour(), e.getMessage());
       }
     }

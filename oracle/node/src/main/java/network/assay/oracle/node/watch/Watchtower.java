@@ -154,10 +154,15 @@ public final class Watchtower implements ChainObserver, AutoCloseable {
       return List.of();
     }
     long nowS = chain.head().timestampS();
-    return store.inTransaction(tx -> {
-      DisputeFiles.forgetExpired(tx, nowS);
-      return WatchStore.jobs(tx);
-    });
+    List<Long> jobs =
+        store.inTransaction(tx -> {
+          DisputeFiles.forgetExpired(tx, nowS);
+          return WatchStore.jobs(tx);
+        });
+    if (!jobs.isEmpty()) {
+      contracts.rpc().heads().keepAwake();
+    }
+    return jobs;
   }
 
   private void advance(long jobId) {

@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -55,6 +56,12 @@ public final class TestChain implements AutoCloseable {
           Thread.ofPlatform().daemon(true).name("test-chain").factory());
   private volatile Chain.Head head = new Chain.Head(1, 1_000_000);
   private volatile long blockS = 1;
+
+  /** What the nodes asked of the idle pace. */
+  public final AtomicInteger wakes = new AtomicInteger();
+
+  public final Set<Long> looksAtS = ConcurrentHashMap.newKeySet();
+
   private volatile long liabilityWindowS;
   private volatile long epoch;
   private volatile Set<Address> removedKeys = Set.of();
@@ -214,6 +221,16 @@ public final class TestChain implements AutoCloseable {
 
   private final class View implements Chain {
     private @Nullable ChainListener listener;
+
+    @Override
+    public void wake() {
+      wakes.incrementAndGet();
+    }
+
+    @Override
+    public void lookAt(long timeS) {
+      looksAtS.add(timeS);
+    }
 
     @Override
     public Domains domains() {

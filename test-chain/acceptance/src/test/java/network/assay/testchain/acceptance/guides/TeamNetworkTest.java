@@ -107,7 +107,7 @@ class TeamNetworkTest {
     String init = lines.getLast();
     team.run(lines.getFirst());
     assertThat(team.run(init.replace("--yes", "--plan")))
-        .contains("This needs about", "Nothing was sent");
+        .contains("This needs about", "RPC calls a day", "Nothing was sent");
     assertThat(team.file("assay-network")).doesNotExist();
     assertThat(team.run("! " + init + " --free-dollars --eth 1000000")).contains("lower --eth");
     if (StoryChain.kind() == TestChain.Kind.ANVIL) {

@@ -38,17 +38,17 @@ public record RpcNeeds(Duration blockTime, OptionalInt narrowRange) {
   /** The head, and both ends of the step again after its logs. */
   private static final int HEADERS_PER_STEP = 3;
 
-  /** A process that follows the chain, with its pace on a fast chain. */
-  public enum Role {
-    AGENT(Duration.ofSeconds(20), 4_000),
-    COORDINATOR(Duration.ofSeconds(1), 45_000),
-    ORACLE(Duration.ofSeconds(1), 30_000);
+  private static final Duration IDLE_STEP = Duration.ofSeconds(20);
 
-    private final Duration idleStep;
+  /** A process that follows the chain, with the calls of its timers on a fast chain. */
+  public enum Role {
+    AGENT(4_000),
+    COORDINATOR(10_000),
+    ORACLE(10_000);
+
     private final long stateReadsPerDay;
 
-    Role(Duration idleStep, long stateReadsPerDay) {
-      this.idleStep = idleStep;
+    Role(long stateReadsPerDay) {
       this.stateReadsPerDay = stateReadsPerDay;
     }
 
@@ -87,7 +87,7 @@ public record RpcNeeds(Duration blockTime, OptionalInt narrowRange) {
 
   /** The calls of an idle process, rounded up to thousands. */
   public long callsPerDay(Role role) {
-    long calls = isFast() ? callsInSteps(role.idleStep) + role.stateReadsPerDay : callsByBlock();
+    long calls = isFast() ? callsInSteps(IDLE_STEP) + role.stateReadsPerDay : callsByBlock();
     return Math.ceilDiv(calls, 1_000) * 1_000;
   }
 
@@ -114,9 +114,7 @@ public record RpcNeeds(Duration blockTime, OptionalInt narrowRange) {
             role.label(),
             callsPerDay(role),
             blockTime.toMillis());
-    return role == Role.AGENT && isFast()
-        ? idle + " While it has work, it needs four or more a second."
-        : idle;
+    return isFast() ? idle + " While it has work, it needs four or more a second." : idle;
   }
 
   /** What a narrow log range costs. Empty if the range is wide enough. */

@@ -1,5 +1,6 @@
 package network.assay.oracle.node.inference.questions;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,11 @@ import network.assay.oracle.node.inference.market.DeployedMarket;
 
 /** The routers of the address book. */
 public final class DeployedRouters implements Routers {
+  /**
+   * Only the chain announces a question, so the idle pace may use just a small part of its time.
+   */
+  private static final int LOOKS_PER_TIMEOUT = 15;
+
   private final RpcEndpoints rpc;
   private final List<AnswerCalls> routers;
   private final Supplier<List<AnswerCalls.Asked>> open;
@@ -51,6 +57,9 @@ public final class DeployedRouters implements Routers {
 
   @Override
   public List<AnswerCalls.Asked> open() {
+    for (Supplier<Long> timeoutS : timeouts.values()) {
+      rpc.heads().readWithin(Duration.ofSeconds(timeoutS.get() / LOOKS_PER_TIMEOUT));
+    }
     return open.get();
   }
 

@@ -96,6 +96,9 @@ public final class Questions implements AutoCloseable {
   }
 
   private void follow(List<AnswerCalls.Asked> listed, long nowS) {
+    if (!listed.isEmpty()) {
+      context.audits().chain().lookSoon();
+    }
     listed.forEach(this::reportMissingModel);
     context.reports().listed(listed, nowS);
     List<QuestionOrder.Ranked> ranked = order.rank(listed, nowS);
