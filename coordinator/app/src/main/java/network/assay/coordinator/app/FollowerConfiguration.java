@@ -93,12 +93,12 @@ class FollowerConfiguration {
         defaults.staleAfter());
   }
 
-  /** Not a health component: only the statistics depend on it, and they show their own age. */
+  /** Not a health component: statistics show their own age, and slow passes repeat its marks. */
   @Bean
-  LeasedFollower figuresFollower(LeaseManager leases, RpcEndpoints rpc) {
+  LeasedFollower figuresFollower(LeaseManager leases, RpcEndpoints rpc, ChangeNotifier notifier) {
     Lease lease = leases.lease("figures");
     return new LeasedFollower(
-        lease, () -> FiguresFeed.follower(lease, rpc, at, poll.multipliedBy(4)));
+        lease, () -> FiguresFeed.follower(lease, rpc, at, poll.multipliedBy(4), notifier));
   }
 
   @Bean

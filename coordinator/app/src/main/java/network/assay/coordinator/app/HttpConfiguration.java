@@ -29,6 +29,7 @@ import network.assay.coordinator.app.api.NetworkController.HealthView;
 import network.assay.coordinator.app.api.ObjectController;
 import network.assay.coordinator.app.api.PaidJobController;
 import network.assay.coordinator.app.api.ProblemHandler;
+import network.assay.coordinator.app.api.QueryTimeoutFilter;
 import network.assay.coordinator.app.api.QuoteController;
 import network.assay.coordinator.app.api.ReceiptAccess;
 import network.assay.coordinator.app.api.ReportsController;
@@ -101,6 +102,7 @@ import org.springframework.web.filter.CorsFilter;
   ModelFileController.class,
   OpenApiController.class,
   ProblemHandler.class,
+  QueryTimeoutFilter.class,
   QuoteController.class,
   StreamController.class,
   AccountPage.class,
@@ -141,7 +143,9 @@ public class HttpConfiguration {
           // Behind a TLS proxy, an absolute redirect would lead to http://.
           Map.entry("server.tomcat.use-relative-redirects", true),
           Map.entry("server.compression.enabled", true),
-          Map.entry("server.compression.mime-types", "text/html,text/css,text/javascript"),
+          Map.entry(
+              "server.compression.mime-types",
+              "text/html,text/css,text/javascript,application/json"),
           Map.entry("spring.thymeleaf.prefix", "classpath:/assay/coordinator/pages/"),
           Map.entry("spring.mvc.static-path-pattern", "/assets/**"),
           Map.entry("spring.web.resources.add-mappings", true),

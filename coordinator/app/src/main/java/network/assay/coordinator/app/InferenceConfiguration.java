@@ -24,6 +24,7 @@ import network.assay.coordinator.app.inference.http.InferenceHttpConfiguration;
 import network.assay.coordinator.app.monitoring.CoordinatorHealth;
 import network.assay.coordinator.app.scheduling.PeriodicTask;
 import network.assay.coordinator.app.scheduling.PeriodicTasks;
+import network.assay.coordinator.app.store.ChangeNotifier;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Lease;
 import network.assay.oracle.models.Workloads;
@@ -109,7 +110,11 @@ class InferenceConfiguration {
 
   @Bean
   PeriodicTask inferenceOfferTask(
-      PeriodicTasks tasks, InferenceModule inference, CoordinatorHealth health) {
+      PeriodicTasks tasks,
+      InferenceModule inference,
+      ChangeNotifier notifier,
+      CoordinatorHealth health) {
+    notifier.add(inference.offers().standings());
     health.add("probes", inference::probeHealth);
     health.add("audits", inference::auditHealth);
     return tasks.background("inference offers", Duration.ofSeconds(10), inference::refreshOffers);

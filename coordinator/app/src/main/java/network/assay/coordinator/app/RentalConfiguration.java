@@ -14,6 +14,8 @@ import network.assay.coordinator.app.rentals.VolumeReservations;
 import network.assay.coordinator.app.rentals.VolumeSpace;
 import network.assay.coordinator.app.rentals.Volumes;
 import network.assay.coordinator.app.services.ServiceController;
+import network.assay.coordinator.app.store.Database;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
@@ -21,7 +23,6 @@ import org.springframework.context.annotation.Import;
 @Configuration(proxyBeanMethods = false)
 @Import({
   RentalBilling.class,
-  Tunnels.class,
   RentalCover.class,
   VolumeSpace.class,
   VolumeReservations.class,
@@ -35,4 +36,9 @@ import org.springframework.context.annotation.Import;
   RentalController.class,
   VolumeController.class
 })
-class RentalConfiguration {}
+class RentalConfiguration {
+  @Bean
+  Tunnels tunnels(Database database) {
+    return new Tunnels(database, Runtime.getRuntime().maxMemory());
+  }
+}

@@ -32,6 +32,9 @@ final class Broadcaster {
   /** No fee helps while the chain makes no blocks. */
   private static final int RAISES_PER_BLOCK_MAX = 8;
 
+  /** Every pool takes this many transactions of one sender, and Reth's takes no more. */
+  private static final int POOL_SLOTS_MIN = 16;
+
   /** The attempt that is on offer for one nonce. */
   private static final class Bid {
     final long sinceMs = System.currentTimeMillis();
@@ -41,6 +44,10 @@ final class Broadcaster {
     int raisesAtBlock;
     boolean reachedNode;
     boolean wasUnaffordable;
+
+    /** The account's nonce when a pool had no room for it, and otherwise -1. */
+    long crowdedAtNonce = -1;
+
     @Nullable RpcException refusal;
 
     Bid(Attempt attempt) {
@@ -113,6 +120,14 @@ final class Broadcaster {
         && System.nanoTime() - returnedAtNanos >= RETURN_HEEDED_NANOS;
   }
 
+  /** Whether another transaction should get a nonce now. */
+  boolean hasRoom(View view) {
+    return bids.size() < POOL_SLOTS_MIN
+        || (trouble == null
+            && bids.values().stream().noneMatch(bid -> bid.crowdedAtNonce >= 0)
+            && balance.wei(view).compareTo(unminedWei) > 0);
+  }
+
   /** Starts a round with the unmined transactions, in the order of their nonces. */
   void keepAlive(List<JournalEntry> unmined, View view) {
     trouble = null;
@@ -127,25 +142,30 @@ final class Broadcaster {
       Bid bid = known == null ? startOver(entry, view) : renew(entry, known, view);
       Fees needed = neededFees(bid, view);
       bid.wasUnaffordable = !affords(entry, needed, view);
-      track(entry.requireNonce(), bid, costWei(entry.intent(), entry.gasLimit(), needed));
+      track(entry.requireNonce(), bid, costWei(entry.intent(), entry.gasLimit(), needed), view);
     }
   }
 
   /** Gives a queued intent its nonce, and sends it. */
-  void launch(TxIntent intent, long nonce, long gas, Fees fees) {
+  void launch(TxIntent intent, long nonce, long gas, Fees fees, View view) {
     Attempt attempt = sign(intent, nonce, gas, fees);
     journal.launch(intent.id(), nonce, gas, attempt);
-    track(nonce, send(new Bid(attempt)), costWei(intent, gas, fees));
+    track(nonce, send(new Bid(attempt)), costWei(intent, gas, fees), view);
   }
 
   void forget() {
     bids.clear();
   }
 
-  private void track(long nonce, Bid bid, BigInteger costWei) {
+  /**
+   * Pools word a lack of room differently, so any refusal beyond their least size counts as one.
+   */
+  private void track(long nonce, Bid bid, BigInteger costWei, View view) {
     bids.put(nonce, bid);
     unminedWei = unminedWei.add(costWei);
-    if (trouble == null && bid.refusal != null) {
+    boolean isCrowded = bid.refusal != null && nonce - view.nonce() >= POOL_SLOTS_MIN;
+    bid.crowdedAtNonce = isCrowded ? view.nonce() : -1;
+    if (trouble == null && bid.refusal != null && !isCrowded) {
       trouble = "transaction " + bid.attempt.hash() + " was not taken: " + bid.refusal.getMessage();
     }
   }
@@ -173,6 +193,10 @@ final class Broadcaster {
   }
 
   private Bid renew(JournalEntry entry, Bid bid, View view) {
+    if (bid.crowdedAtNonce >= 0) {
+      // No fee makes room. Only a mined transaction of this sender does.
+      return bid.crowdedAtNonce == view.nonce() ? bid : startOver(entry, view);
+    }
     if (!affords(entry, neededFees(bid, view), view)) {
       return mayBeDropped(bid) ? startOver(entry, view) : bid;
     }

@@ -122,7 +122,7 @@ final class Dispatcher {
   private int launchQueued(View view, int sent) {
     int inFlight = sent;
     for (JournalEntry entry : journal.inState(State.QUEUED, config.inFlightMax() - inFlight)) {
-      long gas = gasLimit(entry.intent(), inFlight > 0);
+      long gas = broadcaster.hasRoom(view) ? gasLimit(entry.intent(), inFlight > 0) : 0;
       if (gas == 0) {
         break; // stays queued, and the order of submission stays
       }
@@ -136,7 +136,7 @@ final class Dispatcher {
 
   private void launch(TxIntent intent, long gas, View view) {
     long nonce = journal.freeNonce(view.nonce());
-    broadcaster.launch(intent, nonce, gas, firstFees(view, tips.current()));
+    broadcaster.launch(intent, nonce, gas, firstFees(view, tips.current()), view);
   }
 
   /**

@@ -30,6 +30,10 @@ public record SenderConfig(
     int inFlightMax,
     boolean tipFollowsChain) {
   private static final String TIP_CAP_VARIABLE = "ASSAY_TIP_MAX_GWEI";
+
+  /** As many as Besu's pool keeps of one sender. The sender stops earlier if a pool is full. */
+  private static final int IN_FLIGHT_MAX = 200;
+
   private static final int PRICE_MAX_GWEI = 500;
   private static final BigInteger GWEI = BigInteger.TEN.pow(9);
 
@@ -50,7 +54,10 @@ public record SenderConfig(
         finalityBlocks);
     want(bumpAfter.toMillis() > 0, "bumpAfter above 0", bumpAfter);
     want(pollInterval.toMillis() > 0, "pollInterval above 0", pollInterval);
-    want(inFlightMax >= 1 && inFlightMax <= 64, "inFlightMax from 1 to 64", inFlightMax);
+    want(
+        inFlightMax >= 1 && inFlightMax <= IN_FLIGHT_MAX,
+        "inFlightMax from 1 to " + IN_FLIGHT_MAX,
+        inFlightMax);
   }
 
   /** A configuration with a fixed tip. */
@@ -88,7 +95,7 @@ public record SenderConfig(
         12,
         Duration.ofSeconds(30),
         Duration.ofMillis(200),
-        16,
+        IN_FLIGHT_MAX,
         true);
   }
 

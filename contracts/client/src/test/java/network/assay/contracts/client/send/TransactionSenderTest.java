@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
 
 @Tag("integration")
 class TransactionSenderTest {
@@ -87,7 +89,15 @@ class TransactionSenderTest {
 
   private TransactionSender sender(BigInteger cap, Duration bumpAfter) {
     SenderConfig config =
-        new SenderConfig(GWEI, cap, 20, 1, 5, bumpAfter, Duration.ofMillis(20), 16);
+        new SenderConfig(
+            GWEI,
+            cap,
+            20,
+            1,
+            5,
+            bumpAfter,
+            Duration.ofMillis(20),
+            SenderConfig.standard().inFlightMax());
     return new TransactionSender(
         rpc, signer, store, config, new RevertReasons().register(EmitterContract.ERROR));
   }
@@ -197,6 +207,47 @@ class TransactionSenderTest {
       assertThat(await(future)).isInstanceOf(TxOutcome.Included.class);
     }
     assertThat(done()).hasSize(40).isSorted();
+  }
+
+  private void queueWithoutMining(int count) {
+    anvil.ask("evm_setAutomine", false);
+    sender = sender(GWEI.multiply(BigInteger.valueOf(500)), Duration.ofHours(1));
+    IntStream.range(0, count).forEach(i -> sender.enqueue(emission("n" + i, i)));
+  }
+
+  @Test
+  void oneBlockTakesAsManyTransactionsAsItsPool() {
+    queueWithoutMining(160);
+    sender.tick();
+    anvil.mine(1);
+    assertThat(done()).hasSize(160).isSorted();
+  }
+
+  @Test
+  void aSmallPoolIsRefilledAfterEachBlockWithoutAnAlarmOrAHigherFee() {
+    queueWithoutMining(40);
+    var room = new AtomicInteger();
+    var refusals = new AtomicInteger();
+    proxy.rule(q -> {
+      if (!q.contains("eth_sendRawTransaction") || room.getAndDecrement() > 0) {
+        return new Fate.Pass();
+      }
+      refusals.incrementAndGet();
+      return new Fate.Answer(
+          200,
+          "{\"id\":%s,\"error\":{\"code\":-32003,\"message\":\"txpool is full\"}}"
+              .formatted(JsonMapper.shared().readTree(q).path("id")));
+    });
+    for (int mined : List.of(16, 32, 40)) {
+      room.set(16);
+      sender.tick();
+      sender.tick();
+      assertThat(sender.health().reason()).contains("in flight");
+      anvil.mine(1);
+      assertThat(done()).hasSize(mined).isSorted();
+    }
+    assertThat(refusals).hasValue(2);
+    assertThat(sender.status("n16").orElseThrow().hashes()).hasSize(1);
   }
 
   @Test

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.coordinator.app.figures.DueWork;
 import network.assay.coordinator.app.offers.OfferService;
 import network.assay.coordinator.app.store.ChangeNotifier;
 
@@ -64,7 +65,7 @@ public final class Deliveries {
       @Override
       public void onChange(String topic, String id) {
         switch (topic) {
-          case "device" -> {
+          case "device", DueWork.STANDING_TOPIC -> {
             if (id.isEmpty()) {
               onGap();
             } else {

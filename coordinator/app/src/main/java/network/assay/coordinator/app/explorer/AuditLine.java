@@ -13,12 +13,25 @@ public record AuditLine(InferenceReceipt receipt, long auditedS) {
   /** The length of the page that lists only audits. */
   private static final int LIST_SHOWN = 100;
 
-  /** The device and the model are parts of a session's third and fourth word. */
+  /** The device is the end of a session's third word. */
   private static final String OF_DEVICES =
       "session IN (SELECT id FROM inference_sessions WHERE substring(words FROM 77 FOR 20) %s)";
 
+  /**
+   * Receipts have no index by model, so this looks at the network's newest audits and at the
+   * model's newest windows. The model is a session's fourth word.
+   */
   private static final String OF_MODEL =
-      "session IN (SELECT id FROM inference_sessions WHERE substring(words FROM 97 FOR 32)=?)";
+      """
+      id = ANY (ARRAY(
+        SELECT id FROM (SELECT id, session FROM inference_receipts WHERE audited_ms IS NOT NULL
+                        ORDER BY audited_ms DESC LIMIT 1000) newest
+        WHERE (SELECT substring(words FROM 97 FOR 32) FROM inference_sessions s WHERE s.id=newest.session)=?
+        UNION ALL
+        SELECT r.id FROM (SELECT window_id FROM network_events WHERE kind='WINDOW_COMMITTED' AND model=?
+                          ORDER BY at_s DESC LIMIT 200) w,
+          LATERAL (SELECT id FROM inference_receipts WHERE window_id=w.window_id AND audited_ms IS NOT NULL LIMIT 20) r))
+      """;
 
   public static List<AuditLine> newest(Transaction tx) {
     return where(tx, SHOWN, "true");
@@ -33,7 +46,7 @@ public record AuditLine(InferenceReceipt receipt, long auditedS) {
   }
 
   public static List<AuditLine> ofModel(Transaction tx, Bytes32 model) {
-    return where(tx, SHOWN, OF_MODEL, model);
+    return where(tx, SHOWN, OF_MODEL, model, model);
   }
 
   public static List<AuditLine> ofDevice(Transaction tx, Address device) {

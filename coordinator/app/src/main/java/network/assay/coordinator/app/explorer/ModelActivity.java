@@ -23,8 +23,7 @@ public record ModelActivity(
   private static final String SALES =
       "SELECT"
           + InferenceRows.COLUMNS
-          + "FROM network_windows w JOIN network_events c ON c.window_id=w.id"
-          + " WHERE c.kind='WINDOW_COMMITTED' AND c.model=? AND w.cleared_s>=?";
+          + "FROM network_windows w WHERE w.model=? AND w.cleared_s>=?";
 
   /** Replicas can see a device at the same time, so the intervals are merged. */
   private static final String UPTIME =

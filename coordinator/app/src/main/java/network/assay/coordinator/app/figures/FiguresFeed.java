@@ -23,13 +23,16 @@ import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.stats.JobTally;
+import network.assay.coordinator.app.store.ChangeNotifier;
 import network.assay.coordinator.app.store.Lease;
+import network.assay.coordinator.app.store.NotifyingTransactions;
 import network.assay.coordinator.app.store.Transaction;
 
 /** Keeps the network's books: every job of every coordinator, as the contracts' events tell it. */
 public final class FiguresFeed implements ChainHandler {
   private final AssayEvents events;
   private final Set<Address> inferenceMarkets;
+  private final DueWork due = new DueWork();
 
   public FiguresFeed(Deployment at) {
     this.events = new AssayEvents(at);
@@ -45,14 +48,21 @@ public final class FiguresFeed implements ChainHandler {
 
   /** Reads the chain's whole history from the deployment on, then each new block. */
   public static ChainFollower follower(
-      Lease lease, RpcEndpoints rpc, Deployment at, Duration pollInterval) {
+      Lease lease,
+      RpcEndpoints rpc,
+      Deployment at,
+      Duration pollInterval,
+      ChangeNotifier notifier) {
     Set<Address> wanted = new HashSet<>(at.marketAddresses());
     wanted.addAll(Set.of(at.settlement(), at.devices()));
     wanted.addAll(inferenceMarkets(at));
+    var feed = new FiguresFeed(at);
+    var transactions =
+        new NotifyingTransactions(lease.transactions(), () -> feed.due.publish(notifier));
     return new ChainFollower(
         rpc,
-        new JdbcCheckpointStore("figures", lease.transactions()),
-        new FiguresFeed(at),
+        new JdbcCheckpointStore("figures", transactions),
+        feed,
         config("figures", wanted, at, pollInterval));
   }
 
@@ -79,6 +89,7 @@ public final class FiguresFeed implements ChainHandler {
       if (inferenceMarkets.contains(Address.fromHex(log.address()))) {
         InferenceRows.add(tx, log, header.timestampS());
       }
+      due.mark(tx, log);
       AssayEvent event = events.decode(log).orElse(null);
       if (event == null) {
         continue;
@@ -144,6 +155,7 @@ public final class FiguresFeed implements ChainHandler {
   public void onRollback(long toBlock, Connection connection) {
     Transaction tx = Transaction.on(connection);
     TallyRows.undoAbove(tx, toBlock);
+    DueWork.markRemoved(tx, toBlock);
     tx.sql("DELETE FROM network_windows WHERE block>?", toBlock).update();
     tx.sql("DELETE FROM network_events WHERE block>?", toBlock).update();
     tx.sql("DELETE FROM network_devices WHERE block>?", toBlock).update();

@@ -21,7 +21,7 @@ import network.assay.coordinator.app.store.Transaction;
 public final class InferenceRows {
   /** Over rows of network_windows, named {@code w}. */
   public static final String COLUMNS =
-      " count(w.id) AS windows, coalesce(sum(input_tokens), 0) AS input_tokens,"
+      " count(w.cleared_s) AS windows, coalesce(sum(input_tokens), 0) AS input_tokens,"
           + " coalesce(sum(output_tokens), 0) AS output_tokens, coalesce(sum(w.busy_s), 0) AS inference_s,"
           + " coalesce(sum(w.paid), 0) AS inference_paid ";
 
@@ -30,6 +30,14 @@ public final class InferenceRows {
   /** Takes the span's two ends as parameters. */
   static final String BY_DEVICE =
       "SELECT device AS inference_device," + COLUMNS + IN_SPAN + " GROUP BY device";
+
+  /** A row can be older than its window's events; see {@link #backfill}. */
+  private static final String INSERT =
+      """
+      INSERT INTO network_windows VALUES (?,?,?,?,?,?,?,?,
+        (SELECT model FROM network_events WHERE window_id=? AND kind='WINDOW_COMMITTED' LIMIT 1))
+      ON CONFLICT (id) DO UPDATE SET model=excluded.model
+      """;
 
   private InferenceRows() {}
 
@@ -43,7 +51,7 @@ public final class InferenceRows {
     InferenceSales sold = InferenceSales.of(window);
     if (sold.windows() > 0) {
       tx.sql(
-              "INSERT INTO network_windows VALUES (?,?,?,?,?,?,?,?) ON CONFLICT DO NOTHING",
+              INSERT,
               window.id(),
               window.device(),
               block,
@@ -51,7 +59,8 @@ public final class InferenceRows {
               sold.inputTokens(),
               sold.outputTokens(),
               sold.busyS(),
-              sold.paid())
+              sold.paid(),
+              window.id())
           .update();
     }
   }

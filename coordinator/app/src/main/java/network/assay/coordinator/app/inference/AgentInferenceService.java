@@ -102,6 +102,11 @@ final class AgentInferenceService extends AgentInferenceGrpc.AgentInferenceImplB
     return offers;
   }
 
+  private boolean sellsNow(Address device) {
+    book.standings().forget(device);
+    return book.standings().sells(device, chain.nowS());
+  }
+
   /** gRPC calls the methods of one stream one at a time. */
   private final class Connection implements StreamObserver<InferenceEvent> {
     private final StreamObserver<InferenceCommand> commands;
@@ -143,7 +148,7 @@ final class AgentInferenceService extends AgentInferenceGrpc.AgentInferenceImplB
             "OTHER_DEVICE", "This stream belongs to device " + link.device() + ".");
       }
       // Later hellos skip the chain, so that an RPC outage does not end the calls in progress.
-      if (link == null && !chain.sells(device)) {
+      if (link == null && !sellsNow(device)) {
         throw RefusedException.forbidden(
             "NOT_SELLING",
             "Device "
@@ -153,7 +158,7 @@ final class AgentInferenceService extends AgentInferenceGrpc.AgentInferenceImplB
       Map<Bytes32, DeviceOffer> offers = offers(hello, device);
       if (link == null) {
         link = new DeviceLink(device, commands);
-        link.setSelling(!chain.paysOther(device));
+        link.setSelling(!book.standings().paysOther(device));
         book.add(link);
         if (hello.getSettles() && chain.terms().params().clears()) {
           link.askForFee(payee);

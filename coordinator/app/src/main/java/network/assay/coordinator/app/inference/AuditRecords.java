@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Bytes32;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Counts each model's audited receipts. */
+/** The counts of each model's audited receipts, which a trigger in the database keeps. */
 public final class AuditRecords {
   private static final long AGE_MAX_MS = 10_000;
 
@@ -25,16 +25,9 @@ public final class AuditRecords {
 
   public synchronized Counts of(Bytes32 model) {
     if (clockMs.getAsLong() > validUntilMs) {
-      // The model is the fourth word of a session.
       counts =
           jdbc
-              .sql(
-                  """
-                  SELECT substring(s.words FROM 97 FOR 32), count(*) FILTER (WHERE audit_state = 'PASSED'),
-                         count(*) FILTER (WHERE audit_state = 'FAILED')
-                  FROM inference_receipts r JOIN inference_sessions s ON s.id = r.session
-                  WHERE audit_state IN ('PASSED', 'FAILED') GROUP BY 1
-                  """)
+              .sql("SELECT model, passed, failed FROM inference_audit_counts")
               .query((row, _) ->
                   Map.entry(
                       Bytes32.of(row.getBytes(1)), new Counts(row.getLong(2), row.getLong(3))))

@@ -43,6 +43,9 @@ final class AuditRound {
    */
   private static final long GIVE_UP_S = 7 * 24 * 3_600;
 
+  /** A charge makes its session's receipts due. This interval only covers one that was missed. */
+  private static final long RECHECK_S = 3_600;
+
   private final InferenceChain chain;
   private final Eip712Domain domain;
   private final Function<Bytes32, Optional<CommittedWindow>> windowSource;
@@ -133,17 +136,20 @@ final class AuditRound {
     boolean auditedAtOnce =
         chain.terms().params().clears() && receipt.request().message().auditRequested();
     boolean seenCommitted = !receipt.audit().results().isEmpty() && !auditedAtOnce;
-    if ((tracked.sessionClosed() || seenCommitted || !quorum) && chain.failed(receipt.id())) {
+    boolean unclaimed =
+        tracked.sessionClosed()
+            && quorum
+            && !seenCommitted
+            && named(reports).stream().noneMatch(this::isCommitted);
+    if ((unclaimed || tracked.failureLogged()) && chain.failed(receipt.id())) {
       return settled(AuditState.FAILED, receipt.audit().results());
     }
-    if (tracked.sessionClosed()
-        && quorum
-        && !seenCommitted
-        && named(reports).stream().noneMatch(this::isCommitted)) {
+    if (unclaimed) {
       return settled(AuditState.UNCLAIMED, List.of());
     }
+    long dueS = quorum && reports.isEmpty() ? nowS + RECHECK_S : nowS;
     return new Outcome(
-        receipt.audit(), Optional.of(nowS).filter(_ -> nowS < tracked.sessionEndsAt() + GIVE_UP_S));
+        receipt.audit(), Optional.of(dueS).filter(_ -> nowS < tracked.sessionEndsAt() + GIVE_UP_S));
   }
 
   private Outcome committed(
@@ -164,9 +170,7 @@ final class AuditRound {
             : results(receipt, reports, committee);
     // An oracle's word is reason to ask too, in case an endpoint has left the event out.
     boolean suspect =
-        tracked.complained()
-            || has(results, AuditResult.FAILED)
-            || chain.mayHaveFailed(receipt.id(), window.onChain().committedAt());
+        tracked.complained() || has(results, AuditResult.FAILED) || tracked.failureLogged();
     if (suspect && chain.failed(receipt.id())) {
       return settled(AuditState.FAILED, results);
     }

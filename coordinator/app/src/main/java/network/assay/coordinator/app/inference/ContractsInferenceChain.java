@@ -6,7 +6,6 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.ClearingCalls;
 import network.assay.contracts.client.assay.Deployment;
@@ -37,7 +36,6 @@ import network.assay.coordinator.app.orders.Deposits;
 import network.assay.coordinator.pay.ExactPayment;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
-import org.springframework.util.ConcurrentLruCache;
 
 /** The deployed InferenceMarket, written through the coordinator's transaction journal. */
 public final class ContractsInferenceChain implements InferenceChain {
@@ -45,8 +43,6 @@ public final class ContractsInferenceChain implements InferenceChain {
 
   /** Bounds the gas lost to a call that passes the simulation and then reverts. */
   private static final int ATTEMPTS_MAX = 8;
-
-  private static final int DEVICES_MAX = 10_000;
 
   /** A placeholder for the journal key until {@link #send} has chosen one. */
   private static final String UNNAMED = "-";
@@ -57,10 +53,7 @@ public final class ContractsInferenceChain implements InferenceChain {
   private final ModelCatalog catalog;
   private final TransactionSender sender;
   private final MarketTerms terms;
-  private final FailureEvents failures;
   private final Optional<InferenceChain> previous;
-  private final ConcurrentLruCache<Address, Supplier<ClearingCalls.Coordinator>> payees;
-  private final ConcurrentLruCache<Address, Supplier<Optional<InferenceState.Account>>> accounts;
 
   public ContractsInferenceChain(
       ContractsChain chain,
@@ -85,17 +78,8 @@ public final class ContractsInferenceChain implements InferenceChain {
 
     this.market = markets.get(index);
     this.catalog = new ModelCatalog(contracts);
-    this.failures = new FailureEvents(contracts.rpc(), market.domain().verifyingContract());
     this.sender = sender;
     Deployment at = contracts.deployment();
-    List<Address> sources = List.of(at.devices(), at.place(InferenceCalls.CONTRACT));
-    this.accounts =
-        new ConcurrentLruCache<>(
-            DEVICES_MAX, device -> contracts.rpc().watch(sources, () -> account(device)));
-    this.payees =
-        new ConcurrentLruCache<>(
-            DEVICES_MAX,
-            device -> contracts.rpc().watch(sources, () -> market.clearing().coordinator(device)));
     this.terms =
         new MarketTerms(
             market.domain(),
@@ -127,10 +111,15 @@ public final class ContractsInferenceChain implements InferenceChain {
   }
 
   @Override
-  public boolean sells(Address device) {
-    return ask(accounts.get(device))
-        .filter(account -> account.sellsAt(nowS()) && account.isSolvent(terms.params()))
-        .isPresent();
+  public Optional<Address> provider(Address device) {
+    return Optional.of(chain.device(device))
+        .filter(Chain.Device::active)
+        .map(Chain.Device::provider);
+  }
+
+  @Override
+  public InferenceState.Account account(Address provider) {
+    return ask(() -> market.account(provider));
   }
 
   @Override
@@ -138,7 +127,7 @@ public final class ContractsInferenceChain implements InferenceChain {
     if (!terms.params().clears()) {
       return false;
     }
-    ClearingCalls.Coordinator coordinator = ask(payees.get(device));
+    ClearingCalls.Coordinator coordinator = ask(() -> market.clearing().coordinator(device));
     return coordinator.named() && !coordinator.payee().equals(sender.address());
   }
 
@@ -160,14 +149,6 @@ public final class ContractsInferenceChain implements InferenceChain {
         ContractsChain.call(market.clearing().settle(UNNAMED, session, close, total)));
   }
 
-  /** Empty unless the device is active. */
-  private Optional<InferenceState.Account> account(Address device) {
-    Chain.Device registered = chain.device(device);
-    return registered.active()
-        ? Optional.of(market.account(registered.provider()))
-        : Optional.empty();
-  }
-
   @Override
   public InferenceState.Session session(Bytes32 id) {
     return ask(() -> market.session(id));
@@ -186,11 +167,6 @@ public final class ContractsInferenceChain implements InferenceChain {
   @Override
   public boolean failed(Bytes32 request) {
     return ask(() -> market.failure(request)) != 0;
-  }
-
-  @Override
-  public boolean mayHaveFailed(Bytes32 request, long sinceS) {
-    return ask(() -> failures.mayHaveFailed(request, sinceS));
   }
 
   @Override

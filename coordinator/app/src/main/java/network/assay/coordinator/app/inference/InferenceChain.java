@@ -39,8 +39,10 @@ public interface InferenceChain extends TokenLedger {
 
   List<ListedModel> models();
 
-  /** Whether the device is registered and its provider is bonded, solvent and not suspended. */
-  boolean sells(Address device);
+  /** Empty unless the device is registered and active. */
+  Optional<Address> provider(Address device);
+
+  InferenceState.Account account(Address provider);
 
   /** Whether the device has named somebody else for the coordinator's fee. */
   boolean paysOther(Address device);
@@ -61,14 +63,6 @@ public interface InferenceChain extends TokenLedger {
 
   /** Whether the market has applied an audit failure to this request. */
   boolean failed(Bytes32 request);
-
-  /**
-   * False if the market has logged no failure of this request since that time. It costs no call for
-   * each request.
-   */
-  default boolean mayHaveFailed(Bytes32 request, long sinceS) {
-    return true;
-  }
 
   Committee committee(long epoch);
 

@@ -35,6 +35,7 @@ public final class OfferBook {
   private static final Duration PENALTY = Duration.ofMinutes(5);
 
   private final InferenceChain chain;
+  private final Standings standings;
   private final ModelDirectory models;
   private final LongSupplier clockMs;
   private final Map<Address, DeviceLink> links = new ConcurrentHashMap<>();
@@ -95,6 +96,7 @@ public final class OfferBook {
     this.replicas = replicas;
     this.router = router;
     this.chain = chain;
+    this.standings = new Standings(chain, clockMs);
     this.models = models;
     this.clockMs = clockMs;
   }
@@ -199,6 +201,10 @@ public final class OfferBook {
     return known.seconds() + (clockMs.getAsLong() - known.readAtMs()) / 1_000;
   }
 
+  public Standings standings() {
+    return standings;
+  }
+
   AuditLimits limits() {
     return limits;
   }
@@ -260,8 +266,17 @@ public final class OfferBook {
 
   /** The same with those that must wake first, which only a client that asks for them can use. */
   public List<Available> withSleeping(long nowS) {
+    return withSleeping(Optional.empty(), nowS);
+  }
+
+  /** The same for one model, or for all if none is given. */
+  public List<Available> withSleeping(Optional<Bytes32> only, long nowS) {
     replicas.catchUp(this::readyDevices);
-    Set<Bytes32> listed = models.listed().stream().map(ListedModel::id).collect(Collectors.toSet());
+    Set<Bytes32> listed =
+        models.listed().stream()
+            .map(ListedModel::id)
+            .filter(id -> only.isEmpty() || only.get().equals(id))
+            .collect(Collectors.toSet());
     List<Available> all = new ArrayList<>();
     for (DeviceLink link : links.values()) {
       link.offersWithSleeping()
@@ -355,10 +370,9 @@ public final class OfferBook {
   /** Refuses a session that no device would serve at its prices. */
   void requireOffer(InferenceSession session, long nowS) {
     InferenceOffer offer =
-        withSleeping(nowS).stream()
+        withSleeping(Optional.of(session.model()), nowS).stream()
             .map(each -> each.offer().terms())
-            .filter(each ->
-                each.device().equals(session.device()) && each.model().equals(session.model()))
+            .filter(each -> each.device().equals(session.device()))
             .findFirst()
             .orElseThrow(() ->
                 Refusals.deviceUnavailable(session.device(), "does not offer this model now"));
@@ -373,12 +387,12 @@ public final class OfferBook {
     }
   }
 
-  /** Checks each provider's standing on chain, and retries tokenizers that did not load. */
+  /** Applies each provider's standing, and retries tokenizers that did not load. */
   void refresh() {
     hiddenUntilMs.values().removeIf(untilMs -> untilMs <= clockMs.getAsLong());
-
+    long nowS = links.isEmpty() ? 0 : chain.nowS();
     for (DeviceLink link : links.values()) {
-      link.setSelling(chain.sells(link.device()) && !chain.paysOther(link.device()));
+      link.setSelling(standings.sells(link.device(), nowS) && !standings.paysOther(link.device()));
       link.offersWithSleeping().keySet().forEach(models::prepare);
     }
     limits.refresh();

@@ -8,10 +8,13 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -53,6 +56,7 @@ final class OracleAuditClient {
   private final Supplier<Map<Bytes32, Channel>> members;
   private final IntSupplier seats;
   private final ExecutorService executor;
+  private final SlowOracles slow = new SlowOracles(System::nanoTime);
 
   /**
    * @param channels by the oracle's TLS pin
@@ -72,7 +76,7 @@ final class OracleAuditClient {
   /** What each oracle that answered knows about these requests, by its pin. */
   Map<Bytes32, AuditStates> audits(List<Bytes32> requests) {
     AuditQuery query = AuditQuery.newBuilder().addAllRequests(bytes(requests)).build();
-    return ask(channels.get(), TIMEOUT, stub -> stub.getAudits(query));
+    return askQuorum(stub -> stub.getAudits(query));
   }
 
   /** The models that each current member that answered has loaded, by its pin. */
@@ -98,7 +102,7 @@ final class OracleAuditClient {
             .setWindow(ByteString.copyFrom(window.toArray()))
             .addAllSeedHashes(bytes(seedHashes))
             .build();
-    return ask(channels.get(), TIMEOUT, stub -> stub.reveal(query)).values().stream()
+    return askQuorum(stub -> stub.reveal(query)).values().stream()
         .filter(answer -> answer.getSeed().size() == Bytes32.SIZE)
         .map(answer -> Bytes32.of(answer.getSeed().toByteArray()))
         .filter(seed -> seedHashes.contains(AuditSampling.seedHash(seed)))
@@ -157,25 +161,68 @@ final class OracleAuditClient {
     LOG.warn("{} oracles did not accept a complaint.", waiting.size());
   }
 
+  /** Waits for every answer. */
   private <T> Map<Bytes32, T> ask(
       Map<Bytes32, Channel> oracles, Duration timeout, Function<OracleAuditsBlockingStub, T> call) {
-    Map<Bytes32, Future<T>> pending = new HashMap<>();
+    Map<Bytes32, T> answers = new HashMap<>();
+    start(oracles, timeout, call)
+        .forEach((pin, future) ->
+            answer(pin, future, timeout).ifPresent(answer -> answers.put(pin, answer)));
+    return answers;
+  }
+
+  /** Waits for 2f+1 answers, and for the others as long as {@link SlowOracles} allows. */
+  private <T> Map<Bytes32, T> askQuorum(Function<OracleAuditsBlockingStub, T> call) {
+    Map<Bytes32, CompletableFuture<T>> pending = start(channels.get(), TIMEOUT, call);
+    awaitQuorum(pending.values());
+    long quorumAtNs = System.nanoTime();
+    Map<Bytes32, T> answers = new HashMap<>();
+    pending.forEach((pin, future) -> {
+      long beforeNs = System.nanoTime();
+      Duration left = slow.timeLeft(pin).minusNanos(beforeNs - quorumAtNs);
+      answer(pin, future, left).ifPresent(answer -> answers.put(pin, answer));
+      slow.waited(pin, Duration.ofNanos(System.nanoTime() - beforeNs));
+    });
+    return answers;
+  }
+
+  /** Also returns once every call has ended. */
+  private <T> void awaitQuorum(Collection<CompletableFuture<T>> calls) {
+    var missing = new AtomicInteger(quorum());
+    var running = new AtomicInteger(calls.size());
+    var reached = new CompletableFuture<Boolean>();
+    for (CompletableFuture<T> call : calls) {
+      var _ =
+          call.whenComplete((_, failure) -> {
+            boolean hasQuorum = failure == null && missing.decrementAndGet() == 0;
+            if (running.decrementAndGet() == 0 || hasQuorum) {
+              reached.complete(true);
+            }
+          });
+    }
+    var _ = Futures.await(reached, calls.isEmpty() ? Duration.ZERO : TIMEOUT);
+  }
+
+  private <T> Map<Bytes32, CompletableFuture<T>> start(
+      Map<Bytes32, Channel> oracles, Duration timeout, Function<OracleAuditsBlockingStub, T> call) {
+    Map<Bytes32, CompletableFuture<T>> pending = new HashMap<>();
     oracles.forEach((pin, channel) -> {
       OracleAuditsBlockingStub stub =
           OracleAuditsGrpc.newBlockingStub(channel)
               .withDeadlineAfter(timeout)
               .withMaxInboundMessageSize(ANSWER_BYTES_MAX);
-      pending.put(pin, executor.submit(() -> call.apply(stub)));
+      pending.put(pin, CompletableFuture.supplyAsync(() -> call.apply(stub), executor));
     });
-    Map<Bytes32, T> answers = new HashMap<>();
-    pending.forEach((pin, future) -> {
-      try {
-        Futures.await(future, timeout).ifPresent(answer -> answers.put(pin, answer));
-      } catch (StatusRuntimeException e) {
-        LOG.debug("The oracle with pin {} did not answer: {}", pin, e.getStatus());
-      }
-    });
-    return answers;
+    return pending;
+  }
+
+  private static <T> Optional<T> answer(Bytes32 pin, Future<T> future, Duration timeout) {
+    try {
+      return Futures.await(future, timeout);
+    } catch (StatusRuntimeException e) {
+      LOG.debug("The oracle with pin {} did not answer: {}", pin, e.getStatus());
+      return Optional.empty();
+    }
   }
 
   private static List<ByteString> bytes(List<Bytes32> words) {

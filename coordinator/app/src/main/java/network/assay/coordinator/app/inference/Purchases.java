@@ -193,7 +193,7 @@ public final class Purchases {
       book.requireOffer(quote.session(), nowS);
     } catch (RequestRefused e) {
       if (failover.offer(ask, quote.session(), quote.spare(), e.code()).isEmpty()
-          || !chain.sells(quote.session().device())) {
+          || !book.standings().sells(quote.session().device(), nowS)) {
         throw e;
       }
     }

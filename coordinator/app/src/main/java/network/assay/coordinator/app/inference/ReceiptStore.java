@@ -22,7 +22,8 @@ import tools.jackson.databind.json.JsonMapper;
 final class ReceiptStore {
   private static final String TRACKED =
       """
-      SELECT r.receipt, r.due_s, r.complained, s.epoch, s.ends_at_s, s.state = 'CLOSED' AS closed
+      SELECT r.receipt, r.due_s, r.complained, s.epoch, s.ends_at_s, s.state = 'CLOSED' AS closed,
+        EXISTS (SELECT FROM network_events WHERE request = r.id AND kind = 'RESPONSE_FAILED') AS failure_logged
       FROM inference_receipts r JOIN inference_sessions s ON s.id = r.session
       """;
 
@@ -34,11 +35,13 @@ final class ReceiptStore {
    * A receipt whose audit state can still change.
    *
    * @param complained whether this coordinator reported the response to the oracles
+   * @param failureLogged whether the index has a failure of it, which a reorganisation may undo
    * @param epoch of its session
    */
   record Tracked(
       InferenceReceipt receipt,
       boolean complained,
+      boolean failureLogged,
       long epoch,
       long sessionEndsAt,
       boolean sessionClosed,
@@ -70,7 +73,11 @@ final class ReceiptStore {
     return find(receipt.id()).orElseThrow();
   }
 
-  /** The same statement drops the requests from the list of those without a receipt. */
+  /**
+   * No oracle knows a response before its window, so a receipt is due only at its session's end,
+   * unless a charge comes first. The same statement drops the requests from the list of those
+   * without a receipt.
+   */
   private List<Boolean> insert(List<Row> rows) {
     List<InferenceReceipt> receipts = rows.stream().map(Row::receipt).toList();
     List<Bytes32> ids = receipts.stream().map(InferenceReceipt::id).toList();
@@ -80,7 +87,9 @@ final class ReceiptStore {
                     """
                     WITH answered AS (DELETE FROM inference_requests WHERE id = ANY (?::bytea[]))
                     INSERT INTO inference_receipts (id, session, receipt, cost, complained, audit_state, due_s)
-                    SELECT *, 'PENDING', 0 FROM unnest(?::bytea[], ?::bytea[], ?::bytea[], ?::numeric[], ?::boolean[])
+                    SELECT n.*, 'PENDING',
+                      (SELECT CASE state WHEN 'CLOSED' THEN 0 ELSE ends_at_s END FROM inference_sessions WHERE id = n.session)
+                    FROM unnest(?::bytea[], ?::bytea[], ?::bytea[], ?::numeric[], ?::boolean[]) AS n (request, session)
                     ON CONFLICT DO NOTHING RETURNING id
                     """)
                 .param(array(ids))
@@ -114,25 +123,27 @@ final class ReceiptStore {
    * sessions.
    */
   void prune(long beforeS) {
-    var batch =
-        jdbc.sql(
-                """
-                DELETE FROM inference_receipts WHERE id IN (
-                  SELECT r.id FROM inference_sessions s JOIN inference_receipts r ON r.session = s.id
-                  WHERE s.state = 'CLOSED' AND s.ends_at_s < ? AND r.due_s IS NULL LIMIT 10000)
-                """)
-            .param(beforeS);
+    deleteInBatches(
+        """
+        DELETE FROM inference_receipts WHERE id IN (
+          SELECT r.id FROM inference_sessions s JOIN inference_receipts r ON r.session = s.id
+          WHERE s.state = 'CLOSED' AND s.ends_at_s < ? AND r.due_s IS NULL LIMIT 10000)
+        """,
+        beforeS);
+    deleteInBatches(
+        """
+        DELETE FROM inference_sessions WHERE id IN (
+          SELECT id FROM inference_sessions s WHERE state = 'CLOSED' AND ends_at_s < ?
+            AND NOT EXISTS (SELECT FROM inference_receipts WHERE session = s.id)
+            AND NOT EXISTS (SELECT FROM inference_requests WHERE session = s.id) LIMIT 1000)
+        """,
+        beforeS);
+  }
+
+  private void deleteInBatches(String sql, long beforeS) {
     for (int deleted = 1; deleted > 0; ) {
-      deleted = batch.update();
+      deleted = jdbc.sql(sql).param(beforeS).update();
     }
-    jdbc.sql(
-            """
-            DELETE FROM inference_sessions s WHERE state = 'CLOSED' AND ends_at_s < ?
-              AND NOT EXISTS (SELECT FROM inference_receipts WHERE session = s.id)
-              AND NOT EXISTS (SELECT FROM inference_requests WHERE session = s.id)
-            """)
-        .param(beforeS)
-        .update();
   }
 
   Optional<InferenceReceipt> find(Bytes32 id) {
@@ -155,6 +166,24 @@ final class ReceiptStore {
         .query(BigDecimal.class)
         .single()
         .toBigIntegerExact();
+  }
+
+  /** Makes the receipts without a window due, of each session that was charged or closed. */
+  void markDue() {
+    var oneSession =
+        jdbc.sql(
+            """
+            WITH marked AS (
+              UPDATE inference_sessions SET receipts_due = false
+              WHERE id = (SELECT id FROM inference_sessions WHERE receipts_due LIMIT 1) RETURNING id),
+            due AS (
+              UPDATE inference_receipts SET due_s = 0
+              WHERE session = (SELECT id FROM marked) AND due_s > 0 AND window_id IS NULL)
+            SELECT count(*) FROM marked
+            """);
+    for (int marked = 1; marked > 0; ) {
+      marked = oneSession.query(Integer.class).single();
+    }
   }
 
   boolean hasTracked() {
@@ -265,6 +294,7 @@ final class ReceiptStore {
     return new Tracked(
         InferenceReceipt.parse(row.getBytes("receipt")),
         row.getBoolean("complained"),
+        row.getBoolean("failure_logged"),
         row.getLong("epoch"),
         row.getLong("ends_at_s"),
         row.getBoolean("closed"),

@@ -18,6 +18,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.wire.AuditStates;
 import network.assay.coordinator.app.chain.Chain.ChainUnavailable;
 import network.assay.coordinator.app.inference.ReceiptStore.Tracked;
 import org.slf4j.Logger;
@@ -37,7 +38,7 @@ public final class Receipts {
   /** A device's limit, and as much again for the difference between its clock and ours. */
   private static final long REQUEST_AGE_MAX_S = 2 * InferenceRequest.CLOCK_SKEW_MAX_S;
 
-  private static final int WINDOWS_CACHED_MAX = 1_024;
+  private static final int WINDOWS_CACHED_MAX = 4_096;
 
   private final InferenceChain chain;
   private final ReceiptStore store;
@@ -45,8 +46,8 @@ public final class Receipts {
   private final LongSupplier clockMs;
   private final Consumer<InferenceSession> onFailure;
 
-  /** Guards the fields below, and lets one query run at a time. */
-  private final ReentrantLock querying = new ReentrantLock();
+  /** Guards the fields below, and lets one query run at a time, in the order of arrival. */
+  private final ReentrantLock querying = new ReentrantLock(true);
 
   private final LinkedHashMap<Bytes32, CommittedWindow> windows = new LinkedHashMap<>();
 
@@ -119,28 +120,45 @@ public final class Receipts {
       if (!batch.isEmpty()) {
         nextReadQueryMs = nowMs + READ_QUERY_PAUSE_MS;
         current.clear();
-        refresh(batch, chain.nowS(), true);
+        refresh(batch, ask(batch), chain.nowS(), true);
       }
     }
   }
 
-  /** Refreshes every receipt that is due. */
+  /** Refreshes every receipt that is due. It ends early while fewer than 2f+1 oracles answer. */
   void sweep() {
+    store.markDue();
     if (!store.hasTracked()) {
       return;
     }
     long nowS = chain.nowS();
+    Optional<Tracked> last = sweepBatch(nowS, Optional.empty());
+    while (last.isPresent()) {
+      last = sweepBatch(nowS, last);
+    }
+  }
+
+  /** Returns the batch's last receipt, or nothing if the sweep is over. */
+  private Optional<Tracked> sweepBatch(long nowS, Optional<Tracked> after) {
     querying.lock();
     try {
-      current.clear();
-      List<Tracked> batch = store.due(nowS, Optional.empty(), OracleAuditClient.BATCH_MAX);
-      while (!batch.isEmpty()) {
-        refresh(batch, nowS, false);
-        batch = store.due(nowS, Optional.of(batch.getLast()), OracleAuditClient.BATCH_MAX);
+      if (after.isEmpty()) {
+        current.clear();
       }
+      List<Tracked> batch = store.due(nowS, after, OracleAuditClient.BATCH_MAX);
+      if (batch.isEmpty()) {
+        return Optional.empty();
+      }
+      Map<Bytes32, AuditStates> answers = ask(batch);
+      refresh(batch, answers, nowS, false);
+      return Optional.of(batch.getLast()).filter(_ -> answers.size() >= oracles.quorum());
     } finally {
       querying.unlock();
     }
+  }
+
+  private Map<Bytes32, AuditStates> ask(List<Tracked> batch) {
+    return oracles.audits(batch.stream().map(each -> each.receipt().id()).toList());
   }
 
   /** Stores the results of a requested audit, unless the receipt has as many already. */
@@ -162,23 +180,25 @@ public final class Receipts {
   }
 
   /** Only a reader's query stamps the receipts that have not changed. */
-  private void refresh(List<Tracked> batch, long nowS, boolean stamps) {
+  private void refresh(
+      List<Tracked> batch, Map<Bytes32, AuditStates> answers, long nowS, boolean stamps) {
     batch.stream()
         .collect(
             Collectors.groupingBy(each ->
                 chain.marketOf(
                     each.receipt().session(), each.receipt().request().message().session())))
-        .forEach((market, part) -> refresh(market, part, nowS, stamps));
+        .forEach((market, part) -> refresh(market, part, answers, nowS, stamps));
   }
 
-  private void refresh(InferenceChain market, List<Tracked> batch, long nowS, boolean stamps) {
-    List<Bytes32> ids = batch.stream().map(each -> each.receipt().id()).toList();
+  private void refresh(
+      InferenceChain market,
+      List<Tracked> batch,
+      Map<Bytes32, AuditStates> answers,
+      long nowS,
+      boolean stamps) {
     AuditRound round =
         new AuditRound(
-            market,
-            oracles.audits(ids),
-            id -> current.computeIfAbsent(id, _ -> window(market, id)),
-            nowS);
+            market, answers, id -> current.computeIfAbsent(id, _ -> window(market, id)), nowS);
     List<InferenceReceipt> updated = new ArrayList<>();
     Map<Bytes32, Long> dueS = new HashMap<>();
     for (Tracked tracked : batch) {

@@ -2,6 +2,7 @@ package network.assay.coordinator.app.inference;
 
 import java.math.BigInteger;
 import java.util.Optional;
+import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.assay.InferenceState.Phase;
 import network.assay.contracts.protocol.Address;
@@ -19,8 +20,11 @@ record SessionSteps(
     OfferBook book,
     PurchaseQuotes quotes,
     ForwardedPayments forwarded) {
-  /** How soon this coordinator notices that someone else has ended a session on chain. */
-  private static final long RECHECK_S = 60;
+  /** An event makes its session due. This interval only covers an event that was missed. */
+  private static final long RECHECK_S = 3_600;
+
+  /** Somebody else may still open a session that the chain has refused to this coordinator. */
+  private static final long REFUSED_RECHECK_S = 60;
 
   void step(StoredSession session) {
     InferenceState.Session onChain = chain.session(session.id());
@@ -41,7 +45,7 @@ record SessionSteps(
       long dueS =
           session.purchase().isPresent()
               ? session.payment().validBefore()
-              : chain.nowS() + RECHECK_S;
+              : chain.nowS() + REFUSED_RECHECK_S;
       store.refuse(session.id(), failed.detail(), dueS);
     }
   }
@@ -139,23 +143,26 @@ record SessionSteps(
     long nowS = chain.nowS();
     if (onChain.phase() == Phase.CLOSED) {
       store.update(session.id(), State.CLOSED, onChain, null);
-    } else if (session.closeSignature().isPresent() && chain.terms().params().clears()) {
-      // A settled session closes with its last charge, and any other may still be settled.
-      long pauseS =
-          Math.max(1, chain.terms().params().noticeS() / (chain.isSettled(session.id()) ? 6 : 30));
-      store.update(session.id(), State.ENDING, onChain, nowS + pauseS);
-    } else if (nowS >= onChain.endsAt()) {
-      long closableS = onChain.endsAt() + chain.terms().params().noticeS() + 1;
-      store.update(
-          session.id(),
-          State.ENDING,
-          onChain,
-          closableS > nowS ? closableS : nowS + SessionKeeper.RETRY_S);
-    } else if (session.closeSignature().isPresent()) {
-      store.update(session.id(), State.ENDING, onChain, nowS + SessionKeeper.RETRY_S);
+    } else if (session.closeSignature().isPresent() || nowS >= onChain.endsAt()) {
+      store.update(session.id(), State.ENDING, onChain, nextStepS(session, onChain, nowS));
     } else {
       store.update(session.id(), State.OPEN, onChain, Math.min(onChain.endsAt(), nowS + RECHECK_S));
     }
+  }
+
+  /**
+   * When an ending session is due. A settled one closes with its last charge, which is an event.
+   */
+  private long nextStepS(StoredSession session, InferenceState.Session onChain, long nowS) {
+    InferenceParams params = chain.terms().params();
+    boolean isSettled = session.closeSignature().isPresent() && chain.isSettled(session.id());
+    if (session.closeSignature().isPresent() && params.clears() && !isSettled) {
+      // Its device may come back, and sign a total.
+      return nowS + Math.max(1, params.noticeS() / 30);
+    }
+    long closableS = onChain.endsAt() + params.noticeS() + 1;
+    boolean hasFailed = closableS <= nowS || (!isSettled && nowS < onChain.endsAt());
+    return hasFailed ? nowS + SessionKeeper.RETRY_S : Math.min(closableS, nowS + RECHECK_S);
   }
 
   /** Returns a payment whose session never opened. The row stays due until its address is empty. */

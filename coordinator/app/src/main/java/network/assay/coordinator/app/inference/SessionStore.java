@@ -91,6 +91,7 @@ final class SessionStore {
     jdbc.sql(
             """
             UPDATE inference_sessions SET refusal = '', epoch = :epoch, ends_at_s = :endsAt,
+              receipts_due = receipts_due OR :state = 'CLOSED',
               state = CASE WHEN :state = 'OPEN' AND close_signature IS NOT NULL THEN 'ENDING' ELSE :state END,
               due_s = CASE WHEN :state = 'OPEN' AND close_signature IS NOT NULL THEN 0 ELSE :due END
             WHERE id = :id

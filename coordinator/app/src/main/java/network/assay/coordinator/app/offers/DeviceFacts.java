@@ -30,6 +30,9 @@ final class DeviceFacts {
   /** Counted anew when the device's room is looked at, not for each of its jobs. */
   private static final long REPUTATION_AGE_MAX_MS = 30_000;
 
+  /** A device's events make it be read again. This age only covers an event that was missed. */
+  static final long CHAIN_AGE_MAX_MS = 3_600_000;
+
   /** An address that no key has. */
   private static final Address NOBODY = Address.fromHex("0x" + "ff".repeat(Address.SIZE));
 
@@ -45,6 +48,13 @@ final class DeviceFacts {
 
   private final Map<Address, Known> reputations = new ConcurrentHashMap<>();
 
+  private record Seller(Address device, int unit) {}
+
+  /** What the chain counts against a device's offers of one unit. */
+  private record Use(BigInteger volume, int activeJobs, long atMs) {}
+
+  private final Map<Seller, Use> uses = new ConcurrentHashMap<>();
+
   DeviceFacts(Database database, Chain chain, LongSupplier clockMs) {
     this.database = database;
     this.chain = chain;
@@ -55,6 +65,7 @@ final class DeviceFacts {
   OfferView view(Standing standing) {
     Offer offer = standing.offer();
     List<Jobs.Attempt> pending = database.transaction(tx -> Jobs.pending(tx, offer.device()));
+    Use use = use(offer);
     BigInteger promised =
         offer
             .price()
@@ -63,15 +74,11 @@ final class DeviceFacts {
                     pending.stream()
                         .filter(a -> Objects.equals(standing.offerHash(), a.offerHash()))
                         .count()));
-    BigInteger volume =
-        offer
-            .volumeMax()
-            .subtract(chain.market(offer.unit()).volumeOf(offer.device()))
-            .subtract(promised);
+    BigInteger volume = offer.volumeMax().subtract(use.volume()).subtract(promised);
     boolean confirmed =
         database.transaction(tx -> ConfirmedDevices.has(tx, offer.device(), offer.deviceClass()));
     Hardware hardware = standing.says().hardware().confirmed(confirmed);
-    int jobs = offer.concurrentMax() - activeJobs(offer) - pending.size();
+    int jobs = offer.concurrentMax() - use.activeJobs() - pending.size();
     Known record = recordOf(offer.device());
     return new OfferView(
         standing.offerHash(),
@@ -84,6 +91,23 @@ final class DeviceFacts {
         Math.max(0, jobs),
         hardware.shared() ? hardware.cards() : Math.max(0, hardware.cards() - taken(offer)),
         record.link());
+  }
+
+  /** A busy device is always read, because another coordinator's jobs end without a notice. */
+  private Use use(Offer offer) {
+    var seller = new Seller(offer.device(), offer.unit());
+    long nowMs = clockMs.getAsLong();
+    Use use = uses.get(seller);
+    if (use == null || use.activeJobs() > 0 || nowMs - use.atMs() > CHAIN_AGE_MAX_MS) {
+      use = new Use(chain.market(offer.unit()).volumeOf(offer.device()), activeJobs(offer), nowMs);
+      uses.put(seller, use);
+    }
+    return use;
+  }
+
+  /** Makes the next view of this device's offer read the chain. */
+  void forgetUse(Address device, int unit) {
+    uses.remove(new Seller(device, unit));
   }
 
   /**

@@ -25,11 +25,11 @@ final class OfferRules {
   }
 
   /**
-   * Refuses by name what the offer itself, its signature and its device's registration show.
+   * Refuses by name what the offer itself and its signature show.
    *
    * @param hash that the device signed
    */
-  static void check(Chain chain, Offer offer, Signature signature, Bytes32 hash) {
+  static void checkSigned(Chain chain, Offer offer, Signature signature, Bytes32 hash) {
     Optional<Address> signer = Secp256k1.recover(hash, signature);
     if (!signer.equals(Optional.of(offer.device()))) {
       throw new ProtocolException(
@@ -43,6 +43,10 @@ final class OfferRules {
     if (offer.price().signum() == 0) {
       throw new ProtocolException("OFFER_PRICE", "a price above 0", offer.price());
     }
+  }
+
+  /** Refuses by name what the device's registration and its provider's stake show. */
+  static void checkOnChain(Chain chain, Offer offer) {
     Chain.Device device = chain.device(offer.device());
     if (!device.active() || !device.deviceClass().equals(offer.deviceClass())) {
       throw new ProtocolException(

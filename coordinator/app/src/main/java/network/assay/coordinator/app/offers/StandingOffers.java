@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Offers;
@@ -53,6 +54,7 @@ final class StandingOffers {
         .map(Standing::offerHash)
         .filter(hash -> !there.contains(hash))
         .forEach(this::forget);
+    all.forEach(offer -> facts.forgetUse(offer.offer().device(), unit));
     all.forEach(this::place);
   }
 
@@ -92,8 +94,35 @@ final class StandingOffers {
     }
   }
 
-  /** Effects: it takes the place of its device's earlier one, here and in the database. */
-  void put(Standing fresh, long nowMs) {
+  /** Takes an offer that was just checked on chain. */
+  void putChecked(Standing fresh, long nowMs) {
+    facts.forgetUse(fresh.offer().device(), unit);
+    put(fresh, nowMs);
+    checkedAtMs.put(fresh.offer().device(), nowMs);
+  }
+
+  /**
+   * Takes an offer if its device's offer of the same class and price was checked after this time.
+   */
+  boolean renew(Standing fresh, long checkedAfterMs, long nowMs) {
+    Offer offer = fresh.offer();
+    Standing earlier = standing.get(offer.device());
+    if (earlier == null
+        || away.contains(offer.device())
+        || checkedAtMs.getOrDefault(offer.device(), Long.MIN_VALUE) <= checkedAfterMs
+        || !offer.deviceClass().equals(earlier.offer().deviceClass())
+        || !offer.price().equals(earlier.offer().price())) {
+      return false;
+    }
+    if (fresh.equals(earlier)) {
+      return database.transaction(tx -> Offers.put(tx, fresh, nowMs));
+    }
+    put(fresh, nowMs);
+    return true;
+  }
+
+  /** Replaces the device's earlier offer, here and in the database. */
+  private void put(Standing fresh, long nowMs) {
     OfferRules.bound("standing offers", book.size(), OfferService.OFFERS_MAX);
     if (!database.transaction(tx -> Offers.put(tx, fresh, nowMs))) {
       throw new ProtocolException(
@@ -101,16 +130,6 @@ final class StandingOffers {
     }
     away.remove(fresh.offer().device());
     place(fresh);
-    checkedAtMs.put(fresh.offer().device(), nowMs);
-  }
-
-  /** Records that an agent repeated an offer which was checked after this time, if it did. */
-  boolean repeat(Standing same, long checkedAfterMs, long nowMs) {
-    Address device = same.offer().device();
-    return same.equals(standing.get(device))
-        && !away.contains(device)
-        && checkedAtMs.getOrDefault(device, 0L) > checkedAfterMs
-        && database.transaction(tx -> Offers.put(tx, same, nowMs));
   }
 
   /** An offer for no jobs withdraws the device. Only the database keeps it, for its nonce. */
@@ -122,11 +141,17 @@ final class StandingOffers {
       return;
     }
     standing.put(offer.offer().device(), offer);
-    refresh(offer.offer().device());
+    show(offer.offer().device());
   }
 
   /** Effects: what the chain says of the device's offers is asked again. */
   void refresh(Address device) {
+    checkedAtMs.remove(device);
+    facts.forgetUse(device, unit);
+    show(device);
+  }
+
+  private void show(Address device) {
     Standing offer = standing.get(device);
     if (offer != null && !away.contains(device)) {
       book.put(facts.view(offer));

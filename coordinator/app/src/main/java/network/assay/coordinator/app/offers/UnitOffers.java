@@ -33,10 +33,6 @@ import network.assay.coordinator.match.Request;
  * himself while it is written down.
  */
 final class UnitOffers {
-  private static final long SLOW_BLOCK_MS = 2_000;
-  private static final long RECHECK_BLOCKS = 50;
-  private static final long IDLE_RECHECK_MS = 600_000;
-
   private final Chain chain;
   private final LongSupplier clockMs;
   private final int unit;
@@ -95,26 +91,21 @@ final class UnitOffers {
       long nowMs) {
     Bytes32 hash = offer.digest(chain.deployment().markets().ofUnit(unit));
     Standing fresh = new Standing(hash, offer, signature, name, models, says);
-    if (isRepeated(fresh, nowMs)) {
-      return hash;
-    }
-    OfferRules.check(chain, offer, signature, hash);
+    OfferRules.checkSigned(chain, offer, signature, hash);
     OfferRules.bound("the device's name in characters", name.length(), OfferService.NAME_CHARS_MAX);
     OfferRules.bound("models", models.size(), OfferService.MODELS_MAX);
-    synchronized (this) {
-      offers.put(fresh, nowMs);
+    if (!renew(fresh, nowMs)) {
+      OfferRules.checkOnChain(chain, offer);
+      synchronized (this) {
+        offers.putChecked(fresh, nowMs);
+      }
     }
     return hash;
   }
 
-  /** Agents repeat their offer every few seconds, and checking it takes five RPC calls. */
-  private synchronized boolean isRepeated(Standing offer, long nowMs) {
-    if (chain.isIdle()) {
-      return offers.repeat(offer, nowMs - IDLE_RECHECK_MS, nowMs);
-    }
-    long intervalMs = chain.pace().intervalMs();
-    return intervalMs >= SLOW_BLOCK_MS
-        && offers.repeat(offer, nowMs - RECHECK_BLOCKS * intervalMs, nowMs);
+  /** Agents repeat their offer every 15 s, and checking it on chain takes seven RPC calls. */
+  private synchronized boolean renew(Standing offer, long nowMs) {
+    return offers.renew(offer, nowMs - DeviceFacts.CHAIN_AGE_MAX_MS, nowMs);
   }
 
   synchronized void refresh(Address device) {

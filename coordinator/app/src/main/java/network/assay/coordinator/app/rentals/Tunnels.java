@@ -22,10 +22,13 @@ public final class Tunnels {
   /** An agent's connection carries 16 calls, and its reports need one. */
   static final int OF_RENTAL_MAX = 12;
 
-  static final int ALL_MAX = 256;
+  private static final int ALL_MIN = 256;
+
+  /** A stalled connection buffers about 1.5 MB, so all of them take under 40 % of the heap. */
+  private static final long HEAP_BYTES_EACH = 4 << 20;
 
   /** The rest is for rentals without a connection, so that a few cannot lock the others out. */
-  static final int SHARED_MAX = 156;
+  private static final int SHARED_PERCENT = 61;
 
   private static final int RENTALS_MAX = 100_000;
 
@@ -40,9 +43,13 @@ public final class Tunnels {
   private final Set<String> unannounced = new HashSet<>();
   private final Map<Long, Long> watchedUntilNs = BoundedMap.lru(RENTALS_MAX);
   private final Database database;
+  private final long allMax;
+  private final long sharedMax;
 
-  public Tunnels(Database database) {
+  public Tunnels(Database database, long heapBytes) {
     this.database = database;
+    this.allMax = Math.max(ALL_MIN, heapBytes / HEAP_BYTES_EACH);
+    this.sharedMax = allMax * SHARED_PERCENT / 100;
   }
 
   /** Opens a tunnel for a consumer. Only the replica to which the device reports can. */
@@ -55,11 +62,11 @@ public final class Tunnels {
     endAbandoned(nowNs);
     List<Tunnel> open = byId.values().stream().filter(tunnel -> !tunnel.isProbe()).toList();
     long own = open.stream().filter(tunnel -> tunnel.jobId() == jobId).count();
-    if (own >= OF_RENTAL_MAX || open.size() >= (own == 0 ? ALL_MAX : SHARED_MAX)) {
+    if (own >= OF_RENTAL_MAX || open.size() >= (own == 0 ? allMax : sharedMax)) {
       throw RefusedException.unavailable(
           "TOO_MANY_CONNECTIONS",
           "A rental has at most %d SSH connections, and one while the relay has %d or more of its %d. Use ControlMaster."
-              .formatted(OF_RENTAL_MAX, SHARED_MAX, ALL_MAX));
+              .formatted(OF_RENTAL_MAX, sharedMax, allMax));
     }
     return start(jobId, false);
   }

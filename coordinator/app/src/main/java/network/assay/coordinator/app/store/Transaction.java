@@ -17,7 +17,7 @@ public final class Transaction implements JdbcClient {
   private final JdbcClient client;
 
   Transaction(DataSource source) {
-    this.template = new JdbcTemplate(source);
+    this.template = QueryTimeout.template(source);
     this.client = JdbcClient.create(template);
   }
 

@@ -3,6 +3,8 @@ package network.assay.coordinator.app.figures;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.protocol.Address;
@@ -11,12 +13,15 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.coordinator.app.flow.FakeChain;
 import network.assay.coordinator.app.flow.FakeMetered;
+import network.assay.coordinator.app.flow.TestParties;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.NotifyingTransactions;
 
 /** Writes a chain's history as its logs, encoded as the contracts do; block N is of second N. */
 public final class History {
   private static final Bytes32 ANY = Keccak.hashUtf8("any");
+
+  private static final Address INFERENCE = TestParties.address(0xb1);
 
   private final Database database;
   private final FakeChain chain;
@@ -27,17 +32,31 @@ public final class History {
     this.database = database;
     this.chain = chain;
     chain.seconds = java.util.Optional.of(new FakeMetered());
-    this.feed = new FiguresFeed(chain.deployment());
+    this.feed =
+        new FiguresFeed(
+            FakeChain.with(Map.of("RateMarket", seconds(), InferenceCalls.CONTRACT, INFERENCE)));
   }
 
   /** Delivers the block of this second with what was said since the last one. */
   public void at(long second) {
     new NotifyingTransactions(database)
         .inTransaction(tx -> {
-          feed.onBlock(header(second), List.copyOf(logs), tx);
+          feed.onBlock(header(second), logs.stream().map(log -> inBlock(log, second)).toList(), tx);
           return true;
         });
     logs.clear();
+  }
+
+  private static ChainLog inBlock(ChainLog log, long block) {
+    return new ChainLog(
+        log.address(),
+        log.topics(),
+        log.data(),
+        log.blockHash(),
+        block,
+        log.transactionHash(),
+        0,
+        log.logIndex());
   }
 
   /** Moves the events since the last block into one transaction. */
@@ -123,6 +142,22 @@ public final class History {
         1,
         deviceClass,
         ANY);
+    return this;
+  }
+
+  public History sessionCharged(Bytes32 session, Bytes32 window) {
+    log(INFERENCE, "SessionCharged", "(bytes32,bytes32,uint96)", 2, session, window, 1);
+    return this;
+  }
+
+  public History sessionEnded(Bytes32 session) {
+    log(INFERENCE, "SessionEnded", "(bytes32,uint40)", 1, session, 0);
+    return this;
+  }
+
+  public History responseFailed(Bytes32 window, Bytes32 request, Address provider) {
+    String types = "(bytes32,bytes32,address,uint8,uint96,uint96,uint96)";
+    log(INFERENCE, "ResponseFailed", types, 3, window, request, provider, 1, 0, 0, 0);
     return this;
   }
 

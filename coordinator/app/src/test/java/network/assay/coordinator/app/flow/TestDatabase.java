@@ -32,6 +32,7 @@ public final class TestDatabase {
           inference_receipts inference_ratios network_orders network_reports network_feed_values
           network_device_hours rentals rental_vouchers rental_tranches volume_files acceptances job_vouchers
           volume_reservations network_events network_windows gas_accounts gas_charges account_events
+          inference_audit_counts
           """
               .split("\\s+"));
 

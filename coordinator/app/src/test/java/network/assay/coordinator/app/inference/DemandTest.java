@@ -58,6 +58,7 @@ class DemandTest extends RigTest {
       oracle.certify(receipt.response(), window);
       oracle.audit(receipt, AuditResult.PASSED);
     }
+    rig.index(history -> history.sessionCharged(receipt.request().message().session(), window));
     rig.market.time.addAndGet(ModelledMarket.HOLD_S + 1);
     rig.module.receipts().sweep();
   }

@@ -1,6 +1,7 @@
 package network.assay.coordinator.app.inference;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -14,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -54,6 +56,9 @@ final class FakeOracle extends OracleAuditsGrpc.OracleAuditsImplBase implements 
   final AtomicInteger queries = new AtomicInteger();
   final AtomicReference<Bytes32> revealed;
   final ManagedChannel channel;
+  final Set<Bytes32> asked = ConcurrentHashMap.newKeySet();
+  final List<Context> hungCalls = new CopyOnWriteArrayList<>();
+  volatile boolean hangs;
   volatile int contextTokens;
   volatile String version = "";
 
@@ -127,6 +132,7 @@ final class FakeOracle extends OracleAuditsGrpc.OracleAuditsImplBase implements 
   @Override
   public void getAudits(AuditQuery query, StreamObserver<AuditStates> reply) {
     queries.incrementAndGet();
+    query.getRequestsList().forEach(id -> asked.add(Bytes32.of(id.toByteArray())));
     List<AuditState> known =
         query.getRequestsList().stream()
             .map(id -> states.get(Bytes32.of(id.toByteArray())))
@@ -150,7 +156,11 @@ final class FakeOracle extends OracleAuditsGrpc.OracleAuditsImplBase implements 
     answer(reply, Accepted.getDefaultInstance());
   }
 
-  private static <T> void answer(StreamObserver<T> reply, T value) {
+  private <T> void answer(StreamObserver<T> reply, T value) {
+    if (hangs) {
+      hungCalls.add(Context.current());
+      return;
+    }
     reply.onNext(value);
     reply.onCompleted();
   }

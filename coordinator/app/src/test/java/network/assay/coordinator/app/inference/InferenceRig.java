@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Hex;
@@ -46,6 +47,7 @@ import network.assay.coordinator.app.api.ApiApplication;
 import network.assay.coordinator.app.api.Contract;
 import network.assay.coordinator.app.api.TestApi;
 import network.assay.coordinator.app.api.TestObjects;
+import network.assay.coordinator.app.figures.History;
 import network.assay.coordinator.app.flow.FakeChain;
 import network.assay.coordinator.app.flow.TestDatabase;
 import network.assay.coordinator.app.flow.TestParties;
@@ -190,6 +192,11 @@ final class InferenceRig implements AutoCloseable {
     await("no offers")
         .atMost(TIMEOUT)
         .until(() -> module.offers().withSleeping(market.nowS()).isEmpty());
+  }
+
+  /** Gives the index a block with these events of the market. */
+  void index(UnaryOperator<History> events) {
+    events.apply(new History(database, new FakeChain())).at(market.time.incrementAndGet());
   }
 
   /** Sweeps until exactly these transactions of a session are mined. */

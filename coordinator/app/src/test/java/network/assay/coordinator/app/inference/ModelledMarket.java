@@ -69,6 +69,9 @@ final class ModelledMarket implements InferenceChain {
   /** The payments that were sent, each with its signature. */
   final List<String> steps = new CopyOnWriteArrayList<>();
 
+  /** The devices, providers, sessions and requests whose state was read. */
+  final Set<Object> reads = ConcurrentHashMap.newKeySet();
+
   volatile boolean unavailable;
   final AtomicLong time = new AtomicLong(1_000_000);
   final Map<Address, BigInteger> balances = new ConcurrentHashMap<>();
@@ -187,13 +190,20 @@ final class ModelledMarket implements InferenceChain {
   }
 
   @Override
-  public synchronized boolean sells(Address device) {
-    InferenceState.Account account = model.account(device);
-    return account.sellsAt(time.get()) && account.isSolvent(terms.params());
+  public Optional<Address> provider(Address device) {
+    reads.add(device);
+    return Optional.of(device);
+  }
+
+  @Override
+  public synchronized InferenceState.Account account(Address provider) {
+    reads.add(provider);
+    return model.account(provider);
   }
 
   @Override
   public synchronized InferenceState.Session session(Bytes32 id) {
+    reads.add(id);
     return model.session(id);
   }
 
@@ -214,6 +224,7 @@ final class ModelledMarket implements InferenceChain {
 
   @Override
   public synchronized boolean failed(Bytes32 request) {
+    reads.add(request);
     return model.failure(request) != 0;
   }
 

@@ -130,6 +130,7 @@ class ReceiptsTest extends RigTest {
     assertThat(read(receipt).state()).isEqualTo(AuditState.PASSED);
 
     rig.market.fail(window, receipt.response().message());
+    rig.index(history -> history.responseFailed(window, receipt.id(), device.key.address()));
     endHold();
     rig.module.receipts().sweep();
     assertThat(buyer.view().path("spent").asString()).as("refunded").isEqualTo("0");
@@ -190,6 +191,7 @@ class ReceiptsTest extends RigTest {
     liar.certify(
         new SignedMessage<>(other, other.sign(ModelledMarket.DOMAIN, FakeOracle.key(0))),
         Bytes32.ZERO);
+    rig.index(history -> history.sessionCharged(buyer.id, Bytes32.ZERO));
     rig.module.receipts().sweep();
     assertThat(rig.market.contradictions)
         .as("not signed by the device")

@@ -27,13 +27,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("integration")
 @Timeout(120)
 class TunnelsTest {
   private static final int WINDOW_BYTES = 64 * 1024;
 
-  private final Tunnels tunnels = new Tunnels(TestDatabase.empty());
+  private volatile Tunnels tunnels = new Tunnels(TestDatabase.empty(), 1L << 29);
   private final NodeCertificate certificate = NodeCertificate.generate();
   private final AgentServer server =
       new AgentServer(List.of(new OnlyTunnels()), certificate, "127.0.0.1", 0);
@@ -131,15 +133,17 @@ class TunnelsTest {
             reset -> assertThat(reset.getStatus().getCode()).isEqualTo(Status.Code.CANCELLED));
   }
 
-  @Test
-  void aFewRentalsCannotTakeThePlacesOfAllOthers() throws Exception {
-    for (int i = 0; i < Tunnels.SHARED_MAX; i++) {
+  @ParameterizedTest
+  @CsvSource({"512, 156", "2048, 312"})
+  void aFewRentalsCannotTakeThePlacesOfAllOthers(long heapMib, int shared) throws Exception {
+    tunnels = new Tunnels(TestDatabase.empty(), heapMib << 20);
+    for (int i = 0; i < shared; i++) {
       var _ = open(i / Tunnels.OF_RENTAL_MAX);
     }
 
     assertThat(open(1_000).jobId()).isEqualTo(1_000);
     assertThatThrownBy(() -> open(1_000))
         .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("one while the relay has 156 or more");
+        .hasMessageContaining("one while the relay has " + shared + " or more");
   }
 }

@@ -396,9 +396,12 @@ final class Budget {
     return finished;
   }
 
-  /** Retired sessions whose liability the chain may lower. */
+  /** Retired sessions whose liability the chain may have lowered since they were last read. */
   synchronized List<PaidSession> unsettled() {
-    return sessions.stream().filter(each -> each.retired && each.running == 0).toList();
+    return sessions.stream()
+        .filter(each -> each.retired && each.running == 0)
+        .filter(PaidSession::isChargeDue)
+        .toList();
   }
 
   /** Lowers a retired session's liability to what the chain allows. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.zip.GZIPInputStream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Signature;
@@ -215,7 +216,7 @@ final class MarketApi {
       if (connection.getResponseCode() / 100 != 2) {
         throw refusal(connection);
       }
-      try (InputStream in = connection.getInputStream()) {
+      try (InputStream in = decoded(connection, connection.getInputStream())) {
         return reader.read(in);
       }
     } catch (IOException e) {
@@ -229,6 +230,12 @@ final class MarketApi {
     }
   }
 
+  /** Readers bound the bytes that they take from the result, so a compressed body cannot grow. */
+  private static InputStream decoded(HttpURLConnection connection, InputStream body)
+      throws IOException {
+    return "gzip".equals(connection.getContentEncoding()) ? new GZIPInputStream(body) : body;
+  }
+
   private HttpURLConnection send(String path, @Nullable JsonNode body, Duration timeout)
       throws IOException {
     var connection =
@@ -237,6 +244,9 @@ final class MarketApi {
     connection.setReadTimeout((int) timeout.toMillis());
     connection.setInstanceFollowRedirects(false);
     connection.setRequestProperty("Accept", "application/json, text/event-stream");
+    if (path.startsWith("offers")) {
+      connection.setRequestProperty("Accept-Encoding", "gzip");
+    }
     if (body != null) {
       connection.setRequestProperty("Content-Type", "application/json");
       connection.setDoOutput(true);
@@ -259,7 +269,9 @@ final class MarketApi {
       retryAfterS = connection.getHeaderFieldInt("Retry-After", 0);
     }
     try (InputStream in = connection.getErrorStream()) {
-      return refusal(status, JSON.readTree(in == null ? new byte[0] : in.readNBytes(64 * 1024)));
+      return refusal(
+          status,
+          JSON.readTree(in == null ? new byte[0] : decoded(connection, in).readNBytes(64 * 1024)));
     } catch (JacksonException e) {
       return refusal(status, JSON.createObjectNode());
     }

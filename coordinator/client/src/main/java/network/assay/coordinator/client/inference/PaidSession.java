@@ -11,6 +11,9 @@ import network.assay.contracts.protocol.inference.InferenceSession;
 /** A session with its key, which exists only in memory. {@link Budget} guards the mutable state. */
 final class PaidSession {
 
+  /** Five minutes, at the client's usual pace. */
+  private static final int CHARGE_PAUSE_ROUNDS_MAX = 150;
+
   final ModelOffer offer;
   final InferenceSession terms;
   final Bytes32 id;
@@ -42,6 +45,8 @@ final class PaidSession {
   int running;
   Instant lastUsed;
   boolean retired;
+  private int roundsRetired;
+  private int nextChargeRound;
 
   PaidSession(
       ModelOffer offer, InferenceSession terms, Bytes32 id, Secp256k1.PrivateKey key, Instant now) {
@@ -55,6 +60,18 @@ final class PaidSession {
     this.usableUntil = now.plusSeconds((terms.expiry() - offer.terms().timeS()) * 9 / 10);
     this.renewAt =
         usableUntil.minusSeconds(Math.min(300, (terms.expiry() - offer.terms().timeS()) / 10));
+  }
+
+  /**
+   * Counts one round of a retired session's wait, and says whether to read the chain in it. Its
+   * settlement comes within seconds, but its last charge can take an hour, so the pauses grow.
+   */
+  boolean isChargeDue() {
+    if (++roundsRetired < nextChargeRound) {
+      return false;
+    }
+    nextChargeRound = roundsRetired + Math.min(CHARGE_PAUSE_ROUNDS_MAX, 1 + roundsRetired / 2);
+    return true;
   }
 
   boolean isOpen() {

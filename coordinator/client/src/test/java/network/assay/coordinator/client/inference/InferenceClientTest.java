@@ -25,12 +25,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.AuditResult;
+import network.assay.contracts.protocol.inference.Charge;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceReceipt.Audit;
 import network.assay.contracts.protocol.inference.InferenceReceipt.AuditState;
@@ -59,6 +62,7 @@ class InferenceClientTest {
   private static final ApiRequest STREAM = request("\"stream\":true");
 
   @AutoClose private final FakeCoordinator market = new FakeCoordinator();
+  private final AtomicInteger chargeReads = new AtomicInteger();
   private final Map<Bytes32, ChainView.Charge> charges = new ConcurrentHashMap<>();
   private volatile Runnable onChainRead = () -> {};
   private final Path folder;
@@ -99,6 +103,7 @@ class InferenceClientTest {
 
               @Override
               public Optional<Charge> charge(Bytes32 session) {
+                chargeReads.incrementAndGet();
                 return Optional.ofNullable(charges.get(session));
               }
             });
@@ -426,6 +431,19 @@ class InferenceClientTest {
           .forEach(id -> charges.put(id, new ChainView.Charge(BigInteger.valueOf(100), false)));
       await("the budget returns").ignoreExceptions().untilAsserted(() -> client.complete(WHOLE));
     }
+  }
+
+  @Test
+  void aClosedSessionIsReadRarelyWhileItWaitsForItsLastCharge() throws IOException {
+    InferenceClient.Builder settings = withChain(FakeCoordinator.MODEL);
+    settings.idleMax = Duration.ofSeconds(-1);
+    settings.maintenancePeriod = Duration.ofDays(1);
+    try (InferenceClient client = settings.open()) {
+      client.complete(WHOLE);
+      int roundsOfAnHour = 1_800;
+      IntStream.range(0, roundsOfAnHour).forEach(_ -> client.maintain());
+    }
+    assertThat(chargeReads).hasValueBetween(10, 30);
   }
 
   @Test

@@ -50,7 +50,7 @@ final class CopiedHistory {
 
   private static final String CHAIN_ROWS =
       """
-      INSERT INTO network_windows SELECT pg_temp.id('window', n), pg_temp.device(n), 0, at_s, input_tokens, output_tokens, busy_s, paid
+      INSERT INTO network_windows SELECT pg_temp.id('window', n), pg_temp.device(n), 0, at_s, input_tokens, output_tokens, busy_s, paid, model
         FROM copies, (SELECT * FROM network_windows LIMIT 1) w;
       INSERT INTO network_events
         SELECT -n, row_number() OVER (PARTITION BY n), c.at_s, pg_temp.tx(kind, n), topics, data, kind,

@@ -12,7 +12,6 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,14 +54,15 @@ public class InferenceController {
   private static final int MESSAGE_BYTES_MAX = 8 * 1024;
   private static final int REQUEST_BYTES_MAX =
       RequestRelay.PAYLOAD_BYTES_MAX / 3 * 4 + MESSAGE_BYTES_MAX;
-  private static final int OFFERS_MAX = 500;
 
   private final InferenceModule inference;
   private final SessionPayers payers;
+  private final OfferLists lists;
 
   InferenceController(InferenceModule inference, SessionPayers payers) {
     this.inference = inference;
     this.payers = payers;
+    this.lists = new OfferLists(inference.offers());
   }
 
   @Operation(summary = "The inference market's terms and offers")
@@ -83,19 +83,13 @@ public class InferenceController {
       HttpServletRequest request) {
     Optional<Bytes32> model = name.map(this::modelId);
     long nowS = inference.offers().nowS();
-    boolean listsReduced = tier.equals(Optional.of(InferenceTier.REDUCED.label()));
-    boolean listsSleeping = sleeping.equals(Optional.of("true"));
-    List<InferenceViews.Offer> offers =
-        inference.offers().withSleeping(nowS).stream()
-            .filter(each -> listsReduced || each.offer().rules().tier() != InferenceTier.REDUCED)
-            .filter(each -> sealed.equals(Optional.of("true")) || !each.isSealedOnly())
-            .filter(each -> listsSleeping || !each.offer().isAsleep())
-            .filter(each -> model.isEmpty() || model.get().equals(each.offer().terms().model()))
-            // Sleeping offers cost little, and must not push the others out of the list.
-            .sorted(Comparator.comparing(each -> each.offer().isAsleep()))
-            .limit(OFFERS_MAX)
-            .map(InferenceViews.Offer::of)
-            .toList();
+    var query =
+        new OfferLists.Query(
+            model,
+            tier.equals(Optional.of(InferenceTier.REDUCED.label())),
+            sleeping.equals(Optional.of("true")),
+            sealed.equals(Optional.of("true")));
+    List<InferenceViews.Offer> offers = lists.of(query, nowS);
     if (model.isPresent() && (offers.isEmpty() || missed.equals(Optional.of("true")))) {
       inference.demandCounter().foundNoOffer(model.get(), request.getRemoteAddr());
     }

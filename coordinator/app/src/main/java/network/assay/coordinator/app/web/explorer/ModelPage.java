@@ -78,8 +78,7 @@ public class ModelPage {
                 PathIds.unknown(
                     "No model " + id + " is listed on this network. It may have been revoked."));
     List<OfferBook.Available> offers =
-        market.offers().withSleeping(market.offers().nowS()).stream()
-            .filter(each -> each.offer().terms().model().equals(id))
+        market.offers().withSleeping(Optional.of(id), market.offers().nowS()).stream()
             .sorted(Comparator.comparing(each -> each.offer().isAsleep()))
             .toList();
     List<OfferBook.Available> shown = offers.stream().limit(OFFERS_SHOWN).toList();
