@@ -34,6 +34,7 @@ import network.assay.contracts.service.network.SaleStatus;
 import network.assay.contracts.wire.InferenceEvent;
 import network.assay.contracts.wire.InferenceOfferMessage;
 import network.assay.contracts.wire.InferenceResult;
+import network.assay.coordinator.app.figures.DueWork;
 import network.assay.coordinator.app.inference.FakeDevice.Behaviour;
 import network.assay.coordinator.app.inference.InferenceRig.Buyer;
 import network.assay.coordinator.app.inference.InferenceRig.Reply;
@@ -120,6 +121,10 @@ class InferenceApiTest extends RigTest {
             "NOT_SELLING",
                 device -> {
                   rig.market.suspend(device.key.address());
+                  rig.module
+                      .offers()
+                      .standings()
+                      .onChange(DueWork.STANDING_TOPIC, device.key.address().hex());
                   device.hello(device.key);
                 });
     openings.forEach((reason, opening) -> {
@@ -155,6 +160,7 @@ class InferenceApiTest extends RigTest {
     FakeDevice device = rig.device(false);
     Buyer buyer = rig.buyer(device);
     rig.market.suspend(device.key.address());
+    rig.module.offers().standings().onChange(DueWork.STANDING_TOPIC, device.key.address().hex());
     rig.module.offers().refresh();
 
     assertThat(rig.isOffered(device)).isFalse();
