@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
-import network.assay.contracts.client.rpc.LogCache;
+import network.assay.contracts.client.rpc.LogReader;
 import network.assay.contracts.client.rpc.ScanProgress;
 
 /** File operations for caches that threads and processes share and that must survive a crash. */
@@ -48,7 +48,7 @@ public final class CacheFiles {
   /** Makes a command's long searches of the chain show their progress and keep their position. */
   public static void resumeSearches() {
     ScanProgress.reportTo(System.err::println);
-    LogCache.keepIn(Optional.of(cacheHome(System.getenv()).resolve("assay/events")));
+    LogReader.keepScansIn(Optional.of(cacheHome(System.getenv()).resolve("assay/events")));
   }
 
   /** Runs the action while no other thread or process holds the lock file. Not reentrant. */

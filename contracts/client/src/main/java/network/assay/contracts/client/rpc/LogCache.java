@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
  * blocks. A file belongs to one filter and one list of endpoints, so an endpoint's false answer
  * does not outlive its use.
  */
-public final class LogCache {
+final class LogCache {
   /** A reorganisation of up to this depth voids only the end of a file. */
   private static final int REORGANISED_BLOCKS = 64;
 
@@ -32,8 +32,6 @@ public final class LogCache {
 
   /** An interrupted search loses at most this much work. */
   private static final Duration SAVE_EVERY = Duration.ofSeconds(2);
-
-  private static volatile Optional<Path> processFolder = Optional.empty();
 
   /** The pages are valid up to the first of the anchors that the chain still has. */
   record Saved(List<BlockRef> anchors, List<Page> pages) {
@@ -63,15 +61,6 @@ public final class LogCache {
             .flatMap(number -> block(rpc, number).stream())
             .toList();
     load(rpc);
-  }
-
-  /** Sets the folder for every long search of this process. */
-  public static void keepIn(Optional<Path> folder) {
-    processFolder = folder;
-  }
-
-  static Optional<Path> processFolder() {
-    return processFolder;
   }
 
   private static Optional<BlockRef> block(RpcEndpoints rpc, long number) {

@@ -8,14 +8,15 @@ import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 import network.assay.contracts.client.rpc.NodeLogs.Page;
+import network.assay.contracts.client.rpc.internal.LogQuota;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reads logs over any number of blocks. It narrows its range to what an endpoint accepts, prefers
  * the endpoint with the widest range, fails over for each request, and reports the progress of a
- * long scan. Results are in the chain's order. A command resumes a long scan from its {@link
- * LogCache}.
+ * long scan. Results are in the chain's order. A command resumes a long scan where the last one
+ * ended.
  *
  * <p>With several endpoints, a second one must confirm each answer. There are three exceptions,
  * which are logged: the others refuse log queries, their range is too narrow for the scan, or only
@@ -34,12 +35,14 @@ public final class LogReader {
   private static final int COMPARISONS_MAX = 3;
   private static final int GROWTH_MAX = 3;
 
+  private static volatile Optional<Path> processFolder = Optional.empty();
+
   private final RpcEndpoints rpc;
   private final boolean compared;
   private final Optional<Path> cacheFolder;
 
   LogReader(RpcEndpoints rpc, boolean compared) {
-    this(rpc, compared, LogCache.processFolder());
+    this(rpc, compared, processFolder);
   }
 
   private LogReader(RpcEndpoints rpc, boolean compared, Optional<Path> cacheFolder) {
@@ -51,6 +54,11 @@ public final class LogReader {
   /** A reader that asks one endpoint, for results that a contract or a hash verifies. */
   public LogReader uncompared() {
     return new LogReader(rpc, false, cacheFolder);
+  }
+
+  /** Sets the folder in which every reader of this process keeps its long scans. */
+  public static void keepScansIn(Optional<Path> folder) {
+    processFolder = folder;
   }
 
   /** A reader that keeps its long scans in this folder. */
@@ -224,7 +232,9 @@ public final class LogReader {
     }
 
     private Answer request(Predicate<RpcNode> eligible, long from, long to) {
-      LogQuota.take();
+      if (!LogQuota.take()) {
+        throw new RpcException.Unavailable("the request needs too many log queries", null);
+      }
       return rpc.readWithLogs(
           "the events of blocks " + from + " to " + to,
           eligible,

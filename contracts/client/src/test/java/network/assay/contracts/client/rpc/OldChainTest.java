@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import network.assay.contracts.client.rpc.internal.LogQuota;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.client.testing.FaultProxy;
 import network.assay.contracts.client.testing.FaultProxy.Fate;
@@ -59,12 +60,12 @@ class OldChainTest {
     proxy = new FaultProxy(anvil.url());
     proxy.rule(this::answer);
     rpc = RpcEndpoints.open(RpcConfig.of(List.of(proxy.url()), AnvilProcess.CHAIN_ID));
-    LogCache.keepIn(Optional.of(folder));
+    LogReader.keepScansIn(Optional.of(folder));
   }
 
   @AfterEach
   void close() {
-    LogCache.keepIn(Optional.empty());
+    LogReader.keepScansIn(Optional.empty());
     rpc.close();
     proxy.close();
   }

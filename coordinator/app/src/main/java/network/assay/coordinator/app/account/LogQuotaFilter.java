@@ -5,7 +5,7 @@ import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import network.assay.contracts.client.rpc.LogQuota;
+import network.assay.contracts.client.rpc.internal.LogQuota;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /** Keeps any one request from using up the RPC plan with a search of the chain. */

@@ -1,4 +1,4 @@
-package network.assay.contracts.client.rpc;
+package network.assay.contracts.client.rpc.internal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,18 +13,17 @@ public final class LogQuota implements AutoCloseable {
     this.left = queries;
   }
 
-  /** A search beyond the quota fails with {@link RpcException.Unavailable}. */
+  /** A search beyond the quota fails as if no endpoint answered. */
   public static LogQuota of(int queries) {
     LogQuota quota = new LogQuota(queries);
     CURRENT.set(quota);
     return quota;
   }
 
-  static void take() {
+  /** Counts a query, and returns whether it is allowed. */
+  public static boolean take() {
     LogQuota quota = CURRENT.get();
-    if (quota != null && --quota.left < 0) {
-      throw new RpcException.Unavailable("the request needs too many log queries", null);
-    }
+    return quota == null || --quota.left >= 0;
   }
 
   @Override
