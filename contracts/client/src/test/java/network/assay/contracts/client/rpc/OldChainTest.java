@@ -130,7 +130,7 @@ class OldChainTest {
   @Test
   void aSecondSearchReadsOnlyTheNewBlocks() {
     assertThat(queriesOfAll()).as("50 pages, and one try of a wider range").isEqualTo(51);
-    head += 100;
+    head = 500_099;
     logBlocks = List.of(7L, 250_000L, 499_990L, 500_050L);
     assertThat(queriesOfAll()).isOne();
     assertThat(queries(() -> rpc.logs().newest(FILTER, 0, _ -> false))).isOne();
