@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Secp256k1;
@@ -71,8 +72,12 @@ public final class AuditCommittee implements AutoCloseable {
   public record Committed(WindowProposal proposal, Bytes32 id, AuditSampling sampling) {}
 
   public AuditCommittee(Path folder) {
+    this(folder, ModelledMarket.PARAMS);
+  }
+
+  public AuditCommittee(Path folder, InferenceParams params) {
     nodes = new TestCommittee(folder, 4, 60_000);
-    market = new ModelledMarket(nodes.chain().view());
+    market = new ModelledMarket(nodes.chain().view(), params);
   }
 
   public void start(List<Integer> oracles, int confirmations, Optional<HardwareRules> hardware) {

@@ -59,25 +59,36 @@ public final class ModelledMarket implements Market {
   public final List<Object> reads = Collections.synchronizedList(new ArrayList<>());
 
   public volatile boolean readable = true;
+
+  /** The block into which a reorganisation has moved every commit. */
+  public volatile Optional<Bytes32> movedTo = Optional.empty();
+
   public final Set<Bytes32> searchedInLogs = ConcurrentHashMap.newKeySet();
   private final Chain chain;
-  private MarketModel model = emptyModel();
+  private final InferenceParams params;
+  private MarketModel model;
   private int windowsBeforeReset;
 
   /** TestDevice's provider has joined. */
   public ModelledMarket(Chain chain) {
+    this(chain, PARAMS);
+  }
+
+  ModelledMarket(Chain chain, InferenceParams params) {
     this.chain = chain;
+    this.params = params;
+    this.model = emptyModel(params);
     register(TestDevice.KEY.address(), TestDevice.PROVIDER);
     join(TestDevice.PROVIDER);
   }
 
-  private static MarketModel emptyModel() {
-    return new MarketModel(DOMAIN, PARAMS, new Committees(ORACLES.addresses(), PARAMS.lifeS()));
+  private static MarketModel emptyModel(InferenceParams params) {
+    return new MarketModel(DOMAIN, params, new Committees(ORACLES.addresses(), params.lifeS()));
   }
 
   /** Starts again without any device. */
   public synchronized void redeploy() {
-    model = emptyModel();
+    model = emptyModel(params);
   }
 
   /** The stake outlasts many slashed bonds. */
@@ -209,7 +220,7 @@ public final class ModelledMarket implements Market {
 
   @Override
   public InferenceParams params() {
-    return PARAMS;
+    return params;
   }
 
   @Override
@@ -249,7 +260,7 @@ public final class ModelledMarket implements Market {
 
   @Override
   public List<Address> providers() {
-    throw new AssertionError("This market has no clearance.");
+    return List.of();
   }
 
   @Override
@@ -290,7 +301,7 @@ public final class ModelledMarket implements Market {
 
   @Override
   public synchronized Bytes32 commitBlock(Bytes32 window, long committedAt) {
-    return model.commitBlock(window);
+    return movedTo.orElseGet(() -> model.commitBlock(window));
   }
 
   @Override
