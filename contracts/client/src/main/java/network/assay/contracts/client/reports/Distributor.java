@@ -1,7 +1,6 @@
 package network.assay.contracts.client.reports;
 
 import java.math.BigInteger;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -16,8 +15,8 @@ import network.assay.contracts.bindings.abi.RewardDistributorAbi;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.assay.Deployment;
-import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.client.rpc.LogFilter;
+import network.assay.contracts.client.rpc.LogReader;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -121,7 +120,12 @@ public final class Distributor {
   }
 
   /** Everything that was paid into it up to a final block. Needs no archive node. */
-  public synchronized BigInteger fundedAt(long block) {
+  public BigInteger fundedAt(long block) {
+    return fundedAt(block, contracts.rpc().logs());
+  }
+
+  /** The same with a reader that may keep its position. */
+  public synchronized BigInteger fundedAt(long block, LogReader logs) {
     Deployment at = contracts.deployment();
     Map.Entry<Long, BigInteger> known =
         Objects.requireNonNullElse(
@@ -131,14 +135,8 @@ public final class Distributor {
     }
     var event = RewardDistributorAbi.RewardsFunded.TYPE;
     LogFilter filter = LogFilter.of(List.of(address)).events(event);
-    List<ChainLog> logs = new ArrayList<>();
-    long from = known.getKey() + 1;
-    if (known.getKey() == at.deployBlock()) {
-      from = contracts.rpc().archive().replay(filter, from, block, logs::add);
-    }
-    logs.addAll(contracts.rpc().logs().between(filter, from, block));
     BigInteger funded =
-        logs.stream()
+        logs.between(filter, known.getKey() + 1, block).stream()
             .flatMap(log -> log.decode(event).stream())
             .map(RewardDistributorAbi.RewardsFunded::amount)
             .reduce(known.getValue(), BigInteger::add);

@@ -35,7 +35,6 @@ public final class RpcEndpoints implements AutoCloseable {
   private final Failover failover;
   private final HeadSource heads;
   private final RecentLogs recentLogs = new RecentLogs();
-  private final LogArchive archive = new LogArchive(this);
 
   private RpcEndpoints(RpcConfig config, LongSupplier clockNs) {
     this.heads = new HeadSource(this, clockNs);
@@ -172,11 +171,6 @@ public final class RpcEndpoints implements AutoCloseable {
   /** Reads logs within the endpoints' range limits. */
   public LogReader logs() {
     return new LogReader(this, size() > 1);
-  }
-
-  /** The old logs that this process keeps between its runs. */
-  public LogArchive archive() {
-    return archive;
   }
 
   /** The logs of the newest blocks, read once for everything in this process. */

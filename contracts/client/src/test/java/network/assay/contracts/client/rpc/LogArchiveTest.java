@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import network.assay.contracts.client.internal.LogArchive;
 import network.assay.contracts.protocol.Address;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,15 +62,16 @@ class LogArchiveTest {
     }
     assertThat(restart()).isEqualTo(200_001);
     assertThat(found).containsExactly(50_000L, 100_000L, 150_000L, 200_000L);
-    assertThat(queries).hasValue(10);
+    assertThat(queries).as("one file, in growing ranges").hasValue(4);
   }
 
   @Test
   void aLongRunKeepsItsPosition() {
     try (RpcEndpoints rpc = open()) {
-      var _ = rpc.archive().replay(FILTER, 1, head, _ -> {});
+      LogArchive archive = archive(rpc);
+      var _ = archive.replay(FILTER, 1, head, _ -> {});
       head = 520_000;
-      rpc.archive().keepUp();
+      archive.keepUp();
     }
     assertThat(restart()).isEqualTo(500_001);
     assertThat(found).hasSize(10);
@@ -80,15 +82,19 @@ class LogArchiveTest {
     found.clear();
     queries.set(0);
     try (RpcEndpoints rpc = open()) {
-      return rpc.archive().replay(FILTER, 1, head, log -> found.add(log.blockNumber()));
+      return archive(rpc).replay(FILTER, 1, head, log -> found.add(log.blockNumber()));
     }
   }
 
   private RpcEndpoints open() {
     URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-    RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(List.of(url), 1));
-    rpc.archive().keepIn(folder);
-    return rpc;
+    return RpcEndpoints.open(RpcConfig.of(List.of(url), 1));
+  }
+
+  private LogArchive archive(RpcEndpoints rpc) {
+    LogArchive archive = new LogArchive(rpc);
+    archive.keepIn(folder);
+    return archive;
   }
 
   private void respond(HttpExchange exchange) throws IOException {

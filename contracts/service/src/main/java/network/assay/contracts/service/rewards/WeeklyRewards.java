@@ -125,7 +125,7 @@ public final class WeeklyRewards {
     long firstEpoch = Math.max(previous.epoch(), epoch - Distributor.EPOCHS_MAX) + 1;
     BigInteger routed = previous.routed().add(distributor.fees(firstEpoch, epoch));
     long lastBlock = jobs.lastBlockBefore((week + 1) * weekS);
-    return earnings.settle(epoch, routed, distributor.fundedAt(lastBlock));
+    return earnings.settle(epoch, routed, distributor.fundedAt(lastBlock, jobs.archive().reader()));
   }
 
   /** A root is signed during the week after its last, and covers no week whose scores are gone. */

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.MarketParams;
+import network.assay.contracts.client.internal.LogArchive;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.client.rpc.LogFilter;
@@ -43,6 +44,7 @@ public final class JobLedger {
 
   private final AssayContracts contracts;
   private final RpcEndpoints rpc;
+  private final LogArchive archive;
   private final LogFilter filter;
   private final long firstBlock;
   private final LedgerEvents events = new LedgerEvents();
@@ -53,6 +55,11 @@ public final class JobLedger {
   private final Deque<BlockHeader> checkpoints = new ArrayDeque<>();
 
   public JobLedger(AssayContracts contracts) {
+    this(contracts, new LogArchive(contracts.rpc()));
+  }
+
+  public JobLedger(AssayContracts contracts, LogArchive archive) {
+    this.archive = archive;
     Deployment at = contracts.deployment();
     Set<Address> sources = new HashSet<>(at.marketAddresses());
     sources.addAll(List.of(at.settlement(), at.devices()));
@@ -62,6 +69,10 @@ public final class JobLedger {
     this.filter = LogFilter.of(sources);
     this.firstBlock = at.deployBlock();
     this.clock = new BlockTimes(rpc);
+  }
+
+  public LogArchive archive() {
+    return archive;
   }
 
   /** Every device that was registered up to this block, in the order of registration. */
@@ -150,7 +161,7 @@ public final class JobLedger {
 
   private @Nullable BlockHeader readArchive(long head) {
     events.dropAbove(-1); // An earlier attempt may have failed halfway.
-    long next = rpc.archive().replay(filter, firstBlock, head, this::add);
+    long next = archive.replay(filter, firstBlock, head, this::add);
     if (next > firstBlock) {
       checkpoints.addLast(rpc.header(next - 1));
     }

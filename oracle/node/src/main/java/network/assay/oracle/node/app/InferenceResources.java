@@ -5,6 +5,7 @@ import java.util.Optional;
 import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.InferenceCalls;
+import network.assay.contracts.client.internal.LogArchive;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.store.Store;
 import network.assay.contracts.service.dispute.Retries;
@@ -26,6 +27,7 @@ public record InferenceResources(InferenceAudits.Parts audits, ModelLoader model
   static Optional<InferenceResources> open(
       OracleConfig config,
       AssayContracts contracts,
+      LogArchive archive,
       Store store,
       TransactionSender sender,
       AccountMonitor account,
@@ -41,7 +43,8 @@ public record InferenceResources(InferenceAudits.Parts audits, ModelLoader model
     InferenceAudits.Parts audits =
         new InferenceAudits.Parts(
             contracts.inferenceMarkets().stream()
-                .<Market>map(calls -> new DeployedMarket(contracts, calls, sender, account::share))
+                .<Market>map(
+                    calls -> new DeployedMarket(contracts, archive, calls, sender, account::share))
                 .toList(),
             models,
             config.confirmationsBlocks(),

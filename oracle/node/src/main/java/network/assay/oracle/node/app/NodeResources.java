@@ -10,6 +10,7 @@ import java.util.function.UnaryOperator;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayErrors;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.internal.LogArchive;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.SenderConfig;
@@ -61,6 +62,7 @@ public record NodeResources(
     PublishedAddress published,
     Bytes32 pin,
     RpcEndpoints rpc,
+    LogArchive archive,
     OnnxModelRunner models,
     ExecutorService calls,
     AccountMonitor account,
@@ -82,7 +84,6 @@ public record NodeResources(
     NodeCertificate tls = NodeCertificate.load(config.tlsFile());
     Deployment deployment = ConfiguredFiles.deployment(config);
     RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(config.rpcUrls(), deployment.chainId()));
-    rpc.archive().keepIn(archiveFolder(config));
     try {
       return open(config, key, tls, deployment, rpc, judge, auditors);
     } catch (RuntimeException e) {
@@ -105,6 +106,8 @@ public record NodeResources(
       TransactionSender sender =
           new TransactionSender(rpc, payer, store, sending(config.gas()), AssayErrors.reasons());
       AssayContracts contracts = new AssayContracts(rpc, deployment);
+      LogArchive archive = new LogArchive(rpc);
+      archive.keepIn(archiveFolder(config));
       ListedModels.tell(contracts);
       store.migrate(GasStore.COMPONENT, GasStore.STEPS);
       AccountMonitor watch =
@@ -178,13 +181,14 @@ public record NodeResources(
           published,
           tls.pin(),
           rpc,
+          archive,
           models,
           calls,
           watch,
           appeals,
-          InferenceResources.open(config, contracts, store, sender, watch, auditors),
+          InferenceResources.open(config, contracts, archive, store, sender, watch, auditors),
           deployment.find("DisputeCourt").map(_ -> new Disputes(parts, disputes)),
-          TelemetryParts.open(config, contracts, new Retries(sender), watch),
+          TelemetryParts.open(config, contracts, archive, new Retries(sender), watch),
           Keeper.open(
               new Keeper.Parts(
                   config.keeper(),

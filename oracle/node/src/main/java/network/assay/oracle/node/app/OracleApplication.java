@@ -142,7 +142,7 @@ class OracleApplication {
 
   @Bean
   SchedulingConfigurer archiveUpkeep() {
-    return tasks -> tasks.addFixedDelayTask(resources.rpc().archive()::keepUp, Duration.ofHours(1));
+    return tasks -> tasks.addFixedDelayTask(resources.archive()::keepUp, Duration.ofHours(1));
   }
 
   @Bean

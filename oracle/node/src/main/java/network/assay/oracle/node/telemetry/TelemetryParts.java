@@ -2,6 +2,7 @@ package network.assay.oracle.node.telemetry;
 
 import java.util.Optional;
 import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.internal.LogArchive;
 import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.service.dispute.Retries;
 import network.assay.contracts.service.stats.JobLedger;
@@ -22,7 +23,11 @@ public record TelemetryParts(
 
   /** Empty if telemetry is off, which is logged with its reason. */
   public static Optional<TelemetryParts> open(
-      OracleConfig config, AssayContracts contracts, Retries sender, GasAllowance purse) {
+      OracleConfig config,
+      AssayContracts contracts,
+      LogArchive archive,
+      Retries sender,
+      GasAllowance purse) {
     Optional<ReportCalls> reports = ReportCalls.of(contracts);
     if (reports.isEmpty()) {
       LOG.info("Telemetry is off, because the address book has no NetworkReports.");
@@ -35,6 +40,11 @@ public record TelemetryParts(
         .telemetry()
         .map(settings ->
             new TelemetryParts(
-                settings, contracts, reports.get(), new JobLedger(contracts), sender, purse));
+                settings,
+                contracts,
+                reports.get(),
+                new JobLedger(contracts, archive),
+                sender,
+                purse));
   }
 }

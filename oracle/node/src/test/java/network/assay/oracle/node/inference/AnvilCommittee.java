@@ -41,6 +41,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.MarketCalls;
 import network.assay.contracts.client.assay.MarketParams;
+import network.assay.contracts.client.internal.LogArchive;
 import network.assay.contracts.client.send.GasOutlook;
 import network.assay.contracts.client.send.SenderConfig;
 import network.assay.contracts.client.send.TransactionSender;
@@ -214,7 +215,8 @@ public final class AnvilCommittee {
             3_600,
             List.of());
     GasAllowance purse = () -> sender.gas().filter(GasOutlook::isShort).map(GasOutlook::advice);
-    Market market = new DeployedMarket(contracts, calls, sender, _ -> purse);
+    Market market =
+        new DeployedMarket(contracts, new LogArchive(anvil.rpc()), calls, sender, _ -> purse);
     InstantSource clock = () -> Instant.ofEpochSecond(anvil.nowS());
     OracleEngine engine =
         OracleEngine.start(

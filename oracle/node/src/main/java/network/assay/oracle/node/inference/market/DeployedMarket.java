@@ -16,6 +16,7 @@ import network.assay.contracts.client.assay.DeviceCalls;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.internal.LogArchive;
 import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.client.rpc.LogFilter;
 import network.assay.contracts.client.rpc.RpcEndpoints;
@@ -46,6 +47,7 @@ public final class DeployedMarket implements Market {
   private static final int PLENTY_CALLS = 20;
 
   private final AssayContracts contracts;
+  private final LogArchive archive;
   private final InferenceCalls calls;
   private final TransactionSender sender;
   private final IntFunction<GasAllowance> purse;
@@ -53,10 +55,12 @@ public final class DeployedMarket implements Market {
 
   public DeployedMarket(
       AssayContracts contracts,
+      LogArchive archive,
       InferenceCalls calls,
       TransactionSender sender,
       IntFunction<GasAllowance> purse) {
     this.contracts = contracts;
+    this.archive = archive;
     this.calls = calls;
     this.sender = sender;
     this.purse = purse;
@@ -141,7 +145,7 @@ public final class DeployedMarket implements Market {
     RpcEndpoints rpc = contracts.rpc();
     List<ChainLog> logs = new ArrayList<>();
     long first = contracts.deployment().deployBlock();
-    long next = rpc.archive().replay(joins, first, rpc.heads().latest().number(), logs::add);
+    long next = archive.replay(joins, first, rpc.heads().latest().number(), logs::add);
     logs.addAll(
         rpc.logs()
             .uncompared()

@@ -1,4 +1,4 @@
-package network.assay.contracts.client.rpc;
+package network.assay.contracts.client.internal;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -6,9 +6,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import network.assay.contracts.client.rpc.ChainLog;
+import network.assay.contracts.client.rpc.LogFilter;
+import network.assay.contracts.client.rpc.LogReader;
+import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.client.rpc.ScanProgress;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.support.AtomicWriter;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +41,7 @@ public final class LogArchive {
   private final Set<Search> searches = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Path folder;
 
-  LogArchive(RpcEndpoints rpc) {
+  public LogArchive(RpcEndpoints rpc) {
     this.rpc = rpc;
   }
 
@@ -57,6 +64,12 @@ public final class LogArchive {
     }
     searches.add(search);
     return next;
+  }
+
+  /** For a search with few logs that is repeated anyway, which needs no {@link #keepUp}. */
+  public LogReader reader() {
+    Path files = folder;
+    return files == null ? rpc.logs() : rpc.logs().keptIn(files);
   }
 
   /** Extends the earlier searches, so that a long run does not make the next start expensive. */
@@ -112,7 +125,13 @@ public final class LogArchive {
   private Path file(Search search, long from) {
     LogFilter filter = search.filter();
     String key =
-        rpc.chainId() + " " + new TreeSet<>(filter.addresses()) + filter.json(0, 0).get("topics");
+        List.of(
+                rpc.chainId(),
+                new TreeSet<>(filter.addresses()),
+                filter.firstTopics(),
+                filter.secondTopics(),
+                new TreeMap<>(filter.laterTopics()))
+            .toString();
     return Objects.requireNonNull(folder)
         .resolve(Keccak.hashUtf8(key).hex().substring(2, 18))
         .resolve(from + ".json");
