@@ -26,6 +26,7 @@ import network.assay.testchain.bench.scheduler.SchedulerBenchCommand;
 import network.assay.testchain.bench.sharing.SharingBenchCommand;
 import network.assay.testchain.bench.telemetry.TelemetryBenchCommand;
 import network.assay.testchain.bench.work.WorkBenchCommand;
+import network.assay.testchain.bench.year.YearBenchCommand;
 import network.assay.testchain.devnet.DevnetException;
 import picocli.CommandLine.Command;
 
@@ -59,7 +60,8 @@ public final class BenchCommand {
         SchedulerBenchCommand.class,
         SharingBenchCommand.class,
         TelemetryBenchCommand.class,
-        WorkBenchCommand.class
+        WorkBenchCommand.class,
+        YearBenchCommand.class
       })
   static final class Bench {}
 

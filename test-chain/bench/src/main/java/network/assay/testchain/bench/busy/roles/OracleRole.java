@@ -23,6 +23,19 @@ public record OracleRole(RoleProcess process, StandInReference reference, int fi
     return init("--address", "127.0.0.1:" + firstPort).path("member");
   }
 
+  /** Returns its entry for the network file's panel. */
+  String createPanelKeys() {
+    JsonNode member = createKeys();
+    return member.path("key").asString() + "@" + member.path("address").asString();
+  }
+
+  /** A panel's node has no stake, and audits no checkpoint. */
+  void startOnPanel(ProtocolTeam team) {
+    team.fund(process.account("oracle.key"));
+    var _ = init("--network", team.description().toString());
+    up();
+  }
+
   public void start(ProtocolTeam team) {
     team.fund(process.account("oracle.key"), process.account("operator.key"));
     var _ =
@@ -37,6 +50,10 @@ public record OracleRole(RoleProcess process, StandInReference reference, int fi
         "oracle.json",
         config ->
             config.withObject("/inference/vllm/0").put("renderer", reference.renderer().url()));
+    up();
+  }
+
+  private void up() {
     process.start("oracle up --config oracle.json");
     process.await("start", () -> metrics().isPresent());
   }

@@ -55,11 +55,12 @@ public final class ProtocolTeam implements AutoCloseable {
       Secp256k1.PrivateKey key,
       TestChain chain,
       List<JsonNode> committee,
+      List<String> panel,
       String coordinator)
       throws IOException {
     this.process = process;
     this.chain = chain;
-    deploy(key, committee, coordinator);
+    deploy(key, committee, panel, coordinator);
     deployments = process.folder().resolve("deployments");
     rpc = RpcEndpoints.open(RpcConfig.of(List.of(chain.rpc()), TestChain.CHAIN_ID));
     contracts =
@@ -73,7 +74,8 @@ public final class ProtocolTeam implements AutoCloseable {
   }
 
   /** Fills in only what the template leaves open. */
-  private void deploy(Secp256k1.PrivateKey key, List<JsonNode> committee, String coordinator)
+  private void deploy(
+      Secp256k1.PrivateKey key, List<JsonNode> committee, List<String> panel, String coordinator)
       throws IOException {
     Files.writeString(
         process.folder().resolve("network.jsonc"),
@@ -85,7 +87,7 @@ public final class ProtocolTeam implements AutoCloseable {
           network.putArray("rpc").add(chain.rpc().toString());
           network.put("coordinator", coordinator);
           network.putArray("committee").addAll(committee);
-          network.putArray("panel").add("deployer");
+          panel.forEach(network.putArray("panel")::add);
         });
     process.setVariable("ASSAY_DEPLOYER_KEY", Hex.encode(key.secretBytes()));
     process.run("deploy --network network.jsonc --yes");

@@ -134,6 +134,16 @@ public final class RoleProcess implements AutoCloseable {
     process = Optional.of(launch(service));
   }
 
+  /** The running service. */
+  public ProcessHandle handle() {
+    return process.orElseThrow().toHandle();
+  }
+
+  /** What its commands and its service have printed. */
+  public Path log() {
+    return log;
+  }
+
   /** Acts as a supervisor. It leaves a service alone that was stopped on purpose. */
   public synchronized void restartIfExited() {
     if (process.filter(running -> !running.isAlive()).isPresent()) {

@@ -9,6 +9,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executors;
+import java.util.function.BiFunction;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.LoopbackPorts;
@@ -28,14 +30,36 @@ public final class Testnet implements AutoCloseable {
   private final Path folder;
   private final Deque<Runnable> closers = new ConcurrentLinkedDeque<>();
   private final List<OracleRole> oracles = new ArrayList<>();
+  private final List<OracleRole> panel = new ArrayList<>();
   private final List<AgentRole> agents = new ArrayList<>();
   private final List<ProxyRole> proxies = new ArrayList<>();
   private final CoordinatorRole coordinator;
   private final ProtocolTeam team;
 
-  /** Deploys the contracts, and lists the model. */
+  /**
+   * What differs between networks.
+   *
+   * @param panelNodes with none, the deployer is the appeal panel
+   * @param chain starts the chain in a folder, and gives the deployer its money
+   */
+  public record Layout(
+      int devices, int proxies, int panelNodes, BiFunction<Path, Address, TestChain> chain) {}
+
+  /** A network without panel nodes, on a chain with a block every second. */
   public Testnet(Path folder, int deviceCount, int proxyCount, Progress progress)
       throws IOException {
+    this(
+        folder,
+        new Layout(
+            deviceCount,
+            proxyCount,
+            0,
+            (at, funder) -> TestChain.start(TestChain.Kind.ANVIL, at, funder)),
+        progress);
+  }
+
+  /** Deploys the contracts, and lists the model. */
+  public Testnet(Path folder, Layout layout, Progress progress) throws IOException {
     this.folder = folder;
     // Under root, PostgreSQL runs as another user, who must reach its data.
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
@@ -43,9 +67,9 @@ public final class Testnet implements AutoCloseable {
       coordinator =
           new CoordinatorRole(
               process("coordinator"), LoopbackPorts.reserveRange(CoordinatorRole.PORTS));
-      createRoles(deviceCount, proxyCount);
+      createRoles(layout);
       progress.say("Deploying the testnet template in " + folder + ".");
-      team = deploy();
+      team = deploy(layout);
       closers.push(team::close);
       team.list(WordCheckpoint.create(folder.resolve("models")));
     } catch (IOException | RuntimeException e) {
@@ -54,26 +78,40 @@ public final class Testnet implements AutoCloseable {
     }
   }
 
-  private void createRoles(int deviceCount, int proxyCount) throws IOException {
+  private void createRoles(Layout layout) throws IOException {
     for (int i = 0; i < ORACLES; i++) {
       var _ = addOracle();
     }
-    for (int i = 0; i < deviceCount; i++) {
+    for (int i = 0; i < layout.panelNodes(); i++) {
+      panel.add(oracle("panel-" + i));
+    }
+    for (int i = 0; i < layout.devices(); i++) {
       StandInEngine engine = new StandInEngine();
       closers.push(engine::close);
       agents.add(new AgentRole(process("agent-" + i), engine, LoopbackPorts.reserve()));
     }
-    for (int i = 0; i < proxyCount; i++) {
+    for (int i = 0; i < layout.proxies(); i++) {
       proxies.add(new ProxyRole(process("proxy-" + i), LoopbackPorts.reserve()));
     }
   }
 
+  /** Starts one more proxy, after {@link #startRoles}. */
+  public ProxyRole startProxy() throws IOException {
+    ProxyRole proxy = new ProxyRole(process("proxy-" + proxies.size()), LoopbackPorts.reserve());
+    proxies.add(proxy);
+    proxy.start(team, coordinator);
+    return proxy;
+  }
+
   public OracleRole addOracle() throws IOException {
+    oracles.add(oracle("oracle-" + oracles.size()));
+    return oracles.getLast();
+  }
+
+  private OracleRole oracle(String name) throws IOException {
     StandInReference reference = new StandInReference();
     closers.push(reference::close);
-    RoleProcess process = process("oracle-" + oracles.size());
-    oracles.add(new OracleRole(process, reference, LoopbackPorts.reserveRange(OracleRole.PORTS)));
-    return oracles.getLast();
+    return new OracleRole(process(name), reference, LoopbackPorts.reserveRange(OracleRole.PORTS));
   }
 
   public RoleProcess process(String name) throws IOException {
@@ -82,13 +120,16 @@ public final class Testnet implements AutoCloseable {
     return process;
   }
 
-  private ProtocolTeam deploy() throws IOException {
+  private ProtocolTeam deploy(Layout layout) throws IOException {
     Secp256k1.PrivateKey deployer = KeyFiles.random();
-    TestChain chain =
-        TestChain.start(TestChain.Kind.ANVIL, folder.resolve("chain"), deployer.address());
+    TestChain chain = layout.chain().apply(folder.resolve("chain"), deployer.address());
     closers.addLast(chain::close);
     List<JsonNode> committee = oracles.stream().map(OracleRole::createKeys).toList();
-    return new ProtocolTeam(process("team"), deployer, chain, committee, coordinator.url());
+    List<String> seats =
+        panel.isEmpty()
+            ? List.of("deployer")
+            : panel.stream().map(OracleRole::createPanelKeys).toList();
+    return new ProtocolTeam(process("team"), deployer, chain, committee, seats, coordinator.url());
   }
 
   /** Returns once every device sells at the tier {@code full}, and every proxy listens. */
@@ -97,6 +138,7 @@ public final class Testnet implements AutoCloseable {
     List<Runnable> operators = new ArrayList<>();
     operators.add(() -> coordinator.start(team));
     oracles.forEach(oracle -> operators.add(() -> oracle.start(team)));
+    panel.forEach(node -> operators.add(() -> node.startOnPanel(team)));
     runTogether(operators);
     List<Runnable> users = new ArrayList<>();
     agents.forEach(agent -> users.add(() -> agent.start(team, coordinator)));
@@ -129,6 +171,10 @@ public final class Testnet implements AutoCloseable {
 
   public List<OracleRole> oracles() {
     return oracles;
+  }
+
+  public List<OracleRole> panel() {
+    return panel;
   }
 
   public List<AgentRole> agents() {
