@@ -67,6 +67,7 @@ final class Fleet implements AutoCloseable {
         Stream.generate(KeyFiles::random).limit(count - devices.size()).toList();
     Bytes32 deviceClass =
         contracts.devices().device(network.agent().account("device.key")).deviceClass();
+    network.miner().pause();
     network
         .anvil()
         .execute(provider, keys.stream().map(key -> registration(key, deviceClass)).toList());

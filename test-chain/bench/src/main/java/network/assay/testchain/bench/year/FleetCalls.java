@@ -55,6 +55,7 @@ final class FleetCalls {
             .parallel()
             .mapToObj(number -> buyer.order(fleet.device(number)))
             .toList();
+    network.miner().pause();
     network.anvil().execute(buyer.address(), orders.stream().map(buyer::opening).toList());
     network.pauseAtHead();
     network.miner().every(Miner.SLOW);
