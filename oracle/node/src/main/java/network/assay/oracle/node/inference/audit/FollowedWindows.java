@@ -158,7 +158,7 @@ public final class FollowedWindows {
 
   /** Each window has its own transaction, so that a vote waits for one window at most. */
   private void archive(long nowS) {
-    for (FollowedWindow window : windows.values()) {
+    for (FollowedWindow window : List.copyOf(windows.values())) {
       if (window.isFinished()) {
         Bytes32 id = window.acknowledged().id();
         context
