@@ -2,6 +2,9 @@
 pod:
   image: {repository: registry.example/assay}
 
+oracle:
+  persistence: {requestsPerS: 500}
+
 oracles:
   one: {secret: oracle-one}
   two: {secret: oracle-two}

@@ -43,7 +43,8 @@ oracle:
   ports: {ingress: 7701, peer: 7702, telemetry: 7704}
   # Use LoadBalancer if agents or other oracles run outside the cluster.
   service: {type: ClusterIP}
-  persistence: {size: 20Gi}
+  # The claim is `size`, plus what the whole network's inference requests need. Set these before the first install.
+  persistence: {size: 20Gi, requestsPerS: 0, promptKb: 10}
 
 # One entry for each oracle key. Never give two entries, or an entry and another machine, the same key.
 oracles: {}
@@ -52,7 +53,8 @@ oracles: {}
 
 # Settings of every agent.
 agent:
-  persistence: {size: 20Gi}
+  # The same, for the requests of one device.
+  persistence: {size: 20Gi, requestsPerS: 0, promptKb: 10}
 
 # One entry for each device key.
 agents: {}

@@ -38,6 +38,17 @@ labels:
 {{- end }}
 {{- end }}
 
+{{/* Adds to a role's size what its traffic needs, by the formulas of docs/operate/maintenance.md. */}}
+{{- define "assay.size" -}}
+{{- $disk := .values.persistence }}
+{{- if not $disk.requestsPerS }}{{ $disk.size }}
+{{- else if not (hasSuffix "Gi" $disk.size) }}{{ fail "With persistence.requestsPerS, give persistence.size in Gi." }}
+{{- else }}
+{{- $each := ternary (addf 0.09 (mulf 0.0004 $disk.promptKb)) (addf 0.4 (mulf 0.011 $disk.promptKb)) (eq .role "oracle") }}
+{{- printf "%dGi" (add (trimSuffix "Gi" $disk.size | int) (mulf $disk.requestsPerS $each | ceil | int)) }}
+{{- end }}
+{{- end }}
+
 {{- define "assay.claim" -}}
 accessModes: [{{ .accessMode | default "ReadWriteOnce" }}]
 {{- if hasKey . "storageClass" }}
@@ -80,7 +91,7 @@ spec:
     - metadata:
         name: data
       spec:
-        {{- include "assay.claim" .values.persistence | nindent 8 }}
+        {{- include "assay.claim" (merge (dict "size" (include "assay.size" .)) .values.persistence) | nindent 8 }}
 {{- end }}
 
 {{- define "assay.disruptionBudget" -}}

@@ -17,7 +17,6 @@ import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Signature;
-import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Call;
 import org.jspecify.annotations.Nullable;
 
@@ -64,11 +63,6 @@ public interface Chain extends DeviceUse, TokenLedger {
 
   /** Keeps the chain's polling at its normal pace for a while. Makes no request. */
   default void keepAwake() {}
-
-  /** Whether the chain is polled slowly, because nobody has needed it for a while. */
-  default boolean isIdle() {
-    return false;
-  }
 
   /** The block interval, for margins and waits. */
   default BlockPace pace() {

@@ -156,11 +156,6 @@ public final class ContractsChain implements Chain, PaymentCalls {
   }
 
   @Override
-  public boolean isIdle() {
-    return rpc.heads().isIdle();
-  }
-
-  @Override
   public void keepAwake() {
     rpc.heads().keepAwake();
   }

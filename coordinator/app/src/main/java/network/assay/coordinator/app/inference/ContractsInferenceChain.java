@@ -12,6 +12,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.assay.MarketCalls;
+import network.assay.contracts.client.rpc.HeadSource;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.send.TransactionSender.Status.Phase;
 import network.assay.contracts.protocol.Address;
@@ -51,6 +52,7 @@ public final class ContractsInferenceChain implements InferenceChain {
 
   private final InferenceCalls market;
   private final ModelCatalog catalog;
+  private final HeadSource heads;
   private final TransactionSender sender;
   private final MarketTerms terms;
   private final Optional<InferenceChain> previous;
@@ -77,7 +79,8 @@ public final class ContractsInferenceChain implements InferenceChain {
     this.chain = chain;
 
     this.market = markets.get(index);
-    this.catalog = new ModelCatalog(contracts);
+    this.catalog = ModelCatalog.watched(contracts);
+    this.heads = contracts.rpc().heads();
     this.sender = sender;
     Deployment at = contracts.deployment();
     this.terms =
@@ -108,6 +111,11 @@ public final class ContractsInferenceChain implements InferenceChain {
   @Override
   public List<ListedModel> models() {
     return ask(catalog::listed);
+  }
+
+  @Override
+  public void readNewestBlock() {
+    var _ = ask(heads::poll);
   }
 
   @Override

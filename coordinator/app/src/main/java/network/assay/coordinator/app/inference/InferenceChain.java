@@ -39,6 +39,9 @@ public interface InferenceChain extends TokenLedger {
 
   List<ListedModel> models();
 
+  /** Makes the next reads see the newest block, which an idle coordinator may not have yet. */
+  default void readNewestBlock() {}
+
   /** Empty unless the device is registered and active. */
   Optional<Address> provider(Address device);
 

@@ -69,6 +69,7 @@ public final class ModelDirectory implements AutoCloseable {
   }
 
   List<ListedModel> reread() {
+    chain.readNewestBlock();
     return latest.readNow();
   }
 

@@ -68,6 +68,18 @@ class HelmChartTest {
         });
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "oracle.persistence.requestsPerS=500, 67Gi, 20Gi",
+    "oracle.persistence.requestsPerS=0, 20Gi, 20Gi",
+    "'agents.one.persistence.requestsPerS=2,agents.one.persistence.promptKb=400', 67Gi, 30Gi"
+  })
+  void disksFollowTheTraffic(String values, String oracle, String agent) throws Exception {
+    assertThat(ofKind("StatefulSet", render("--set", values)))
+        .map(set -> set.at("/spec/volumeClaimTemplates/0/spec/resources/requests/storage").asString())
+        .containsExactlyInAnyOrder(oracle, oracle, oracle, oracle, agent);
+  }
+
   @Test
   void oneOracleCanBeUpgradedAlone() throws Exception {
     assertThat(ofKind("StatefulSet", render("--set", "oracles.two.image.tag=next")))
