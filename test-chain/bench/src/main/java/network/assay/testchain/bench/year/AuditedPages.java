@@ -1,5 +1,6 @@
 package network.assay.testchain.bench.year;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import network.assay.testchain.devnet.Waiting;
@@ -36,40 +37,45 @@ record AuditedPages(YearNetwork network, Rows rows) {
         FROM (SELECT * FROM network_devices LIMIT 1) d, generate_series(0, 999) n;
       INSERT INTO network_seen SELECT pg_temp.key(1, n), 'copy', at_s - 2592000, at_s, 'h100'
         FROM network_through, generate_series(0, 999) n;
+      CREATE TEMPORARY TABLE sold AS SELECT receipt, substring(words FROM 97 FOR 32) AS model, at_s
+        FROM inference_receipts r JOIN inference_sessions s ON s.id = r.session, network_through LIMIT 1;
       """;
 
-  /** The events have no topics or data, so they serve only the queries that sum them. */
+  /**
+   * A twentieth of the windows belong to the measured model. The events have no topics or data, and
+   * only the newest receipts, which a page may show, have their JSON.
+   */
   private static final String HISTORY =
       """
       CREATE TEMPORARY TABLE copies AS
         SELECT n, at_s - n * 36 / 10 AS at_s, pg_temp.key(1, n % 1000) AS device,
-          pg_temp.key(2, n % 100) AS provider, pg_temp.key(3, n % 5000) AS consumer
-        FROM network_through, generate_series(:windowsBefore::bigint + 1, :windows) n;
+          pg_temp.key(2, n % 100) AS provider, pg_temp.key(3, n % 5000) AS consumer,
+        CASE WHEN n % 20 = 0 THEN model ELSE pg_temp.id(7, n % 20) END AS model
+        FROM sold, generate_series(:windowsBefore::bigint + 1, :windows) n;
       INSERT INTO inference_sessions (id, words, consumer, valid_after_s, valid_before_s, signature, state, ends_at_s)
         SELECT pg_temp.id(4, n), overlay(words PLACING c.device FROM 77), c.consumer, 0, 0, signature, 'CLOSED', at_s
         FROM copies c, (SELECT words, signature FROM inference_sessions LIMIT 1) s;
-      INSERT INTO inference_receipts (id, session, receipt, cost, audit_state, complained)
-        SELECT pg_temp.id(5, n), pg_temp.id(4, 1 + n * :windows / (:receipts + 1)), '', 1, 'PASSED', false
-        FROM generate_series(:receiptsBefore::bigint + 1, :receipts) n;
-      INSERT INTO network_windows SELECT pg_temp.id(6, n), device, 0, at_s, 3600000, 450000, 3000, 1000000 FROM copies;
+      INSERT INTO inference_receipts (id, session, receipt, cost, audit_state, complained, window_id, audited_ms)
+        SELECT pg_temp.id(5, n), pg_temp.id(4, w), CASE WHEN w <= 5000 THEN receipt ELSE '' END, 1, 'PASSED', false,
+          pg_temp.id(6, w), at_s * 1000 - w * 3600
+        FROM sold, generate_series(:receiptsBefore::bigint + 1, :receipts) n, LATERAL (SELECT 1 + n * :windows / (:receipts + 1) AS w) its;
+      INSERT INTO network_windows SELECT pg_temp.id(6, n), device, 0, at_s, 3600000, 450000, 3000, 1000000, model FROM copies;
       INSERT INTO network_events
         SELECT -n, i, at_s, n || '/' || i, '{}', '', kind, pg_temp.id(6, n), NULL, NULL, provider, device,
-          pg_temp.id(7, n % 20), 1000000, 0
+          model, 1000000, 0
         FROM copies, unnest('{WINDOW_COMMITTED,WINDOW_CLEARED,WINDOW_RELEASED}'::text[]) WITH ORDINALITY AS k (kind, i);
       DROP TABLE copies;
       """;
 
   private record History(int windows, int receipts) {}
 
-  void measure() {
-    // The history copies a real session.
-    Buyer buyer = new Buyer(network);
-    buyer.open(buyer.orders(1));
+  void measure() throws IOException {
     String modelPage = "/explorer/models/" + network.testnet().offer().path("model").asString();
     for (int i = 0; i < WARM_UP_REQUESTS; i++) {
       List.of("/", modelPage).forEach(network::get);
     }
     try (CoordinatorDatabase database = network.database()) {
+      PendingReceipts.requireOne(network, database);
       database.execute(PREPARATION);
       History stored = new History(0, 0);
       for (Size size : Size.values()) {

@@ -34,7 +34,8 @@ record PendingReceipts(YearNetwork network, Rows rows) {
   void measure() throws IOException {
     Map<Size, Long> cpuMs = new EnumMap<>(Size.class);
     try (CoordinatorDatabase database = network.database()) {
-      buyOneAnswer(database);
+      requireOne(network, database);
+      database.keepOriginal(TABLE, database.bytes("SELECT id FROM inference_receipts"));
       InferenceReceipt real =
           InferenceReceipt.parse(database.bytes("SELECT receipt FROM original"));
       int stored = 1;
@@ -56,8 +57,14 @@ record PendingReceipts(YearNetwork network, Rows rows) {
     cpuMs.forEach((size, ms) -> rows.add(CPU, size, ms - baselineMs));
   }
 
-  /** The proxy is killed, so that it neither reads its receipt nor ends its session. */
-  private void buyOneAnswer(CoordinatorDatabase database) throws IOException {
+  /**
+   * Buys an answer, unless there is a receipt. The proxy is killed, so that it neither reads its
+   * receipt nor ends its session.
+   */
+  static void requireOne(YearNetwork network, CoordinatorDatabase database) throws IOException {
+    if (database.number("SELECT count(*) FROM inference_receipts") > 0) {
+      return;
+    }
     ProxyRole proxy = network.testnet().startProxy();
     Map<String, Object> chat =
         Map.of(
@@ -81,7 +88,6 @@ record PendingReceipts(YearNetwork network, Rows rows) {
         "the receipt",
         YearNetwork.TIMEOUT,
         () -> database.number("SELECT count(*) FROM inference_receipts") > 0);
-    database.keepOriginal(TABLE, database.bytes("SELECT id FROM inference_receipts"));
   }
 
   private static void addCopies(
