@@ -13,11 +13,13 @@ CREATE TABLE inference_audit_counts (
 CREATE FUNCTION count_audits() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
   INSERT INTO inference_audit_counts AS c
-  SELECT (SELECT substring(words FROM 97 FOR 32) FROM inference_sessions WHERE id = session),
-         sum(change * (audit_state = 'PASSED')::int), sum(change * (audit_state = 'FAILED')::int)
-  FROM (SELECT session, audit_state, 1 AS change FROM new_rows
-        UNION ALL SELECT session, audit_state, -1 FROM old_rows) r
-  WHERE audit_state IN ('PASSED', 'FAILED') GROUP BY 1 ORDER BY 1
+  SELECT * FROM (
+    SELECT (SELECT substring(words FROM 97 FOR 32) FROM inference_sessions WHERE id = session) AS model,
+           sum(change * (audit_state = 'PASSED')::int) AS passed, sum(change * (audit_state = 'FAILED')::int) AS failed
+    FROM (SELECT session, audit_state, 1 AS change FROM new_rows
+          UNION ALL SELECT session, audit_state, -1 FROM old_rows) r
+    WHERE audit_state IN ('PASSED', 'FAILED') GROUP BY 1) changes
+  WHERE passed <> 0 OR failed <> 0 ORDER BY model
   ON CONFLICT (model) DO UPDATE SET passed = c.passed + excluded.passed, failed = c.failed + excluded.failed;
   RETURN NULL;
 END $$;

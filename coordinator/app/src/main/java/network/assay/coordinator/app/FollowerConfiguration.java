@@ -93,12 +93,15 @@ class FollowerConfiguration {
         defaults.staleAfter());
   }
 
-  /** Not a health component: statistics show their own age, and slow passes repeat its marks. */
   @Bean
-  LeasedFollower figuresFollower(LeaseManager leases, RpcEndpoints rpc, ChangeNotifier notifier) {
+  LeasedFollower figuresFollower(
+      LeaseManager leases, RpcEndpoints rpc, ChangeNotifier notifier, CoordinatorHealth health) {
     Lease lease = leases.lease("figures");
-    return new LeasedFollower(
-        lease, () -> FiguresFeed.follower(lease, rpc, at, poll.multipliedBy(4), notifier));
+    var follower =
+        new LeasedFollower(
+            lease, () -> FiguresFeed.follower(lease, rpc, at, poll.multipliedBy(4), notifier));
+    health.add("index", follower::indexHealth);
+    return follower;
   }
 
   @Bean

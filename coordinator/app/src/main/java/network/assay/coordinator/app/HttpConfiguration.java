@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import network.assay.contracts.client.assay.Deployment;
-import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.coordinator.app.agents.OracleDirectory;
 import network.assay.coordinator.app.api.AcceptanceController;
@@ -190,9 +189,9 @@ public class HttpConfiguration {
   }
 
   @Bean
-  WakeFilter wakeFilter(ObjectProvider<RpcEndpoints> rpc) {
-    Supplier<RpcEndpoints> later = SingletonSupplier.of(rpc::getObject);
-    return new WakeFilter(() -> later.get().heads().keepAwake());
+  WakeFilter wakeFilter(ObjectProvider<Chain> chain) {
+    Supplier<Chain> later = SingletonSupplier.of(chain::getObject);
+    return new WakeFilter(() -> later.get().keepAwake());
   }
 
   @Bean

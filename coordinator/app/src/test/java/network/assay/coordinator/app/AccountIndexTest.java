@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.MarketCalls;
 import network.assay.contracts.client.assay.ModelCalls;
@@ -29,6 +31,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.service.holdings.AccountHistory;
 import network.assay.contracts.service.holdings.Balance;
 import network.assay.contracts.service.holdings.Holding;
 import network.assay.contracts.service.holdings.Holdings;
@@ -270,6 +273,28 @@ class AccountIndexTest {
     }
     assertThat(answeredBy(404, "{}")).isEqualTo(truth);
     assertThat(answeredBy(200, "<html>")).isEqualTo(truth);
+  }
+
+  @Test
+  void aLongListOfInventedCandidatesCostsOneQuery() throws Exception {
+    Candidates honest = awaitCandidates(3);
+    var _ = answeredBy(404, "{}");
+    long ofSearch = proxy.calls("eth_getLogs");
+    List<Candidate> invented =
+        LongStream.range(0, honest.throughBlock()).mapToObj(at -> new Candidate(at, HASH)).toList();
+    var lie = new Candidates(honest.throughBlock(), honest.contracts(), invented);
+    var _ = answeredBy(200, Json.write(lie));
+    assertThat(proxy.calls("eth_getLogs")).isEqualTo(2 * ofSearch + 1);
+  }
+
+  @Test
+  void manySessionsDoNotPushOtherHoldingsOffThePage() throws Exception {
+    IntStream.rangeClosed(0, AccountHistory.UNSEARCHED_EVENTS_MAX).forEach(_ -> openSession());
+    JsonNode page =
+        http.await(
+            ROUTE + "/balance",
+            answer -> answer.json().path("notSearched").toString().contains("before the newest"));
+    assertThat(page.path("holdings").findValuesAsString("kind")).contains("JOB");
   }
 
   private List<String> answeredBy(int status, String body) throws IOException {

@@ -26,7 +26,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Keeps the old logs of whole-history searches in files, so that a restart reads only the newest
- * blocks. A missing or damaged file is read from the chain again. Thread-safe.
+ * blocks. A missing or damaged file is read from the chain again, and so is everything once the
+ * endpoints change, so that an endpoint's false answer does not outlive its use. Thread-safe.
  */
 public final class LogArchive {
   private static final Logger LOG = LoggerFactory.getLogger(LogArchive.class);
@@ -127,6 +128,7 @@ public final class LogArchive {
     String key =
         List.of(
                 rpc.chainId(),
+                rpc.fingerprint(),
                 new TreeSet<>(filter.addresses()),
                 filter.firstTopics(),
                 filter.secondTopics(),

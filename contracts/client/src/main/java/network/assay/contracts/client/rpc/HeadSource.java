@@ -120,6 +120,11 @@ public final class HeadSource {
     idle.shortenStep(time);
   }
 
+  /** The longest pause of any idle process on this chain. It is zero unless the chain is fast. */
+  public Duration idleStep() {
+    return isFast() ? IdlePace.STEP : Duration.ZERO;
+  }
+
   /** Whether the shared head can be an idle step old. */
   public synchronized boolean isIdle() {
     return isFast() && idle.isIdle(clockNs.getAsLong());

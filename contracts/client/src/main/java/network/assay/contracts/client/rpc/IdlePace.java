@@ -7,7 +7,7 @@ import java.time.Duration;
  * Not thread-safe.
  */
 final class IdlePace {
-  private static final Duration STEP = Duration.ofSeconds(20);
+  static final Duration STEP = Duration.ofSeconds(20);
 
   /** Outlasts the 24 s in which a mined transaction becomes final. */
   private static final Duration QUIET = Duration.ofSeconds(30);

@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import network.assay.contracts.client.rpc.NodeLogs.Page;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.support.AtomicWriter;
@@ -22,8 +22,8 @@ import tools.jackson.databind.json.JsonMapper;
  * does not outlive its use.
  */
 final class LogCache {
-  /** A reorganisation of up to this depth voids only the end of a file. */
-  private static final int REORGANISED_BLOCKS = 64;
+  /** These are never kept: a reorganisation can replace them, or a lagging node lack their logs. */
+  private static final int NEWEST_BLOCKS = 128;
 
   private static final int LOGS_MAX = 100_000;
 
@@ -33,16 +33,16 @@ final class LogCache {
   /** An interrupted search loses at most this much work. */
   private static final Duration SAVE_EVERY = Duration.ofSeconds(2);
 
-  /** The pages are valid up to the first of the anchors that the chain still has. */
-  record Saved(List<BlockRef> anchors, List<Page> pages) {
+  /** The pages are valid up to the anchor, if the chain still has it. */
+  record Saved(BlockRef anchor, List<Page> pages) {
     Saved {
-      anchors = List.copyOf(anchors);
+      Objects.requireNonNull(anchor);
       pages = List.copyOf(pages);
     }
   }
 
   private final Path file;
-  private final List<BlockRef> anchors;
+  private final Optional<BlockRef> anchor;
 
   /** By their first block. Adjacent pages are joined. */
   private final TreeMap<Long, Page> pages = new TreeMap<>();
@@ -51,15 +51,12 @@ final class LogCache {
   private long savedNs = System.nanoTime();
   private boolean isWritable = true;
 
-  /** The anchors are read before any log, so a reorganisation in between voids the file. */
+  /** The anchor is read before any log, so a reorganisation in between voids the file. */
   LogCache(Path folder, RpcEndpoints rpc, LogFilter filter, boolean compared, long head) {
     List<String> addresses = filter.addresses().stream().sorted().toList();
-    String key = List.of(rpc.urls(), compared, addresses, filter.topics()).toString();
+    String key = List.of(rpc.fingerprint(), compared, addresses, filter.topics()).toString();
     this.file = folder.resolve(rpc.chainId() + "-" + Keccak.hashUtf8(key).hex() + ".json");
-    this.anchors =
-        Stream.of(head, Math.max(0, head - REORGANISED_BLOCKS))
-            .flatMap(number -> block(rpc, number).stream())
-            .toList();
+    this.anchor = block(rpc, Math.max(0, head - NEWEST_BLOCKS));
     load(rpc);
   }
 
@@ -71,13 +68,12 @@ final class LogCache {
   private void load(RpcEndpoints rpc) {
     try {
       Saved saved = JsonMapper.shared().readValue(Files.readAllBytes(file), Saved.class);
-      for (BlockRef anchor : saved == null ? List.<BlockRef>of() : saved.anchors()) {
-        if (block(rpc, anchor.number()).equals(Optional.of(anchor))) {
-          saved.pages().stream()
-              .filter(page -> page.from() <= anchor.number())
-              .forEach(page -> put(page.part(0, anchor.number())));
-          return;
-        }
+      if (saved != null
+          && block(rpc, saved.anchor().number()).equals(Optional.of(saved.anchor()))) {
+        long last = saved.anchor().number();
+        saved.pages().stream()
+            .filter(page -> page.from() <= last)
+            .forEach(page -> put(page.part(0, last)));
       }
     } catch (IOException | JacksonException missingOrDamaged) {
       pages.clear();
@@ -119,10 +115,15 @@ final class LogCache {
 
   void save() {
     int logs = pages.values().stream().mapToInt(page -> page.logs().size()).sum();
-    if (!isWritable || unsavedPages < UNSAVED_PAGES_MIN || logs > LOGS_MAX) {
+    if (!isWritable || unsavedPages < UNSAVED_PAGES_MIN || anchor.isEmpty()) {
       return;
     }
-    Saved saved = new Saved(anchors, List.copyOf(pages.values()));
+    if (logs > LOGS_MAX) {
+      ScanProgress.report("Warning: only the first " + LOGS_MAX + " events are cached.");
+      isWritable = false;
+      return;
+    }
+    Saved saved = new Saved(anchor.get(), List.copyOf(pages.values()));
     try {
       AtomicWriter.CACHE.write(file, JsonMapper.shared().writeValueAsBytes(saved));
       unsavedPages = 0;

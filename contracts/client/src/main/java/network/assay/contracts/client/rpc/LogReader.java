@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.SortedSet;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import network.assay.contracts.client.rpc.NodeLogs.Page;
 import network.assay.contracts.client.rpc.internal.LogQuota;
@@ -95,12 +95,10 @@ public final class LogReader {
         .unless(scan -> scan.requests >= requestsMax);
   }
 
-  /** The logs of single blocks, with one request for each. */
-  public List<ChainLog> inBlocks(LogFilter filter, SortedSet<Long> blocks) {
+  /** Reads the logs of single blocks, with one request for each. */
+  public LongFunction<List<ChainLog>> byBlock(LogFilter filter) {
     long head = head();
-    return blocks.stream()
-        .flatMap(block -> new Scan(filter, block, block, false, head).until(_ -> false).stream())
-        .toList();
+    return block -> new Scan(filter, block, block, false, head).until(_ -> false);
   }
 
   /** The logs of blocks from..to, both included. The range ends at the head at the latest. */

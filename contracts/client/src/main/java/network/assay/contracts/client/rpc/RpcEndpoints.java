@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Keccak;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -109,6 +110,13 @@ public final class RpcEndpoints implements AutoCloseable {
 
   public long chainId() {
     return config.chainId();
+  }
+
+  /**
+   * Tells lists of endpoints apart without revealing their API keys, as a key for cached answers.
+   */
+  public String fingerprint() {
+    return Keccak.hashUtf8(config.urls().toString()).hex();
   }
 
   List<URI> urls() {

@@ -66,6 +66,15 @@ class LogArchiveTest {
   }
 
   @Test
+  void anotherEndpointIsNotGivenTheAnswersOfTheFirst() throws IOException {
+    restart();
+    stop();
+    start();
+    assertThat(restart()).isEqualTo(200_001);
+    assertThat(queries).hasPositiveValue();
+  }
+
+  @Test
   void aLongRunKeepsItsPosition() {
     try (RpcEndpoints rpc = open()) {
       LogArchive archive = archive(rpc);

@@ -146,7 +146,7 @@ class OldChainTest {
       assertThatThrownBy(() -> rpc.logs().newest(FILTER, 0, _ -> false))
           .hasMessageContaining("too many");
     }
-    assertThat(queriesOfAll()).as("the middle").isEqualTo(10);
+    assertThat(queriesOfAll()).as("the middle, and the newest blocks").isEqualTo(11);
   }
 
   @Test
@@ -163,7 +163,7 @@ class OldChainTest {
   @Test
   void aDamagedFileIsReadAgainFromTheChain() throws IOException {
     var _ = queriesOfAll();
-    for (String damage : List.of("{\"anchors\":", "{}", "null")) {
+    for (String damage : List.of("{\"anchor\":", "{}", "null")) {
       try (Stream<Path> files = Files.list(folder)) {
         Files.writeString(files.findAny().orElseThrow(), damage);
       }

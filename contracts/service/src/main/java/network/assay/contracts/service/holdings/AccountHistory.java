@@ -104,7 +104,6 @@ public final class AccountHistory {
 
   private void noteWhatIsNotIndexed(BlockHeader head) {
     if (logs.size() > UNSEARCHED_EVENTS_MAX) {
-      logs.subList(0, logs.size() - UNSEARCHED_EVENTS_MAX).clear();
       addGap("purchases before the newest %d.".formatted(UNSEARCHED_EVENTS_MAX));
     }
     if (fromBlock <= head.number()) {

@@ -3,14 +3,17 @@ package network.assay.contracts.service.holdings;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import network.assay.contracts.bindings.abi.SettlementAbi;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.rpc.ChainLog;
@@ -33,6 +36,8 @@ public record RemoteIndex(Chain chain, URI coordinator, Consumer<String> progres
     implements AccountIndex {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int RESPONSE_BYTES_MAX = 1 << 20;
+
+  public static final int CANDIDATES_MAX = 5_000;
 
   /** A caller reads the index's last blocks itself, because a reorganisation can replace them. */
   public static final int UNSETTLED_BLOCKS = 32;
@@ -90,19 +95,29 @@ public record RemoteIndex(Chain chain, URI coordinator, Consumer<String> progres
   private Optional<Open> read(Candidates named, Predicate<Address> isWanted) {
     Set<Address> contracts = OpeningEvents.contracts(chain.deployment());
     Set<Candidate> wanted = new HashSet<>(named.candidates());
-    if (!new HashSet<>(named.contracts()).containsAll(contracts)
+    if (wanted.size() > CANDIDATES_MAX
+        || !new HashSet<>(named.contracts()).containsAll(contracts)
         || !wanted.stream().allMatch(each -> isWithin(each, named.throughBlock()))) {
       return Optional.empty();
     }
-    SortedSet<Long> blocks = new TreeSet<>(wanted.stream().map(Candidate::block).toList());
-    List<ChainLog> logs =
-        chain.rpc().logs().inBlocks(LogFilter.of(contracts), blocks).stream()
-            .filter(log -> OpeningEvents.accountOf(log).filter(isWanted).isPresent())
-            .filter(log -> wanted.contains(Candidate.of(log)))
-            .toList();
-    return logs.stream().map(Candidate::of).distinct().count() == wanted.size()
-        ? Optional.of(new Open(named.throughBlock(), logs))
-        : Optional.empty();
+    LongFunction<List<ChainLog>> reader = chain.rpc().logs().byBlock(LogFilter.of(contracts));
+    Map<Long, Set<Candidate>> byBlock =
+        wanted.stream()
+            .collect(Collectors.groupingBy(Candidate::block, TreeMap::new, Collectors.toSet()));
+    List<ChainLog> logs = new ArrayList<>();
+    for (Map.Entry<Long, Set<Candidate>> block : byBlock.entrySet()) {
+      List<ChainLog> found =
+          reader.apply(block.getKey()).stream()
+              .filter(log -> OpeningEvents.accountOf(log).filter(isWanted).isPresent())
+              .filter(log -> wanted.contains(Candidate.of(log)))
+              .toList();
+      // Stopping here limits an invented list to one wasted query.
+      if (!found.stream().map(Candidate::of).toList().containsAll(block.getValue())) {
+        return Optional.empty();
+      }
+      logs.addAll(found);
+    }
+    return Optional.of(new Open(named.throughBlock(), logs));
   }
 
   private static boolean isWithin(@Nullable Candidate candidate, long lastBlock) {

@@ -107,6 +107,7 @@ public final class AccountFeed implements ChainHandler {
     return log.is(
             InferenceMarketAbi.SessionClosed.TYPE,
             InferenceMarketAbi.WindowReleased.TYPE,
+            InferenceMarketAbi.WindowRefunded.TYPE,
             AnswerRouterAbi.Answered.TYPE,
             AnswerRouterAbi.QuestionRefunded.TYPE,
             JobMarketAbi.JobReported.TYPE,

@@ -24,7 +24,6 @@ record StoredIndex(Database database, Deployment at) implements AccountIndex {
   private static final int POLLS_MAX = 20;
 
   private static final Duration POLL = Duration.ofMillis(100);
-  private static final int CANDIDATES_MAX = 5_000;
 
   @Override
   public Optional<Open> find(Address account, long head) {
@@ -48,8 +47,8 @@ record StoredIndex(Database database, Deployment at) implements AccountIndex {
     List<Address> contracts = List.copyOf(OpeningEvents.contracts(at));
     return lastBlock(head)
         .map(last -> Math.max(0, last - RemoteIndex.UNSETTLED_BLOCKS))
-        .map(block -> open(column, value, block, CANDIDATES_MAX))
-        .filter(open -> open.logs().size() <= CANDIDATES_MAX)
+        .map(block -> open(column, value, block, RemoteIndex.CANDIDATES_MAX))
+        .filter(open -> open.logs().size() <= RemoteIndex.CANDIDATES_MAX)
         .map(open ->
             new Candidates(
                 open.throughBlock(), contracts, open.logs().stream().map(Candidate::of).toList()));
@@ -70,7 +69,8 @@ record StoredIndex(Database database, Deployment at) implements AccountIndex {
 
   @Override
   public List<ChainLog> ofJob(long jobId) {
-    return newest("subject=?", CANDIDATES_MAX, Bytes32.fromHex("0x%064x".formatted(jobId)));
+    return newest(
+        "subject=?", RemoteIndex.CANDIDATES_MAX, Bytes32.fromHex("0x%064x".formatted(jobId)));
   }
 
   @Override
@@ -81,18 +81,22 @@ record StoredIndex(Database database, Deployment at) implements AccountIndex {
         .findAny();
   }
 
-  /** In the chain's order. */
+  /**
+   * In the chain's order. The contracts share the limit, because anyone can open sessions in an
+   * account's name, which must not hide its other holdings.
+   */
   private List<ChainLog> newest(String where, int max, Object... values) {
-    // The sum keeps the planner from walking the primary key through all accounts' events.
     String sql =
-        "SELECT log FROM account_events WHERE %s ORDER BY block+0 DESC, log_index DESC LIMIT %d"
+        """
+        SELECT log FROM (
+          SELECT * FROM account_events WHERE %s
+          ORDER BY row_number() OVER (PARTITION BY contract ORDER BY block DESC, log_index DESC) LIMIT %d) newest
+        ORDER BY block, log_index
+        """
             .formatted(where, max);
-    return database.transaction(tx -> {
-      tx.sql("SET LOCAL statement_timeout='5s'").update();
-      return tx.sql(sql, values)
-          .query((row, _) -> Json.read(row.getString(1), ChainLog.class, "an indexed event"))
-          .list()
-          .reversed();
-    });
+    return database.transaction(tx ->
+        tx.sql(sql, values)
+            .query((row, _) -> Json.read(row.getString(1), ChainLog.class, "an indexed event"))
+            .list());
   }
 }

@@ -5,16 +5,13 @@ import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.Set;
-import network.assay.contracts.service.network.NetworkDescription;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Ends the chain's idle pace for each request, except those that monitors and idle nodes repeat.
+ * Ends the chain's idle pace for each call of the API. Reading a page does not, or crawlers and
+ * uptime checks would keep a coordinator awake all day.
  */
 public final class WakeFilter extends OncePerRequestFilter {
-  private static final Set<String> POLLS = Set.of("/v1/health", "/" + NetworkDescription.FILE_NAME);
-
   private final Runnable wake;
 
   public WakeFilter(Runnable wake) {
@@ -26,7 +23,9 @@ public final class WakeFilter extends OncePerRequestFilter {
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws ServletException, IOException {
     String path = request.getServletPath();
-    if (!POLLS.contains(path) && !path.startsWith("/actuator/")) {
+    boolean isApi =
+        path.startsWith("/x402/") || (path.startsWith("/v1/") && !path.equals("/v1/health"));
+    if (isApi || request.getMethod().equals("POST")) {
       wake.run();
     }
     chain.doFilter(request, response);

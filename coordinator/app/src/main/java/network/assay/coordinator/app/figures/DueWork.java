@@ -42,6 +42,10 @@ public final class DueWork {
   private static final String SESSIONS_DUE =
       "UPDATE inference_sessions SET due_s = 0 WHERE due_s IS NOT NULL AND ";
 
+  /** The sweep writes the receipts themselves, so that the follower never waits for their locks. */
+  private static final String RECEIPTS_DUE =
+      "UPDATE inference_sessions SET receipts_due = true WHERE id = ";
+
   private final Set<Address> standings = new HashSet<>();
 
   void mark(Transaction tx, ChainLog log) {
@@ -58,17 +62,14 @@ public final class DueWork {
         .ifPresent(event -> standings.add(event.provider()));
   }
 
-  /** A window can have thousands of receipts, which must not hold up the follower's lease. */
   private static void charged(Transaction tx, Bytes32 session) {
-    tx.sql("UPDATE inference_sessions SET receipts_due = true WHERE id = ?", session).update();
+    tx.sql(RECEIPTS_DUE + "?", session).update();
   }
 
-  /** It also reopens a receipt that became final before the index had this event. */
   private void failed(Transaction tx, InferenceMarketAbi.ResponseFailed event) {
     standings.add(event.provider());
-    String update =
-        "UPDATE inference_receipts SET due_s = 0 WHERE id = ? AND audit_state <> 'FAILED'";
-    tx.sql(update, event.request()).update();
+    String session = "(SELECT session FROM inference_receipts WHERE id = ?)";
+    tx.sql(RECEIPTS_DUE + session, event.request()).update();
   }
 
   /** Call before the events of the blocks that a reorganisation removed are deleted. */

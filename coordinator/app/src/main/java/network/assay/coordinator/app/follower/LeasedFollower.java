@@ -1,5 +1,6 @@
 package network.assay.coordinator.app.follower;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import network.assay.contracts.client.HealthReading;
@@ -12,10 +13,13 @@ import org.jspecify.annotations.Nullable;
  * for a follower remembers which blocks it delivered; its transactions are fenced by the lease.
  */
 public final class LeasedFollower implements AutoCloseable {
+  private static final Duration LAG_MAX = Duration.ofMinutes(1);
+
   private final Lease lease;
   private final Supplier<ChainFollower> begin;
   private @Nullable ChainFollower running;
   private long fence;
+  private long upAtNs = System.nanoTime();
 
   public LeasedFollower(Lease lease, Supplier<ChainFollower> begin) {
     this.lease = lease;
@@ -33,6 +37,9 @@ public final class LeasedFollower implements AutoCloseable {
       follower.start();
       running = follower;
     }
+    if (health().isUp()) {
+      upAtNs = System.nanoTime();
+    }
   }
 
   /** The last block that was applied; empty unless this coordinator follows the chain. */
@@ -44,6 +51,14 @@ public final class LeasedFollower implements AutoCloseable {
     return running == null
         ? HealthReading.up("another coordinator follows the chain")
         : running.health();
+  }
+
+  /** For a follower that sales do not wait for: it is DEGRADED after a minute of any trouble. */
+  public synchronized HealthReading indexHealth() {
+    String reason = health().reason();
+    return System.nanoTime() - upAtNs > LAG_MAX.toNanos()
+        ? HealthReading.degraded(reason)
+        : HealthReading.up(reason);
   }
 
   @Override

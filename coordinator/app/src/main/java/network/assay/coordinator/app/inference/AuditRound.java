@@ -147,7 +147,8 @@ final class AuditRound {
     if (unclaimed) {
       return settled(AuditState.UNCLAIMED, List.of());
     }
-    long dueS = quorum && reports.isEmpty() ? nowS + RECHECK_S : nowS;
+    // More than f oracles know a response once it is certified, and its commit is then near.
+    long dueS = quorum && reports.size() <= committee.f() ? nowS + RECHECK_S : nowS;
     return new Outcome(
         receipt.audit(), Optional.of(dueS).filter(_ -> nowS < tracked.sessionEndsAt() + GIVE_UP_S));
   }

@@ -168,7 +168,10 @@ final class ReceiptStore {
         .toBigIntegerExact();
   }
 
-  /** Makes the receipts without a window due, of each session that was charged or closed. */
+  /**
+   * Makes the receipts of marked sessions due: those without a window, and those with a logged
+   * failure. One of these may have become final before the index had its event.
+   */
   void markDue() {
     var oneSession =
         jdbc.sql(
@@ -178,7 +181,10 @@ final class ReceiptStore {
               WHERE id = (SELECT id FROM inference_sessions WHERE receipts_due LIMIT 1) RETURNING id),
             due AS (
               UPDATE inference_receipts SET due_s = 0
-              WHERE session = (SELECT id FROM marked) AND due_s > 0 AND window_id IS NULL)
+              WHERE session = (SELECT id FROM marked) AND audit_state <> 'FAILED'
+                AND (due_s > 0 AND window_id IS NULL OR id IN (
+                  SELECT failure.request FROM network_events charge JOIN network_events failure USING (window_id)
+                  WHERE charge.session = (SELECT id FROM marked) AND failure.kind = 'RESPONSE_FAILED')))
             SELECT count(*) FROM marked
             """);
     for (int marked = 1; marked > 0; ) {

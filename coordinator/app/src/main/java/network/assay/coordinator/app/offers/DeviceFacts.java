@@ -31,7 +31,7 @@ final class DeviceFacts {
   private static final long REPUTATION_AGE_MAX_MS = 30_000;
 
   /** A device's events make it be read again. This age only covers an event that was missed. */
-  static final long CHAIN_AGE_MAX_MS = 3_600_000;
+  private static final long CHAIN_AGE_MAX_MS = 3_600_000;
 
   /** An address that no key has. */
   private static final Address NOBODY = Address.fromHex("0x" + "ff".repeat(Address.SIZE));
@@ -98,11 +98,16 @@ final class DeviceFacts {
     var seller = new Seller(offer.device(), offer.unit());
     long nowMs = clockMs.getAsLong();
     Use use = uses.get(seller);
-    if (use == null || use.activeJobs() > 0 || nowMs - use.atMs() > CHAIN_AGE_MAX_MS) {
+    if (use == null || use.activeJobs() > 0 || nowMs - use.atMs() > chainAgeMaxMs(offer.device())) {
       use = new Use(chain.market(offer.unit()).volumeOf(offer.device()), activeJobs(offer), nowMs);
       uses.put(seller, use);
     }
     return use;
+  }
+
+  /** It differs between devices, because all of them connect at once after a restart. */
+  static long chainAgeMaxMs(Address device) {
+    return CHAIN_AGE_MAX_MS - Math.floorMod(device.hex().hashCode(), CHAIN_AGE_MAX_MS / 2);
   }
 
   /** Makes the next view of this device's offer read the chain. */

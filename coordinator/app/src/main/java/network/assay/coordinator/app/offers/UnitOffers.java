@@ -105,7 +105,7 @@ final class UnitOffers {
 
   /** Agents repeat their offer every 15 s, and checking it on chain takes seven RPC calls. */
   private synchronized boolean renew(Standing offer, long nowMs) {
-    return offers.renew(offer, nowMs - DeviceFacts.CHAIN_AGE_MAX_MS, nowMs);
+    return offers.renew(offer, nowMs - DeviceFacts.chainAgeMaxMs(offer.offer().device()), nowMs);
   }
 
   synchronized void refresh(Address device) {

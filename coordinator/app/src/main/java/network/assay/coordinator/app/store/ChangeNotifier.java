@@ -95,7 +95,9 @@ public final class ChangeNotifier implements AutoCloseable {
       try {
         notify(now);
       } catch (RuntimeException e) {
-        LOG.debug("{} messages are lost", now.size(), e); // Polling catches up.
+        LOG.debug("{} messages will be sent again", now.size(), e);
+        pending.addAll(now);
+        LockSupport.parkNanos(RETRY.toNanos());
       }
     }
   }

@@ -130,7 +130,10 @@ class ReceiptsTest extends RigTest {
     assertThat(read(receipt).state()).isEqualTo(AuditState.PASSED);
 
     rig.market.fail(window, receipt.response().message());
-    rig.index(history -> history.responseFailed(window, receipt.id(), device.key.address()));
+    rig.index(history ->
+        history
+            .sessionCharged(buyer.id, window)
+            .responseFailed(window, receipt.id(), device.key.address()));
     endHold();
     rig.module.receipts().sweep();
     assertThat(buyer.view().path("spent").asString()).as("refunded").isEqualTo("0");
@@ -202,7 +205,7 @@ class ReceiptsTest extends RigTest {
         .certify(
             new SignedMessage<>(other, other.sign(ModelledMarket.DOMAIN, device.key)),
             Bytes32.ZERO);
-    rig.market.time.incrementAndGet();
+    rig.index(history -> history.sessionCharged(buyer.id, Bytes32.ZERO));
     rig.module.receipts().sweep();
     assertThat(rig.market.contradictions).contains(receipt.id());
   }

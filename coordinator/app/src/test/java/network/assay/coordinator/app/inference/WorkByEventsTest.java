@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.SessionClose;
@@ -70,6 +71,7 @@ class WorkByEventsTest extends RigTest {
     sweepLater();
     assertThat(List.of(claimed, later, other)).noneMatch(this::wasAskedAbout);
 
+    rig.oracles.getLast().certify(later.response(), Keccak.hashUtf8("invented"));
     rig.index(history -> history.sessionCharged(buyer.id, claim(claimed)));
     sweepLater();
     assertThat(state(claimed)).isEqualTo("passed");

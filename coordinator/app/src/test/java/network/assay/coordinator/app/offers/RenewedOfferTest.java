@@ -63,7 +63,7 @@ class RenewedOfferTest {
     other.load();
     reads.set(0);
     for (int nonce = 2; nonce < 12; nonce++) {
-      renew(nonce, nonce * 300_000L);
+      renew(nonce, nonce * 150_000L);
       other.reload(DEVICE);
     }
     assertThat(reads).hasValue(0);

@@ -132,6 +132,11 @@ public interface Chain extends ChainRecord, AutoCloseable {
     lookAt(0);
   }
 
+  /** How much later an idle role may see a block. It is zero unless the chain is fast. */
+  default Duration idleStep() {
+    return Duration.ZERO;
+  }
+
   HealthReading health();
 
   /** Begins to follow; before it nothing is delivered. */

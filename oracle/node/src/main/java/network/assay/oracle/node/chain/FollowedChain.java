@@ -416,6 +416,11 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   @Override
+  public Duration idleStep() {
+    return rpc.heads().idleStep();
+  }
+
+  @Override
   public void lookEvery(long periodS) {
     periodsS.add(periodS);
   }

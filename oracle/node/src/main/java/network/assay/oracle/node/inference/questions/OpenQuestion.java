@@ -18,7 +18,7 @@ final class OpenQuestion {
   private static final long PROVIDERS_TIME_MAX_S = 60;
 
   private final QuestionOrder.Ranked ranked;
-  private final Instant providersBlocksEnd;
+  private final Instant providersTimeEnd;
   private final InstantSource clock;
   private volatile BooleanSupplier mayStart = () -> false;
   private volatile boolean started;
@@ -26,10 +26,12 @@ final class OpenQuestion {
   private volatile boolean wantsAnswer = true;
   private volatile Instant awaitsPeersUntil = Instant.MIN;
 
-  OpenQuestion(QuestionOrder.Ranked ranked, InstantSource clock, long blockS) {
+  /** A coordinator may see the question later than this oracle, by the chain's idle step. */
+  OpenQuestion(QuestionOrder.Ranked ranked, InstantSource clock, long blockS, Duration idleStep) {
     this.ranked = ranked;
-    this.providersBlocksEnd =
-        ranked.seen().plusSeconds(Math.min(PROVIDERS_BLOCKS * blockS, PROVIDERS_TIME_MAX_S));
+    long afterIdleS = QuestionOrder.PROVIDERS_TIME.plus(idleStep).toSeconds();
+    long waitS = Math.min(Math.max(PROVIDERS_BLOCKS * blockS, afterIdleS), PROVIDERS_TIME_MAX_S);
+    this.providersTimeEnd = ranked.seen().plusSeconds(waitS);
     this.clock = clock;
   }
 
@@ -46,7 +48,7 @@ final class OpenQuestion {
   }
 
   boolean awaitsProvider() {
-    return ranked.awaitsProvider(now()) || now().isBefore(providersBlocksEnd);
+    return now().isBefore(providersTimeEnd);
   }
 
   /** Whether this oracle may be the first to work on it. */

@@ -180,7 +180,8 @@ public final class Questions implements AutoCloseable {
     QuestionOrder.Ranked ranked = open.get(id);
     if (ranked != null && !runs.containsKey(id) && runs.size() < RUNS_MAX) {
       long blockS = context.audits().view().deadlines().blockS();
-      QuestionRun run = new QuestionRun(this, context, new OpenQuestion(ranked, clock, blockS));
+      var question = new OpenQuestion(ranked, clock, blockS, context.audits().chain().idleStep());
+      QuestionRun run = new QuestionRun(this, context, question);
       runs.put(id, run);
       run.proposals().scheduleTakeover();
       context.audits().executor().execute(run);
