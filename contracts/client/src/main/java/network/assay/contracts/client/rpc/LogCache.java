@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import network.assay.contracts.client.rpc.NodeLogs.Page;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.support.AtomicWriter;
@@ -22,7 +22,10 @@ import tools.jackson.databind.json.JsonMapper;
  * does not outlive its use.
  */
 final class LogCache {
-  /** These are never kept: a reorganisation can replace them, or a lagging node lack their logs. */
+  /**
+   * A reorganisation can replace these, and a lagging node can lack their logs. They are kept only
+   * if the endpoint's range is too narrow to read them again with one query.
+   */
   private static final int NEWEST_BLOCKS = 128;
 
   private static final int LOGS_MAX = 100_000;
@@ -33,30 +36,34 @@ final class LogCache {
   /** An interrupted search loses at most this much work. */
   private static final Duration SAVE_EVERY = Duration.ofSeconds(2);
 
-  /** The pages are valid up to the anchor, if the chain still has it. */
-  record Saved(BlockRef anchor, List<Page> pages) {
+  /** The pages are valid up to the first of the anchors that the chain still has. */
+  record Saved(List<BlockRef> anchors, List<Page> pages) {
     Saved {
-      Objects.requireNonNull(anchor);
+      anchors = List.copyOf(anchors);
       pages = List.copyOf(pages);
     }
   }
 
   private final Path file;
-  private final Optional<BlockRef> anchor;
+  private final List<BlockRef> anchors;
 
   /** By their first block. Adjacent pages are joined. */
   private final TreeMap<Long, Page> pages = new TreeMap<>();
 
   private int unsavedPages;
+  private boolean isRangeWide;
   private long savedNs = System.nanoTime();
   private boolean isWritable = true;
 
-  /** The anchor is read before any log, so a reorganisation in between voids the file. */
+  /** The anchors are read before any log, so a reorganisation in between voids the file. */
   LogCache(Path folder, RpcEndpoints rpc, LogFilter filter, boolean compared, long head) {
     List<String> addresses = filter.addresses().stream().sorted().toList();
     String key = List.of(rpc.fingerprint(), compared, addresses, filter.topics()).toString();
     this.file = folder.resolve(rpc.chainId() + "-" + Keccak.hashUtf8(key).hex() + ".json");
-    this.anchor = block(rpc, Math.max(0, head - NEWEST_BLOCKS));
+    this.anchors =
+        Stream.of(head, Math.max(0, head - NEWEST_BLOCKS))
+            .flatMap(number -> block(rpc, number).stream())
+            .toList();
     load(rpc);
   }
 
@@ -68,12 +75,13 @@ final class LogCache {
   private void load(RpcEndpoints rpc) {
     try {
       Saved saved = JsonMapper.shared().readValue(Files.readAllBytes(file), Saved.class);
-      if (saved != null
-          && block(rpc, saved.anchor().number()).equals(Optional.of(saved.anchor()))) {
-        long last = saved.anchor().number();
-        saved.pages().stream()
-            .filter(page -> page.from() <= last)
-            .forEach(page -> put(page.part(0, last)));
+      for (BlockRef anchor : saved == null ? List.<BlockRef>of() : saved.anchors()) {
+        if (block(rpc, anchor.number()).equals(Optional.of(anchor))) {
+          saved.pages().stream()
+              .filter(page -> page.from() <= anchor.number())
+              .forEach(page -> put(page.part(0, anchor.number())));
+          return;
+        }
       }
     } catch (IOException | JacksonException missingOrDamaged) {
       pages.clear();
@@ -92,6 +100,7 @@ final class LogCache {
   void add(Page page) {
     put(page);
     unsavedPages++;
+    isRangeWide |= page.blocks() > NEWEST_BLOCKS;
     if (System.nanoTime() - savedNs >= SAVE_EVERY.toNanos()) {
       save();
     }
@@ -115,7 +124,7 @@ final class LogCache {
 
   void save() {
     int logs = pages.values().stream().mapToInt(page -> page.logs().size()).sum();
-    if (!isWritable || unsavedPages < UNSAVED_PAGES_MIN || anchor.isEmpty()) {
+    if (!isWritable || unsavedPages < UNSAVED_PAGES_MIN) {
       return;
     }
     if (logs > LOGS_MAX) {
@@ -123,7 +132,8 @@ final class LogCache {
       isWritable = false;
       return;
     }
-    Saved saved = new Saved(anchor.get(), List.copyOf(pages.values()));
+    List<BlockRef> kept = anchors.stream().skip(isRangeWide ? 1 : 0).toList();
+    Saved saved = new Saved(kept, List.copyOf(pages.values()));
     try {
       AtomicWriter.CACHE.write(file, JsonMapper.shared().writeValueAsBytes(saved));
       unsavedPages = 0;

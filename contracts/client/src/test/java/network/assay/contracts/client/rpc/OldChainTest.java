@@ -150,6 +150,13 @@ class OldChainTest {
   }
 
   @Test
+  void aNewLogThatALaggingNodeLackedIsFoundLater() {
+    var _ = queriesOfAll();
+    logBlocks = Stream.concat(logBlocks.stream(), Stream.of(499_990L)).sorted().toList();
+    assertThat(queriesOfAll()).isOne();
+  }
+
+  @Test
   void noReorganisationLeavesAnOldLog() {
     var _ = queriesOfAll();
     forkBlock = 499_980;
@@ -163,7 +170,7 @@ class OldChainTest {
   @Test
   void aDamagedFileIsReadAgainFromTheChain() throws IOException {
     var _ = queriesOfAll();
-    for (String damage : List.of("{\"anchor\":", "{}", "null")) {
+    for (String damage : List.of("{\"anchors\":", "{}", "null")) {
       try (Stream<Path> files = Files.list(folder)) {
         Files.writeString(files.findAny().orElseThrow(), damage);
       }
