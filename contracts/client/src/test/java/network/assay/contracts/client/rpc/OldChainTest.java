@@ -152,7 +152,7 @@ class OldChainTest {
   @Test
   void aNewLogThatALaggingNodeLackedIsFoundLater() {
     var _ = queriesOfAll();
-    logBlocks = Stream.concat(logBlocks.stream(), Stream.of(499_990L)).sorted().toList();
+    logBlocks = Stream.concat(logBlocks.stream(), Stream.of(499_995L)).sorted().toList();
     assertThat(queriesOfAll()).isOne();
   }
 
