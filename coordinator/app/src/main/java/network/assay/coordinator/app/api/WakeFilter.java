@@ -5,6 +5,7 @@ import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.Set;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
@@ -12,6 +13,9 @@ import org.springframework.web.filter.OncePerRequestFilter;
  * uptime checks would keep a coordinator awake all day.
  */
 public final class WakeFilter extends OncePerRequestFilter {
+  /** Monitors and idle proxies repeat these, and they read nothing from the chain. */
+  private static final Set<String> POLLS = Set.of("/v1/health", "/v1/inference/receipts");
+
   private final Runnable wake;
 
   public WakeFilter(Runnable wake) {
@@ -23,9 +27,8 @@ public final class WakeFilter extends OncePerRequestFilter {
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws ServletException, IOException {
     String path = request.getServletPath();
-    boolean isApi =
-        path.startsWith("/x402/") || (path.startsWith("/v1/") && !path.equals("/v1/health"));
-    if (isApi || request.getMethod().equals("POST")) {
+    boolean isApi = path.startsWith("/v1/") || path.startsWith("/x402/");
+    if ((isApi || request.getMethod().equals("POST")) && !POLLS.contains(path)) {
       wake.run();
     }
     chain.doFilter(request, response);

@@ -17,6 +17,7 @@ class WakeFilterTest {
     "GET, /, false",
     "GET, /robots.txt, false",
     "GET, /v1/health, false",
+    "POST, /v1/inference/receipts, false",
     "GET, /network.json, false"
   })
   void onlyTheApiWakesACoordinator(String method, String path, boolean wakes) throws Exception {

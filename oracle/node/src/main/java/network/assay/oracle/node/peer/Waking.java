@@ -12,6 +12,7 @@ record Waking(Runnable wake) implements ServerInterceptor {
       Set.of(
           "GetStatus",
           "GetJob",
+          "GetUnopened",
           "GetAudits",
           "ListModels",
           "ListFailures",

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.wire.Accepted;
+import network.assay.contracts.wire.JobQuery;
 import network.assay.contracts.wire.OracleIngressGrpc;
 import network.assay.contracts.wire.StatusQuery;
 import network.assay.oracle.node.inference.AuditCommittee;
@@ -27,6 +28,8 @@ class IdleOracleTest {
       var _ =
           OracleIngressGrpc.newBlockingStub(committee.channel(0))
               .getStatus(StatusQuery.getDefaultInstance());
+      // An agent repeats this until its job is final, if the oracle has missed that job.
+      var _ = OracleIngressGrpc.newBlockingStub(committee.channel(0)).getUnopened(JobQuery.getDefaultInstance());
       committee.passBlocks();
       assertThat(chain.wakes).hasValue(0);
       assertThat(chain.looksAtS).isEmpty();
