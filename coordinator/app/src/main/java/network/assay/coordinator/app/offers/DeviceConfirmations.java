@@ -24,8 +24,9 @@ import network.assay.oracle.verify.challenge.ClassConfirmation.SignedResult;
 
 /**
  * Which devices a quorum of oracles found to be of their class. A device that is drawn again must
- * answer again: its confirmation ends with the slot after the one that drew it, and in any case with the 18th slot after its challenge. So one card cannot stand for two keys for long: half of the
- * slots in which one of them is drawn draw the other, too, at the same moment.
+ * answer again: its confirmation ends with the slot after the one that drew it, and in any case
+ * with the 18th slot after its challenge. So one card cannot stand for two keys for long: half of
+ * the slots in which one of them is drawn draw the other, too, at the same moment.
  */
 public final class DeviceConfirmations {
   /** Slots that a device has after the one that draws it, to answer and to tell. */

@@ -29,7 +29,9 @@ class IdleOracleTest {
           OracleIngressGrpc.newBlockingStub(committee.channel(0))
               .getStatus(StatusQuery.getDefaultInstance());
       // An agent repeats this until its job is final, if the oracle has missed that job.
-      var _ = OracleIngressGrpc.newBlockingStub(committee.channel(0)).getUnopened(JobQuery.getDefaultInstance());
+      var _ =
+          OracleIngressGrpc.newBlockingStub(committee.channel(0))
+              .getUnopened(JobQuery.getDefaultInstance());
       committee.passBlocks();
       assertThat(chain.wakes).hasValue(0);
       assertThat(chain.looksAtS).isEmpty();
