@@ -25,12 +25,13 @@ public record AuditLine(InferenceReceipt receipt, long auditedS) {
       """
       id = ANY (ARRAY(
         SELECT id FROM (SELECT id, session FROM inference_receipts WHERE audited_ms IS NOT NULL
-                        ORDER BY audited_ms DESC LIMIT 1000) newest
+                        ORDER BY audited_ms DESC LIMIT 200) newest
         WHERE (SELECT substring(words FROM 97 FOR 32) FROM inference_sessions s WHERE s.id=newest.session)=?
         UNION ALL
-        SELECT r.id FROM (SELECT window_id FROM network_events WHERE kind='WINDOW_COMMITTED' AND model=?
+        (SELECT r.id FROM (SELECT window_id FROM network_events WHERE kind='WINDOW_COMMITTED' AND model=?
                           ORDER BY at_s DESC LIMIT 200) w,
-          LATERAL (SELECT id FROM inference_receipts WHERE window_id=w.window_id AND audited_ms IS NOT NULL LIMIT 20) r))
+          LATERAL (SELECT id FROM inference_receipts WHERE window_id=w.window_id AND audited_ms IS NOT NULL) r
+         LIMIT 100)))
       """;
 
   public static List<AuditLine> newest(Transaction tx) {
