@@ -86,8 +86,7 @@ final class OldBalances {
       wallet.setVariable(
           "ASSAY_NETWORK",
           network.testnet().coordinator().networkAddress(network.testnet().team()));
-      wallet.setVariable("ASSAY_RPC", endpoint.url());
-      wallet.run("wallet balance --json " + buyer.address());
+      wallet.run("wallet balance --json --rpc " + endpoint.url() + " " + buyer.address());
       requireSessions("wallet balance", Files.readString(wallet.log()));
       return endpoint.calls();
     }
