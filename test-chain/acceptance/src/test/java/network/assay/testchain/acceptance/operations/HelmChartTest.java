@@ -76,7 +76,8 @@ class HelmChartTest {
   })
   void disksFollowTheTraffic(String values, String oracle, String agent) throws Exception {
     assertThat(ofKind("StatefulSet", render("--set", values)))
-        .map(set -> set.at("/spec/volumeClaimTemplates/0/spec/resources/requests/storage").asString())
+        .map(set ->
+            set.at("/spec/volumeClaimTemplates/0/spec/resources/requests/storage").asString())
         .containsExactlyInAnyOrder(oracle, oracle, oracle, oracle, agent);
   }
 
