@@ -125,7 +125,7 @@ class ChainPresetPlanTest {
       JsonNode plan = deploy(network.replace("" + chain.url(), "" + hosted.url()), "--plan", "b");
       assertThat(plan.path("warnings").toString()).contains("only 10 blocks", "43,200 calls");
       assertThat(plan.at("/rpcCallsPerDay/agent").asLong()).isBetween(43_200L, 100_000L);
-      assertThat(plan.at("/rpcCallsPerDay/oracle").asLong()).isGreaterThan(300_000);
+      assertThat(plan.at("/rpcCallsPerDay/oracle").asLong()).isBetween(43_200L, 100_000L);
     }
   }
 
