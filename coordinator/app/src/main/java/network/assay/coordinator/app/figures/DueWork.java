@@ -14,7 +14,7 @@ import network.assay.coordinator.app.store.Transaction;
 
 /**
  * Marks the session, receipt, device or provider that an event names, so that nothing else has to
- * be read from the chain again. A mark proves nothing: whoever takes it reads the state itself.
+ * be read from the chain again. A mark proves nothing: the sweep that takes it reads the state.
  */
 public final class DueWork {
   /** Its notifications name a device or provider whose right to sell may have changed. */

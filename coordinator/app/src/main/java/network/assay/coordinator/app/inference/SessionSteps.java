@@ -157,7 +157,7 @@ record SessionSteps(
     InferenceParams params = chain.terms().params();
     boolean isSettled = session.closeSignature().isPresent() && chain.isSettled(session.id());
     if (session.closeSignature().isPresent() && params.clears() && !isSettled) {
-      // Its device may come back, and sign a total.
+      // Its device may reconnect, and sign a total.
       return nowS + Math.max(1, params.noticeS() / 30);
     }
     long closableS = onChain.endsAt() + params.noticeS() + 1;

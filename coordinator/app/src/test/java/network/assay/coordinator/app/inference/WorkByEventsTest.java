@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.SessionClose;
 import network.assay.coordinator.app.figures.DueWork;
 import network.assay.coordinator.app.inference.InferenceRig.Buyer;
+import network.assay.oracle.inference.routing.Router;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -189,6 +190,26 @@ class WorkByEventsTest extends RigTest {
     IntStream.range(0, 3).forEach(_ -> rig.device(false));
     var reply = rig.send(rig.to("/v1/inference/offers").header("Accept-Encoding", "gzip"));
     assertThat(reply.header("Content-Encoding")).isEqualTo("gzip");
+  }
+
+  @Test
+  void aLongListOfOffersIsReusedAndThenRenewed() {
+    List<FakeDevice> devices = IntStream.range(0, 10).mapToObj(_ -> rig.device(false)).toList();
+    // No other test asks this query, so none gets its cached list.
+    String path = "/v1/inference/offers?sealed=true&tier=reduced";
+    Router.Target first =
+        new Router.Target(devices.getFirst().key.address(), EchoWorkload.MODEL.id());
+    await("a list from before the pause")
+        .atMost(InferenceRig.TIMEOUT)
+        .until(() -> {
+          rig.module.offers().setPaused(first, false);
+          int before = rig.get(path).json().path("offers").size();
+          rig.module.offers().setPaused(first, true);
+          return before == 10 && rig.get(path).json().path("offers").size() == 10;
+        });
+    await()
+        .atMost(InferenceRig.TIMEOUT)
+        .until(() -> rig.get(path).json().path("offers").size() == 9);
   }
 
   @Test
