@@ -33,6 +33,8 @@ public record CoordinatorConfig(
     @DefaultValue("8480") int httpPort,
     @DefaultValue("127.0.0.1") String grpcHost,
     @DefaultValue("8481") int grpcPort,
+    // When absent, replicas use the address that PostgreSQL sees: host(inet_client_addr()).
+    Optional<String> replicaHost,
     Optional<String> managementListen,
     Optional<String> network,
     @DefaultValue List<OracleEntry> oracles,
