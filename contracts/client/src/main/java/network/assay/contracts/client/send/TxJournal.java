@@ -47,6 +47,14 @@ final class TxJournal {
           "DROP INDEX tx_intent_state",
           "CREATE INDEX tx_intent_state ON tx_intent(sender, state, nonce)");
 
+  /**
+   * It names its columns, so that it stays valid as a prepared statement if the table gains one.
+   */
+  private static final String SELECT_INTENTS =
+      "SELECT turn, id, recipient, value_wei, data, gas_asked, state, nonce, gas_limit, mined_hash,"
+          + " block_number, block_hash, succeeded, reason_name, reason_args, reason_data"
+          + " FROM tx_intent WHERE sender=? AND ";
+
   private static final String ARG_SEPARATOR = "\u001f";
 
   private final Transactions store;
@@ -330,8 +338,7 @@ final class TxJournal {
 
   private List<JournalEntry> select(Connection tx, String condition, String value)
       throws SQLException {
-    try (PreparedStatement ask =
-        tx.prepareStatement("SELECT * FROM tx_intent WHERE sender=? AND " + condition)) {
+    try (PreparedStatement ask = tx.prepareStatement(SELECT_INTENTS + condition)) {
       ask.setString(1, sender);
       ask.setString(2, value);
       List<JournalEntry> entries = new ArrayList<>();

@@ -32,6 +32,7 @@ public final class ChangeNotifier implements AutoCloseable {
 
   private static final Duration GATHER = Duration.ofMillis(3);
   private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final int PING_TIMEOUT_S = 5;
 
   /** Receives notifications. */
   public interface Listener {
@@ -125,6 +126,10 @@ public final class ChangeNotifier implements AutoCloseable {
           PGNotification[] received = wire.getNotifications((int) RETRY.toMillis());
           for (PGNotification message : received == null ? new PGNotification[0] : received) {
             dispatch(message.getParameter());
+          }
+          // A server whose machine is lost closes no connection.
+          if ((received == null || received.length == 0) && !connection.isValid(PING_TIMEOUT_S)) {
+            break;
           }
         }
       } catch (SQLException | RuntimeException e) {

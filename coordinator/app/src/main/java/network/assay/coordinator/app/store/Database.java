@@ -6,13 +6,14 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Properties;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import network.assay.contracts.client.store.Transactions;
 import network.assay.coordinator.app.postgres.PostgresException;
 import network.assay.coordinator.app.postgres.PostgresServer;
-import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -27,6 +28,10 @@ import org.springframework.transaction.support.TransactionTemplate;
 public final class Database implements AutoCloseable {
   /** Requests, agents' calls and five loops; more would only queue inside the server. */
   private static final int CONNECTIONS_MAX = 16;
+
+  /** The server then frees the locks of a lost machine within a minute, instead of two hours. */
+  private static final String DROP_LOST_PEER =
+      "SET tcp_keepalives_idle=20; SET tcp_keepalives_interval=5; SET tcp_keepalives_count=6";
 
   private final @Nullable PostgresServer server;
   private final HikariDataSource source;
@@ -68,8 +73,7 @@ public final class Database implements AutoCloseable {
 
   /** A connection beside the pool, for LISTEN; the caller closes it. */
   Connection dedicated() throws SQLException {
-    return DriverManager.getConnection(
-        source.getJdbcUrl(), source.getUsername(), source.getPassword());
+    return DriverManager.getConnection(source.getJdbcUrl(), source.getDataSourceProperties());
   }
 
   /** Our own server over the folder; migrated to the newest schema. */
@@ -97,42 +101,48 @@ public final class Database implements AutoCloseable {
   }
 
   private static HikariDataSource open(String url, String user, String password) {
+    Properties properties = new Properties();
+    properties.setProperty("user", user);
+    properties.setProperty("password", password);
+    properties.setProperty("tcpKeepAlive", "true");
+    // Leaves time for the URL's next host.
+    properties.setProperty("connectTimeout", "3");
+    // Not from the pool, whose timeouts would abort a migration.
+    try (Connection connection = DriverManager.getConnection(url, properties);
+        Statement statement = connection.createStatement()) {
+      statement.execute(DROP_LOST_PEER);
+      refuseUnsafe(Transaction.on(connection));
+      new Schema(connection, Schema.MIGRATIONS).prepare();
+      return pool(url, properties);
+    } catch (SQLException e) {
+      throw new StoreException("the database refused", e);
+    }
+  }
+
+  private static HikariDataSource pool(String url, Properties properties) {
     HikariConfig config = new HikariConfig();
     config.setJdbcUrl(url);
-    config.setUsername(user);
-    config.setPassword(password);
+    config.setDataSourceProperties(properties);
     config.setMaximumPoolSize(CONNECTIONS_MAX);
     config.setMinimumIdle(2);
     config.setConnectionTimeout(10_000);
     config.setRegisterMbeans(false);
     config.setPoolName("coordinator");
-    // A peer that vanished without a word must not keep a lease's row locked.
-    config.addDataSourceProperty("tcpKeepAlive", "true");
+    // A server whose machine is lost closes no connection. The URL can set another value.
+    config.addDataSourceProperty("socketTimeout", "60");
     config.addDataSourceProperty("reWriteBatchedInserts", "true");
-    config.setConnectionInitSql("SET idle_in_transaction_session_timeout='10s'");
-    HikariDataSource source = new HikariDataSource(config);
-    try {
-      refuseUnsafe(source);
-      // Not from the pool: on a busy machine, its idle timeout would abort a migration.
-      Flyway.configure(Database.class.getClassLoader())
-          .dataSource(url, user, password)
-          .locations("classpath:assay/coordinator/db")
-          .table("coordinator_schema")
-          .load()
-          .migrate();
-      return source;
-    } catch (RuntimeException e) {
-      source.close();
-      throw e;
-    }
+    // A peer that vanished without a word must not keep a lease's row locked.
+    String idle = "SET idle_in_transaction_session_timeout='10s'";
+    config.setConnectionInitSql(String.join(";", idle, DROP_LOST_PEER, Schema.ANNOUNCE_RUNNING));
+    return new HikariDataSource(config);
   }
 
   /** Jobs are money: a server that may forget a commit is refused. */
-  private static void refuseUnsafe(HikariDataSource source) {
+  private static void refuseUnsafe(JdbcClient client) {
     record Settings(String fsync, String synchronousCommit) {}
     Settings got =
         translated(() ->
-            JdbcClient.create(source)
+            client
                 .sql("SELECT current_setting('fsync'), current_setting('synchronous_commit')")
                 .query((row, _) -> new Settings(row.getString(1), row.getString(2)))
                 .single());

@@ -21,12 +21,14 @@ public final class QueryTimeout {
     return APPLIES::remove;
   }
 
-  static JdbcTemplate template(DataSource source) {
-    return new JdbcTemplate(source) {
-      @Override
-      public int getQueryTimeout() {
-        return APPLIES.get() ? TIMEOUT_S : super.getQueryTimeout();
-      }
-    };
+  static class Template extends JdbcTemplate {
+    Template(DataSource source) {
+      super(source);
+    }
+
+    @Override
+    public int getQueryTimeout() {
+      return APPLIES.get() ? TIMEOUT_S : super.getQueryTimeout();
+    }
   }
 }

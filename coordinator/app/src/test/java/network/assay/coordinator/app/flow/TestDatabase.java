@@ -41,6 +41,7 @@ public final class TestDatabase {
 
   private static @Nullable PostgresServer server;
   private static @Nullable Database shared;
+  private static int blanks;
 
   private TestDatabase() {}
 
@@ -68,6 +69,15 @@ public final class TestDatabase {
     return URLS.computeIfAbsent(dataFolder, _ -> create("copy_" + URLS.size(), TEMPLATE));
   }
 
+  /** A new database without any table. */
+  public static synchronized String blank() {
+    return create("blank_" + blanks++, "template0");
+  }
+
+  public static Connection connect(String url) throws SQLException {
+    return DriverManager.getConnection(url, server().user(), server().password());
+  }
+
   public static synchronized Path passwordFile() {
     return server().dataFolder().resolveSibling("password");
   }
@@ -84,11 +94,11 @@ public final class TestDatabase {
     return url.substring(0, url.lastIndexOf('/') + 1) + name;
   }
 
-  private static Database open(String url) {
+  public static Database open(String url) {
     return Database.external(url, server().user(), server().password());
   }
 
-  private static PostgresServer server() {
+  private static synchronized PostgresServer server() {
     if (server == null) {
       server = start();
       open(create(TEMPLATE, "template0")).close();

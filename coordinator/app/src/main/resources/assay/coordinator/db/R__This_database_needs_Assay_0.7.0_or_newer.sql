@@ -1,0 +1,2 @@
+-- Releases up to 0.6.0 ignore newer versioned migrations, but refuse a repeatable one that they lack, and print its name.
+-- Never change this file, and add no other repeatable migration.

@@ -1,0 +1,2 @@
+-- Release 0.6.0 cannot run on this schema: it would not maintain account_events, receipts_due or a window's model.
+-- The word "breaking" in this file's name makes a coordinator refuse to migrate while an older one runs.
