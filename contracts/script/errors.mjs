@@ -15,11 +15,14 @@ const { keccak256 } = createRequire(createRequire(import.meta.url).resolve("solc
 
 const page = join(root, "..", "docs", "reference", "contract-errors.md");
 
-/** Names of the contracts and interfaces whose source is in src/. */
+/** Examples, mocks and the stand-ins of development networks. */
+const UNLISTED = /^examples\/|\/Mock|StandIn\.sol$/;
+
+/** Names of the protocol's contracts and interfaces whose source is in src/. */
 function contracts() {
   const found = [];
   for (const entry of readdirSync(join(root, "src"), { recursive: true })) {
-    if (!entry.endsWith(".sol")) continue;
+    if (!entry.endsWith(".sol") || UNLISTED.test(entry)) continue;
     const name = entry.split("/").pop().slice(0, -4);
     const file = join(root, "out", `${name}.sol`, `${name}.json`);
     if (existsSync(file)) found.push({ name, artifact: JSON.parse(readFileSync(file, "utf8")) });
@@ -101,7 +104,7 @@ This page lists every custom error with which Assay's contracts can revert. \`no
 generates it from the ABI and the source comments.
 
 The argument \`got\` is the actual value, \`want\` is the expected value, and \`min\` and \`max\` are the allowed bounds. A
-selector that is not listed comes from the token, from OpenZeppelin or from a callback's contract.
+selector that is not listed comes from the token, OpenZeppelin, a callback's contract, an example or a mock.
 
 | error | selector | meaning | raised by |
 | --- | --- | --- | --- |
