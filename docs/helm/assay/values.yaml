@@ -26,7 +26,7 @@ pod:
     allowPrivilegeEscalation: false
     readOnlyRootFilesystem: true
     capabilities: {drop: [ALL]}
-  # Ten minutes to start: migrations and an agent's first stake can be slow.
+  # Ten minutes to start: an agent's first stake can be slow.
   startupProbe: {periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 120}
   livenessProbe: {periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
   readinessProbe: {periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 3}
@@ -65,6 +65,10 @@ coordinator:
   # Setting this enables the coordinators.
   secret: ""
   replicas: 2
+  # Default: a rolling update that stops a pod only after its replacement is ready.
+  strategy: {}
+  # Six hours to start: a migration may build an index, or wait for a backup, while the old pods serve.
+  startupProbe: {failureThreshold: 4320}
   ports: {http: 8480, grpc: 8481}
   # The agents' gRPC port. Use LoadBalancer for agents outside the cluster. It must not terminate TLS.
   service: {type: ClusterIP}
@@ -89,7 +93,7 @@ coordinator:
       keySecret: {name: "", key: secret}
     existingClaim: ""
     persistence: {size: 25Gi, accessMode: ReadWriteMany}
-  # Services at HTTPS addresses; see docs/operate/services.md. They need `replicas: 1`.
+  # Services at HTTPS addresses; see docs/operate/services.md.
   services:
     # Setting this enables them. Point *.DOMAIN at the Service below.
     domain: ""
@@ -99,5 +103,6 @@ coordinator:
     service: {type: LoadBalancer}
     # Wallets and host names. A change needs no restart.
     blocked: []
-    # Caddy's certificates.
-    persistence: {size: 1Gi}
+    # Caddy's certificates: an existing ReadWriteMany claim, or else a new claim. Several replicas need ReadWriteMany.
+    existingClaim: ""
+    persistence: {size: 1Gi, accessMode: ReadWriteOnce}

@@ -4,7 +4,8 @@ The pod of any role. Its workload also has:
   settings      configuration keys, as variable names without ASSAY_ROLE_
   otherSecrets  optional: file name -> {name, key}
   objectsClaim  optional: the claim for the coordinators' large files
-  services      optional: the name of the claim and the block list of a coordinator that runs services
+  services      optional: the name of the block list of a coordinator that runs services
+  servicesClaim with services: the claim for Caddy's certificates
 */}}
 {{- define "assay.pod" -}}
 {{- $values := .values }}
@@ -31,7 +32,8 @@ spec:
   automountServiceAccountToken: false
   {{- /* A Service named assay-oracle-one would otherwise add variables with the prefix ASSAY_ORACLE_. */}}
   enableServiceLinks: false
-  terminationGracePeriodSeconds: 60
+  {{- /* Coordinators and agents finish their answers for up to 15 minutes. */}}
+  terminationGracePeriodSeconds: {{ eq .role "oracle" | ternary 60 960 }}
   {{- if $values.hostNetwork }}
   hostNetwork: true
   dnsPolicy: ClusterFirstWithHostNet
@@ -102,6 +104,10 @@ spec:
         - name: {{ $name }}
           value: {{ $value | quote }}
         {{- end }}
+        {{- if and (eq .role "coordinator") (not (hasKey $env "ASSAY_COORDINATOR_REPLICA_HOST")) }}
+        - name: ASSAY_COORDINATOR_REPLICA_HOST
+          valueFrom: {fieldRef: {fieldPath: status.podIP}}
+        {{- end }}
       ports:
         {{- range $name, $port := $values.ports }}
         - {name: {{ $name }}, containerPort: {{ int $port }}}
@@ -133,6 +139,7 @@ spec:
         {{- if .services }}
         - {name: caddy, mountPath: /opt/caddy, readOnly: true}
         - {name: blocked, mountPath: /etc/assay-services, readOnly: true}
+        - {name: certificates, mountPath: /var/lib/assay-services}
         {{- end }}
   volumes:
     - name: secret
@@ -151,8 +158,9 @@ spec:
     {{- if .services }}
     - {name: caddy, emptyDir: {}}
     - {name: blocked, configMap: {name: {{ quote .services }}}}
-    - {name: data, persistentVolumeClaim: {claimName: {{ quote .services }}}}
-    {{- else if not $values.persistence }}
+    - {name: certificates, persistentVolumeClaim: {claimName: {{ quote .servicesClaim }}}}
+    {{- end }}
+    {{- if not $values.persistence }}
     - {name: data, emptyDir: {}}
     {{- end }}
     {{- with .objectsClaim }}

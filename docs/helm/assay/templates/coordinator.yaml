@@ -20,6 +20,8 @@
     "DATABASE_URL" $database.url
     "DATABASE_USER" $database.user
     "DATABASE_PASSWORD_FILE" "/run/assay/database-password") }}
+{{- /* The access modes of the claims that the chart creates. */}}
+{{- $modes := list }}
 {{- $s3 := $values.objects.s3 }}
 {{- if $s3.endpoint }}
 {{- $_ = required "Set coordinator.objects.s3.keySecret.name to the Secret with the bucket's key." $s3.keySecret.name }}
@@ -33,17 +35,26 @@
 {{- else }}
 {{- $_ = set $coordinator "objectsClaim" ($values.objects.existingClaim | default $name) }}
 {{- $_ = set $coordinator.settings "OBJECTS__FOLDER" "/var/lib/assay-objects/objects" }}
+{{- if not $values.objects.existingClaim }}
+{{- $modes = append $modes $values.objects.persistence.accessMode }}
+{{- end }}
 {{- end }}
 {{- $agentPorts := list "grpc" }}
 {{- if $values.services.domain }}
-{{- if gt (int $values.replicas) 1 }}
-{{- fail "Services need one coordinator, because their connections live in its memory. Set coordinator.replicas to 1." }}
+{{- if not $values.services.existingClaim }}
+{{- $mode := $values.services.persistence.accessMode | default "ReadWriteOnce" }}
+{{- if and (gt (int $values.replicas) 1) (ne $mode "ReadWriteMany") }}
+{{- fail "Replicas share the services' certificates. Set coordinator.services.persistence.accessMode to ReadWriteMany. An installed claim cannot change its mode, so then name another in coordinator.services.existingClaim." }}
 {{- end }}
-{{- $_ = set $values "strategy" (dict "type" "Recreate") }}
+{{- $modes = append $modes $mode }}
+{{- end }}
 {{- $_ = merge $values.ports (dict "relay" 8482 "services-https" 8443 "services-http" 8080) }}
 {{- $agentPorts = append $agentPorts "relay" }}
 {{- $_ = set $coordinator "services" (printf "%s-services" .Release.Name) }}
+{{- $_ = set $coordinator "servicesClaim" ($values.services.existingClaim | default $coordinator.services) }}
+{{- /* The storage folder is where earlier charts, which kept the whole data folder in this claim, left it. */}}
 {{- $_ = merge $coordinator.settings (dict
+  "SERVICES__STORAGE_FOLDER" "/var/lib/assay-services/data/services/caddy"
   "SERVICES__DOMAIN" $values.services.domain
   "SERVICES__RELAY_PORT" (int $values.ports.relay)
   "SERVICES__HTTPS_PORT" (int (get $values.ports "services-https"))
@@ -52,15 +63,30 @@
   "SERVICES__CADDY" "/opt/caddy/caddy"
   "SERVICES__BLOCK_FILE" "/etc/assay-services/blocked.txt") }}
 {{- end }}
+{{- /* Two pods can share a ReadWriteOnce claim only on one node, so a new pod joins the old one. */}}
+{{- $oneNode := has "ReadWriteOnce" $modes }}
+{{- if $oneNode }}
+{{- $selector := dict "matchLabels" (include "assay.selector" $coordinator | fromYaml) }}
+{{- $required := "requiredDuringSchedulingIgnoredDuringExecution" }}
+{{- $terms := append (dig "podAffinity" $required list $values.affinity) (dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $selector) }}
+{{- $_ = set $values "affinity" (mergeOverwrite (deepCopy $values.affinity) (dict "podAffinity" (dict $required $terms))) }}
+{{- end }}
+{{- /* Coordinators up to 0.6.0 cannot run beside this release. */}}
+{{- $installed := lookup "apps/v1" "Deployment" .Release.Namespace $name | dig "metadata" "labels" "helm.sh/chart" "" }}
+{{- $strategy := dict "type" "RollingUpdate" "rollingUpdate" (dict "maxUnavailable" 0 "maxSurge" 1) }}
+{{- if or (regexMatch "^assay-0\\.[0-6]\\." $installed) (has "ReadWriteOncePod" $modes) (and $oneNode $values.hostNetwork) }}
+{{- $strategy = dict "type" "Recreate" }}
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   {{- include "assay.metadata" $coordinator | nindent 2 }}
 spec:
   replicas: {{ int $values.replicas }}
-  {{- with $values.strategy }}
-  strategy: {{ toJson . }}
-  {{- end }}
+  strategy: {{ $values.strategy | default $strategy | toJson }}
+  {{- /* Agents connect to a new pod before an old one stops. */}}
+  minReadySeconds: 15
+  progressDeadlineSeconds: {{ mul $values.startupProbe.periodSeconds $values.startupProbe.failureThreshold | add 600 }}
   selector:
     matchLabels:
       {{- include "assay.selector" $coordinator | nindent 6 }}
@@ -117,6 +143,7 @@ metadata:
   {{- include "assay.metadata" $own | nindent 2 }}
 data:
   blocked.txt: {{ join "\n" $values.services.blocked | quote }}
+{{- if not $values.services.existingClaim }}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -126,6 +153,7 @@ metadata:
     helm.sh/resource-policy: keep
 spec:
   {{- include "assay.claim" $values.services.persistence | nindent 2 }}
+{{- end }}
 {{- end }}
 {{- with $values.ingress }}
 {{- if .host }}

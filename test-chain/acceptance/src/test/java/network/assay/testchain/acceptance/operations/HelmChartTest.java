@@ -23,6 +23,7 @@ class HelmChartTest {
   static final Path CHART = AssayHome.find().resolve("docs/helm/assay");
   static final Path EXAMPLE = CHART.resolveSibling("example-values.yaml");
 
+  private static final String SERVICES = "coordinator.services.domain=apps.example";
   private static final String FIND_HELM =
       "command -v helm || ls \"${XDG_CACHE_HOME:-$HOME/.cache}\"/assay/kubernetes-*/bin/helm";
 
@@ -113,7 +114,6 @@ class HelmChartTest {
 
     assertThat(render().toString()).doesNotContain("caddy", "SERVICES__");
     JsonNode coordinator = ofKind("Deployment", objects).getFirst();
-    assertThat(coordinator.at("/spec/strategy/type").asString()).isEqualTo("Recreate");
     assertThat(coordinator.toString())
         .contains("SERVICES__DOMAIN", "/usr/bin/caddy", "assay-services");
     assertThat(ofKind("Service", objects))
@@ -123,6 +123,61 @@ class HelmChartTest {
         .isEqualTo("a.example\nb.example");
   }
 
+  @Test
+  void anUpdateLeavesTimeForMigrationsAndAnswers() throws Exception {
+    List<JsonNode> objects = render();
+    JsonNode spec = ofKind("Deployment", objects).getFirst().path("spec");
+    JsonNode probe = spec.at("/template/spec/containers/0/startupProbe");
+
+    assertThat(spec.at("/strategy/rollingUpdate/maxUnavailable").asInt()).isZero();
+    assertThat(probe.path("periodSeconds").asInt() * probe.path("failureThreshold").asInt())
+        .isEqualTo(6 * 3_600)
+        .isLessThan(spec.path("progressDeadlineSeconds").asInt());
+    assertThat(objects)
+        .flatMap(object -> object.findValuesAsString("terminationGracePeriodSeconds"))
+        .containsExactlyInAnyOrder("60", "60", "60", "60", "960", "960");
+  }
+
+  @Test
+  void replicasShareOnlyTheirCertificatesAndKnowTheirAddress() throws Exception {
+    List<JsonNode> objects =
+        render("--set", SERVICES, "--set", "coordinator.services.existingClaim=mine");
+    JsonNode pod = ofKind("Deployment", objects).getFirst().at("/spec/template/spec");
+    JsonNode env = pod.at("/containers/0/env");
+
+    assertThat(named("data", pod.path("volumes")).has("emptyDir")).isTrue();
+    assertThat(named("certificates", pod.path("volumes")).findValuesAsString("claimName"))
+        .containsExactly("mine");
+    assertThat(ofKind("PersistentVolumeClaim", objects)).hasSize(1);
+    assertThat(named("ASSAY_COORDINATOR_REPLICA_HOST", env).findValuesAsString("fieldPath"))
+        .containsExactly("status.podIP");
+    // Earlier charts wrote to this path within the claim.
+    assertThat(named("ASSAY_COORDINATOR_SERVICES__STORAGE_FOLDER", env).path("value").asString())
+        .isEqualTo(
+            named("certificates", pod.at("/containers/0/volumeMounts")).path("mountPath").asString()
+                + "/data/services/caddy");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "services.persistence.accessMode=ReadWriteMany, 3, RollingUpdate, false",
+    "services.persistence.size=1Gi, 1, RollingUpdate, true",
+    "services.persistence.accessMode=ReadWriteOncePod, 1, Recreate, false",
+    "hostNetwork=true, 1, Recreate, true",
+    "strategy.type=Recreate, 1, Recreate, true"
+  })
+  void aNewPodCanAlwaysMountTheClaim(String value, int replicas, String strategy, boolean oneNode)
+      throws Exception {
+    String values =
+        "%s,coordinator.%s,coordinator.replicas=%d".formatted(SERVICES, value, replicas);
+    JsonNode spec = ofKind("Deployment", render("--set", values)).getFirst().path("spec");
+
+    assertThat(spec.at("/strategy/type").asString()).isEqualTo(strategy);
+    assertThat(spec.path("strategy").has("rollingUpdate")).isEqualTo(!strategy.equals("Recreate"));
+    assertThat(spec.at("/template/spec/affinity/podAffinity").findValues("labelSelector"))
+        .isEqualTo(oneNode ? List.of(spec.path("selector")) : List.of());
+  }
+
   @ParameterizedTest
   @CsvSource({
     "oracles.two.secret=oracle-one, both use the Secret oracle-one",
@@ -130,7 +185,7 @@ class HelmChartTest {
     "agents.two.hostNetwork=true, secret",
     "coordinator.database.url=, coordinator.database.url",
     "coordinator.database.url=postgres://host/name, jdbc:postgresql",
-    "coordinator.services.domain=apps.example, Services need one coordinator",
+    "coordinator.services.domain=apps.example, accessMode to ReadWriteMany",
     "coordinators.replicas=2, coordinators"
   })
   void refusesWrongValues(String value, String message) throws Exception {
@@ -149,6 +204,13 @@ class HelmChartTest {
     return StreamSupport.stream(documents.spliterator(), false)
         .<JsonNode>map(JsonMapper.shared()::valueToTree)
         .toList();
+  }
+
+  private static JsonNode named(String name, JsonNode list) {
+    return list.valueStream()
+        .filter(each -> each.path("name").asString().equals(name))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static List<JsonNode> ofKind(String kind, List<JsonNode> objects) {

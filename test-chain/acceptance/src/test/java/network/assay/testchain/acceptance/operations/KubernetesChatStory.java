@@ -8,6 +8,9 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.math.BigInteger;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -15,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import network.assay.contracts.client.sign.KeySigner;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
@@ -36,6 +40,9 @@ import tools.jackson.databind.json.JsonMapper;
 final class KubernetesChatStory {
   private static final String NODE_IP = "192.0.2.1";
   private static final String PROVIDER = Buyer.PROVIDER;
+  private static final List<Object> UPGRADE =
+      List.of("helm", "upgrade", "assay", HelmChartTest.CHART, "--reuse-values");
+
   private final Shell shell = new Shell(Path.of("").toAbsolutePath());
   private final Progress progress = new Progress(new PrintWriter(System.out, true, UTF_8));
 
@@ -127,6 +134,8 @@ final class KubernetesChatStory {
     progress.say("Each replica sold a chat of the one device.");
     try (InferenceClient client = client(devnet, serviceIp(""))) {
       bought.add(chat(client));
+      bought.addAll(chatDuringRollingUpdate(client));
+      anUpdateFrom060StopsTheOldPodsFirst();
       shell.run("kubectl", "cordon", "test");
       String container =
           pods(".status.containerStatuses[0].containerID").getFirst().replace("containerd://", "");
@@ -152,6 +161,44 @@ final class KubernetesChatStory {
         "the wallet to have paid exactly its receipts",
         Duration.ofMinutes(5),
         () -> before.subtract(balance.get()).equals(cost));
+  }
+
+  /** Any failed request ends the story. */
+  private List<Completion> chatDuringRollingUpdate(InferenceClient client) throws Exception {
+    List<String> old = pods(".metadata.name");
+    URI models = URI.create("http://" + serviceIp("") + ":8480/v1/models");
+    FutureTask<String> update =
+        new FutureTask<>(() -> {
+          shell.run(
+              UPGRADE, "--set", "coordinator.annotations.update=second", "--wait", "--timeout=10m");
+          return shell.run("kubectl", "wait", "--for=delete", "--timeout=5m", "pod", old);
+        });
+    Thread.ofPlatform().daemon().start(update);
+    List<Completion> bought = new ArrayList<>();
+    while (!update.isDone()) {
+      bought.add(chat(client));
+      // A new client has a new connection, which the Service can give to any ready pod.
+      try (HttpClient http = HttpClient.newHttpClient()) {
+        var response = http.send(HttpRequest.newBuilder(models).build(), BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+      }
+      Thread.sleep(500);
+    }
+    update.get();
+    assertThat(pods(".metadata.name")).hasSize(2).doesNotContainAnyElementsOf(old);
+    progress.say("Sold " + bought.size() + " chats while both pods were replaced.");
+    return bought;
+  }
+
+  private void anUpdateFrom060StopsTheOldPodsFirst() throws Exception {
+    assertThat(shell.run(UPGRADE, "--dry-run=server")).doesNotContain("Recreate");
+    shell.run(
+        "kubectl",
+        "label",
+        "--overwrite",
+        "deployment/assay-coordinator",
+        "helm.sh/chart=assay-0.6.0");
+    assertThat(shell.run(UPGRADE, "--dry-run=server")).contains("Recreate");
   }
 
   private static Completion chat(InferenceClient client) {

@@ -34,7 +34,7 @@ class KubernetesTest {
 
   @Test
   @Timeout(3_600)
-  void bothDefaultReplicasSellChatsAndOneMayDie(
+  void bothDefaultReplicasSellChatsThroughAnUpdateAndADeath(
       @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
     Shell shell = new Shell(folder);
     TestCluster.assumeAvailable(shell);
