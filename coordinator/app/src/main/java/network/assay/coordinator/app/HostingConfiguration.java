@@ -6,18 +6,24 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.Set;
 import network.assay.contracts.service.NodeCertificate;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.coordinator.app.monitoring.CoordinatorHealth;
+import network.assay.coordinator.app.rentals.RentalServices;
 import network.assay.coordinator.app.scheduling.PeriodicTask;
 import network.assay.coordinator.app.scheduling.PeriodicTasks;
 import network.assay.coordinator.app.services.CaddyProcess;
 import network.assay.coordinator.app.services.CertificateWatch;
+import network.assay.coordinator.app.services.Forwarders;
 import network.assay.coordinator.app.services.Gate;
+import network.assay.coordinator.app.services.RelayPeers;
 import network.assay.coordinator.app.services.RelayServer;
 import network.assay.coordinator.app.services.ServiceDirectory;
 import network.assay.coordinator.app.services.ServiceFiles;
+import network.assay.coordinator.app.store.ChangeNotifier;
+import network.assay.coordinator.app.store.Database;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -49,9 +55,23 @@ class HostingConfiguration {
   }
 
   @Bean
+  RelayPeers relayPeers(CoordinatorConfig config, Database database, RelayServer relay) {
+    Optional<String> bound =
+        Optional.of(config.grpcHost()).filter(host -> !Set.of("0.0.0.0", "::").contains(host));
+    return new RelayPeers(database, config.replicaHost().or(() -> bound), relay.port());
+  }
+
+  @Bean
   ServiceDirectory serviceDirectory(
-      CoordinatorConfig config, RelayServer relay, ServiceFiles files, CoordinatorHealth health) {
-    var directory = new ServiceDirectory(config.services().orElseThrow(), relay, files);
+      CoordinatorConfig config,
+      RelayServer relay,
+      RelayPeers peers,
+      NodeCertificate certificate,
+      ServiceFiles files,
+      CoordinatorHealth health) {
+    var forwarders = new Forwarders(peers, certificate.pin());
+    health.add("relays", forwarders::health);
+    var directory = new ServiceDirectory(config.services().orElseThrow(), relay, forwarders, files);
     health.add("blockList", directory::blockListHealth);
     return directory;
   }
@@ -62,6 +82,22 @@ class HostingConfiguration {
   }
 
   @Bean
+  PeriodicTask sharedServicesTask(
+      PeriodicTasks tasks, RentalServices rentals, RelayPeers peers, ChangeNotifier notifier) {
+    Runnable step =
+        () -> {
+          rentals.follow();
+          peers.renew();
+        };
+    // A load balancer sends visitors as soon as Caddy listens.
+    step.run();
+    PeriodicTask task = tasks.monitored("shared services", Duration.ofSeconds(1), step);
+    notifier.on(RentalServices.TOPIC, task::trigger);
+    return task;
+  }
+
+  @Bean
+  @DependsOn("sharedServicesTask")
   CaddyProcess caddy(
       CoordinatorConfig config, ServiceFiles files, Gate gate, CoordinatorHealth health)
       throws IOException {

@@ -1,5 +1,6 @@
 package network.assay.coordinator.app.rentals;
 
+import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
@@ -9,13 +10,27 @@ import network.assay.coordinator.app.services.HealthCheck;
 import network.assay.coordinator.app.services.ServiceController;
 import network.assay.coordinator.app.services.ServiceDirectory;
 import network.assay.coordinator.app.services.ServiceRental;
+import network.assay.coordinator.app.store.ChangeNotifier;
+import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.store.ServedRentals;
 
-/** Tells the directory of services which rentals are paid for. It is absent without services. */
+/**
+ * Tells the directory of services which rentals are paid for. An agent reports to one replica of
+ * the coordinator, and the others learn of it from the database. Without services it does nothing.
+ */
 public final class RentalServices {
-  private final Optional<ServiceDirectory> directory;
+  /** The topic of notifications about a new rental. */
+  public static final String TOPIC = "service";
 
-  public RentalServices(Optional<ServiceDirectory> directory) {
+  private final Optional<ServiceDirectory> directory;
+  private final Database database;
+  private final ChangeNotifier notifier;
+
+  public RentalServices(
+      Optional<ServiceDirectory> directory, Database database, ChangeNotifier notifier) {
     this.directory = directory;
+    this.database = database;
+    this.notifier = notifier;
   }
 
   /**
@@ -31,11 +46,42 @@ public final class RentalServices {
 
   /** Serves a rental whose report is billed, and tells its agent where to attach. */
   void billed(Rental rental, boolean ending, RentalOrders.Builder orders) {
-    directory.ifPresent(services ->
-        service(rental)
-            .flatMap(service -> services.billed(service, ending))
-            .ifPresent(
-                ticket -> orders.setServiceTicket(ticket).setServicePort(services.relayPort())));
+    Optional<ServiceRental> service = service(rental);
+    if (directory.isEmpty() || service.isEmpty()) {
+      return;
+    }
+    String newTicket = ServiceDirectory.newTicket();
+    ServedRentals.Row row =
+        database.transaction(tx -> ServedRentals.billed(tx, rental.jobId(), newTicket, ending));
+    if (row.ticket().equals(newTicket)) {
+      notifier.publish(TOPIC, List.of(""));
+    }
+    directory.get().serve(service.get(), row);
+    orders.setServiceTicket(row.ticket()).setServicePort(directory.get().relayPort());
+  }
+
+  /** Takes over what all replicas have billed and retired. Call it every second. */
+  public void follow() {
+    ServiceDirectory services = directory.orElseThrow();
+    for (ServedRentals.Row row : database.transaction(ServedRentals::current)) {
+      if (row.retired()) {
+        services.retire(row.jobId());
+      } else {
+        services
+            .rental(row.jobId())
+            .or(() -> load(row.jobId()))
+            .ifPresent(rental -> services.serve(rental, row));
+      }
+    }
+  }
+
+  /** Empty if a reorganisation of the chain has undone the rental's start. */
+  private Optional<ServiceRental> load(long jobId) {
+    try {
+      return service(database.transaction(tx -> Rental.load(tx, jobId)));
+    } catch (RefusedException _) {
+      return Optional.empty();
+    }
   }
 
   HealthCheck tryHealthPath(Rental rental, String path) throws InterruptedException {
@@ -48,7 +94,10 @@ public final class RentalServices {
   }
 
   void retire(Rental rental) {
-    directory.ifPresent(services -> services.retire(rental.jobId()));
+    if (directory.isPresent() && rental.container().has(ContainerFeature.HTTP_SERVICE)) {
+      database.run(tx -> ServedRentals.retire(tx, rental.jobId()));
+      directory.get().retire(rental.jobId());
+    }
   }
 
   private static Optional<ServiceRental> service(Rental rental) {

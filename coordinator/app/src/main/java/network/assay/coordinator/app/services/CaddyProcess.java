@@ -20,7 +20,10 @@ import org.slf4j.LoggerFactory;
 public final class CaddyProcess implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CaddyProcess.class);
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+  /** Longer than the grace period of the Caddyfile. */
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(8);
+
   private static final String READY = "serving initial configuration";
 
   private final ProcessBuilder builder;
@@ -29,7 +32,9 @@ public final class CaddyProcess implements AutoCloseable {
 
   /** Returns once Caddy listens. */
   public CaddyProcess(ServicesConfig config, ServiceFiles files, Gate gate) throws IOException {
-    Path storage = Files.createDirectories(files.caddyStorage());
+    Path storage =
+        Files.createDirectories(config.storageFolder().orElse(files.caddyStorage()))
+            .toAbsolutePath();
     Files.writeString(files.caddyfile(), Caddyfile.text(config, storage, gate.port()));
     this.builder =
         ChildProcesses.builder(

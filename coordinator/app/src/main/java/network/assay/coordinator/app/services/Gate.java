@@ -81,7 +81,11 @@ public final class Gate implements AutoCloseable {
     if (own.isPresent()) {
       own.get().send(call);
     } else {
-      route(call, service.orElseThrow(), allowed, credential);
+      try {
+        route(call, service.orElseThrow(), allowed, credential);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 
@@ -148,16 +152,16 @@ public final class Gate implements AutoCloseable {
       HostedService service,
       List<Replica> allowed,
       Optional<Credential> credential)
-      throws IOException {
-    Optional<String> earlier = Credential.cookie(call.getRequestHeaders(), REPLICA_COOKIE);
-    Optional<Replica> chosen = service.choose(allowed, earlier);
-    if (chosen.isEmpty()) {
-      NO_MACHINE.send(call);
-      return;
-    }
+      throws IOException, InterruptedException {
     Optional<String> limit = service.limits().admitRequest();
     if (limit.isPresent()) {
       tooMany(limit.get()).send(call);
+      return;
+    }
+    Optional<String> earlier = Credential.cookie(call.getRequestHeaders(), REPLICA_COOKIE);
+    Optional<Replica> chosen = service.await(allowed, earlier);
+    if (chosen.isEmpty()) {
+      NO_MACHINE.send(call);
     } else if (service.limits().isCrowded()) {
       GateReply reply = admission(chosen.get(), ReplicaSocket.Use.CROWDED, credential, earlier);
       sendWithinShare(call, service.limits().visitors(), reply);
@@ -181,7 +185,7 @@ public final class Gate implements AutoCloseable {
     return new GateReply(
         200,
         Map.of(
-            "Assay-Socket", replica.socketPath(use).toString(),
+            "Assay-Socket", replica.socketName(use),
             "Assay-Port", Integer.toString(replica.rental().terms().port()),
             "Assay-Cookie", earlier.equals(Optional.of(replica.id())) ? "NONE" : cookie,
             "Assay-Credential", credential.map(each -> each.source().name()).orElse("NONE")),
@@ -189,20 +193,16 @@ public final class Gate implements AutoCloseable {
   }
 
   private static void sendWithinShare(HttpExchange call, VisitorShares shares, GateReply admission)
-      throws IOException {
+      throws IOException, InterruptedException {
     String visitor = VisitorShares.visitorOf(header(call.getRequestHeaders(), "Assay-Visitor"));
+    if (!shares.take(visitor)) {
+      tooMany(shares.limit()).send(call);
+      return;
+    }
     try {
-      if (!shares.take(visitor)) {
-        tooMany(shares.limit()).send(call);
-        return;
-      }
-      try {
-        admission.sendAndAwaitEnd(call);
-      } finally {
-        shares.release(visitor);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+      admission.sendAndAwaitEnd(call);
+    } finally {
+      shares.release(visitor);
     }
   }
 

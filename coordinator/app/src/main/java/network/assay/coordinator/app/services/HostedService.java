@@ -13,6 +13,9 @@ final class HostedService {
   /** A service keeps its place among the coordinator's services while it moves. */
   private static final Duration KEPT_EMPTY = Duration.ofMinutes(30);
 
+  private static final Duration WAIT_MAX = Duration.ofSeconds(12);
+  private static final Duration POLL = Duration.ofMillis(100);
+
   private final Address wallet;
   private final ServiceNames names;
   private final ServiceLimits limits;
@@ -47,13 +50,29 @@ final class HostedService {
     return replicas.stream().filter(each -> !each.isRetired() && each.answersTo(hostName)).toList();
   }
 
+  boolean hasDomain(String domain) {
+    return names.isProven(domain) && !answeringTo(domain).isEmpty();
+  }
+
+  /** Chooses a replica, and waits while an agent moves from one coordinator to another. */
+  Optional<Replica> await(List<Replica> candidates, Optional<String> earlier)
+      throws InterruptedException {
+    long endNs = System.nanoTime() + WAIT_MAX.toNanos();
+    while (candidates.stream().anyMatch(Replica::isAwaited)
+        && candidates.stream().noneMatch(Replica::isUsable)
+        && System.nanoTime() - endNs < 0) {
+      Thread.sleep(POLL);
+    }
+    return choose(candidates, earlier);
+  }
+
   /**
    * Takes the healthy ones in turn. If none is healthy, a busy machine that missed its check is
    * better than none.
    *
    * @param earlier the id of the visitor's replica, which goes first
    */
-  Optional<Replica> choose(List<Replica> candidates, Optional<String> earlier) {
+  private Optional<Replica> choose(List<Replica> candidates, Optional<String> earlier) {
     List<Replica> healthy = candidates.stream().filter(Replica::isHealthy).toList();
     List<Replica> best =
         healthy.isEmpty() ? candidates.stream().filter(Replica::isUsable).toList() : healthy;

@@ -19,6 +19,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.service.ConfigProblem;
@@ -79,7 +80,7 @@ public final class RelayServer implements AutoCloseable {
     }
   }
 
-  int port() {
+  public int port() {
     return server.getPort();
   }
 
@@ -110,6 +111,15 @@ public final class RelayServer implements AutoCloseable {
       Context withTicket = Context.current().withValue(TICKET, headers.get(HEADER));
       return Contexts.interceptCall(withTicket, call, headers, next);
     }
+  }
+
+  /** Closes the port, and tells agents to make their next calls on a new connection. */
+  void stopListening() {
+    server.shutdown();
+  }
+
+  void awaitLastCall(Duration timeout) throws InterruptedException {
+    boolean _ = server.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void stopThread() {

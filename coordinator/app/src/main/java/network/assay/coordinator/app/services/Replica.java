@@ -14,27 +14,23 @@ import network.assay.contracts.protocol.JobIds;
 final class Replica implements AutoCloseable {
   private static final Duration CHECK_EVERY = Duration.ofSeconds(3);
 
-  /** An agent attaches after the reply to its report, which can take five seconds. */
-  private static final Duration ATTACH_TIME = Duration.ofSeconds(15);
-
   private static final Duration ATTACH_POLL = Duration.ofMillis(200);
 
   /** Its programs have 30 s after SIGTERM, and are killed within a minute. */
   private static final Duration DRAIN = Duration.ofSeconds(75);
 
-  /** A provider and its own renter could otherwise use the relay without paying. */
-  private static final Duration UNBILLED_MAX = Duration.ofMinutes(5);
+  /** How many spellings a socket's path has. */
+  private static final int SPELLINGS = 3;
 
   private final ServiceRental rental;
   private final ServiceNames names;
-  private final long addedAtNs = System.nanoTime();
   private final AgentLink link;
   private final Map<ReplicaSocket.Use, ReplicaSocket> sockets;
   private final CountDownLatch retired = new CountDownLatch(1);
   private volatile HealthCheck health = HealthCheck.PENDING;
   private volatile boolean wasHealthy;
   private volatile boolean ending;
-  private volatile long closesAtNs = System.nanoTime() + UNBILLED_MAX.toNanos();
+  private volatile long closesAtNs = System.nanoTime();
 
   Replica(
       ServiceRental rental,
@@ -76,7 +72,7 @@ final class Replica implements AutoCloseable {
   }
 
   private Duration checkHealth() throws InterruptedException {
-    if (!isConnected() && System.nanoTime() - addedAtNs < ATTACH_TIME.toNanos()) {
+    if (link.isAwaited()) {
       return ATTACH_POLL;
     }
     HealthCheck result = HealthCheck.run(link, names.host(), rental.terms());
@@ -99,12 +95,23 @@ final class Replica implements AutoCloseable {
     return rental;
   }
 
-  String ticket() {
-    return link.ticket();
+  AgentLink link() {
+    return link;
   }
 
   Path socketPath(ReplicaSocket.Use use) {
     return Objects.requireNonNull(sockets.get(use)).path();
+  }
+
+  /**
+   * The same path, spelled with more slashes after each attachment. Caddy pools its connections by
+   * this text, so it stops reusing those that lead through a coordinator that is about to exit.
+   */
+  String socketName(ReplicaSocket.Use use) {
+    Path path = socketPath(use);
+    return path.getParent()
+        + "/".repeat(1 + Math.floorMod(link.attachments(), SPELLINGS))
+        + path.getFileName();
   }
 
   /** What a visitor's cookie calls it. A restart of the coordinator does not change that. */
@@ -138,6 +145,11 @@ final class Replica implements AutoCloseable {
     return wasHealthy && isConnected() && !isRetired();
   }
 
+  /** Whether it may be usable in a few seconds, so that a request should wait for it. */
+  boolean isAwaited() {
+    return !isRetired() && (link.isAwaited() || health.equals(HealthCheck.PENDING));
+  }
+
   boolean isHealthy() {
     return health.passed() && isUsable();
   }
@@ -151,10 +163,10 @@ final class Replica implements AutoCloseable {
   }
 
   /** Takes a report for which the rental is billed. */
-  synchronized void billed(boolean endAnnounced) {
+  synchronized void billed(boolean endAnnounced, Duration servedFor) {
     ending = endAnnounced;
     if (!isRetired()) {
-      closesAtNs = System.nanoTime() + UNBILLED_MAX.toNanos();
+      closesAtNs = System.nanoTime() + servedFor.toNanos();
     }
   }
 

@@ -9,25 +9,29 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
+import network.assay.contracts.wire.ServiceData;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A Unix socket at which Caddy reaches one rental. */
+/** A Unix socket at which Caddy, or a {@link Forwarder}, reaches one rental. */
 final class ReplicaSocket implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaSocket.class);
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration ACCEPT_RETRY = Duration.ofSeconds(1);
 
-  /** Which requests the gate sends to a socket. */
+  /** Which requests go to a socket. */
   enum Use {
     /** Nobody counts them, so they get only three quarters of the service's connections. */
     ORDINARY,
     /** The gate counts them for each visitor. */
-    CROWDED
+    CROWDED,
+    /** Another coordinator has admitted and counted them. */
+    FORWARDED
   }
 
   private final Path path;
@@ -76,11 +80,13 @@ final class ReplicaSocket implements AutoCloseable {
 
   private void serve(SocketChannel caddy) {
     try (caddy) {
-      link.open(OPEN_TIMEOUT).ifPresent(agent -> run(new Splice(caddy, agent, limits.traffic())));
+      Optional<AgentStream<ServiceData>> opened =
+          use == Use.FORWARDED ? link.openAtAgent(OPEN_TIMEOUT) : link.open(OPEN_TIMEOUT);
+      opened.ifPresent(agent -> run(new Splice(caddy, agent, limits.traffic())));
     } catch (IOException e) {
       LOG.debug("A connection to a service ended: {}", e.getMessage());
     } finally {
-      limits.releaseConnection();
+      limits.releaseConnection(use);
     }
   }
 

@@ -2,6 +2,7 @@ package network.assay.coordinator.app.services;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -27,9 +28,7 @@ record ServedCertificate(Instant from, Instant until) {
   static Optional<ServedCertificate> read(ServicesConfig config, String name) {
     Recorder recorder = new Recorder();
     try (SSLSocket socket = recorder.socket()) {
-      socket.connect(
-          new InetSocketAddress(config.host().orElse("127.0.0.1"), config.httpsPort()),
-          HANDSHAKE_TIMEOUT_MS);
+      socket.connect(caddy(config), HANDSHAKE_TIMEOUT_MS);
       socket.setSoTimeout(HANDSHAKE_TIMEOUT_MS);
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setServerNames(List.of(new SNIHostName(name)));
@@ -39,6 +38,19 @@ record ServedCertificate(Instant from, Instant until) {
       // The recorder ends every handshake.
     }
     return recorder.seen;
+  }
+
+  static boolean isCaddyListening(ServicesConfig config) {
+    try (Socket socket = new Socket()) {
+      socket.connect(caddy(config), HANDSHAKE_TIMEOUT_MS);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private static InetSocketAddress caddy(ServicesConfig config) {
+    return new InetSocketAddress(config.host().orElse("127.0.0.1"), config.httpsPort());
   }
 
   boolean isValid(Instant now) {

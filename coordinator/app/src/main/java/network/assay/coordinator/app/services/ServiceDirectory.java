@@ -2,8 +2,8 @@ package network.assay.coordinator.app.services;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,13 +13,11 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.service.FollowedSetting;
+import network.assay.coordinator.app.store.ServedRentals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The services of this coordinator. It stores nothing: the agents' reports rebuild it after a
- * restart, from what the wallets have signed.
- */
+/** The services of this coordinator, in memory. It learns of each from the database. */
 public final class ServiceDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceDirectory.class);
   private static final String BLOCKED = "The coordinator's operator has blocked this service.";
@@ -27,7 +25,13 @@ public final class ServiceDirectory implements AutoCloseable {
   /** Each replica may have a successor, and a predecessor that is still closing. */
   private static final int RENTALS_MAX = 3 * ServiceTerms.REPLICAS_MAX;
 
+  /** Time for the agent to open the connections that other coordinators have just asked for. */
+  private static final Duration LAST_OPENS = Duration.ofMillis(500);
+
+  private static final Duration LAST_REQUESTS = Duration.ofSeconds(10);
+
   private final ServicesConfig config;
+  private final Forwarders forwarders;
   private final RelayServer relay;
   private final ServiceFiles files;
   private final DomainProofs proofs;
@@ -35,11 +39,12 @@ public final class ServiceDirectory implements AutoCloseable {
   private final FollowedSetting<BlockList> blockFile;
   private final Map<String, HostedService> byHost = new ConcurrentHashMap<>();
   private final Map<Long, Replica> byJob = new ConcurrentHashMap<>();
-  private volatile Map<String, HostedService> byDomain = Map.of();
   private volatile BlockList blocked;
   private long sockets;
 
-  public ServiceDirectory(ServicesConfig config, RelayServer relay, ServiceFiles files) {
+  public ServiceDirectory(
+      ServicesConfig config, RelayServer relay, Forwarders forwarders, ServiceFiles files) {
+    this.forwarders = forwarders;
     this.config = config;
     this.relay = relay;
     this.files = files;
@@ -60,8 +65,18 @@ public final class ServiceDirectory implements AutoCloseable {
     return proofs;
   }
 
+  /** The port at which agents reach the relay. */
   public int relayPort() {
-    return relay.port();
+    return config.publicRelayPort().orElse(relay.port());
+  }
+
+  public static String newTicket() {
+    return Tickets.newTicket();
+  }
+
+  /** The rental with this id, if it is served here. */
+  public Optional<ServiceRental> rental(long jobId) {
+    return Optional.ofNullable(byJob.get(jobId)).map(Replica::rental);
   }
 
   /** Why this rental is not served; empty if it is, or can be. */
@@ -99,21 +114,18 @@ public final class ServiceDirectory implements AutoCloseable {
     return config.hostOf(rental.wallet(), rental.terms().name());
   }
 
-  /**
-   * Takes a billed report of a rental, and returns the ticket with which its agent attaches.
-   *
-   * @param ending whether its provider has announced its end
-   */
-  public synchronized Optional<String> billed(ServiceRental rental, boolean ending) {
-    if (!byJob.containsKey(rental.jobId()) && refusal(rental).isEmpty()) {
-      add(rental);
+  /** Serves a rental that this coordinator or another one has admitted and billed. */
+  public synchronized void serve(ServiceRental rental, ServedRentals.Row row) {
+    if (!byJob.containsKey(rental.jobId()) && !row.retired() && !isBlocked(rental)) {
+      add(rental, row.ticket());
     }
-    Optional<Replica> replica = Optional.ofNullable(byJob.get(rental.jobId()));
-    replica.ifPresent(found -> found.billed(ending));
-    return replica.map(Replica::ticket);
+    Replica replica = byJob.get(rental.jobId());
+    if (replica != null) {
+      replica.billed(row.ending(), row.servedFor());
+    }
   }
 
-  private void add(ServiceRental rental) {
+  private void add(ServiceRental rental, String ticket) {
     String host = hostOf(rental);
     HostedService service =
         byHost.computeIfAbsent(
@@ -123,7 +135,7 @@ public final class ServiceDirectory implements AutoCloseable {
                     rental.wallet(),
                     new ServiceNames(host, config, proofs),
                     new ServiceLimits(host, config, connections)));
-    AgentLink link = new AgentLink(relay);
+    AgentLink link = new AgentLink(relay, ticket);
     Map<ReplicaSocket.Use, ReplicaSocket> own = new EnumMap<>(ReplicaSocket.Use.class);
     try {
       for (ReplicaSocket.Use use : ReplicaSocket.Use.values()) {
@@ -167,22 +179,20 @@ public final class ServiceDirectory implements AutoCloseable {
 
   /** The service with this host name, or with this proven domain. */
   Optional<HostedService> find(String hostName) {
-    return Optional.ofNullable(byHost.getOrDefault(hostName, byDomain.get(hostName)));
+    return Optional.ofNullable(byHost.get(hostName))
+        .or(() -> byHost.values().stream().filter(each -> each.hasDomain(hostName)).findAny());
   }
 
   /** Applies the block list, and closes what has ended. Call it every second. */
   public synchronized void sweep() {
     blockFile.refresh();
     long nowNs = System.nanoTime();
-    Map<String, HostedService> domains = new HashMap<>();
     for (HostedService service : byHost.values()) {
       service.sweep(nowNs);
       for (Replica replica : service.replicas()) {
         replica.closeIdleConnections(nowNs);
         if (replica.isOver(nowNs) || isBlocked(replica.rental())) {
           remove(service, replica);
-        } else if (!replica.isRetired()) {
-          replica.provenDomains().forEach(domain -> domains.put(domain, service));
         }
       }
     }
@@ -190,7 +200,7 @@ public final class ServiceDirectory implements AutoCloseable {
         .values()
         .removeIf(service ->
             service.replicas().isEmpty() && (service.isAbandoned(nowNs) || isBlocked(service)));
-    byDomain = domains;
+    forwarders.keep(byJob.values().stream().filter(each -> each.link().hasAgent()).toList());
   }
 
   private void remove(HostedService service, Replica replica) {
@@ -205,6 +215,22 @@ public final class ServiceDirectory implements AutoCloseable {
 
   @Override
   public synchronized void close() {
+    forwarders.keep(List.of());
+    try {
+      if (forwarders.hasPeers() && !byJob.isEmpty()) {
+        handOver();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
     byJob.values().forEach(Replica::close);
+  }
+
+  /** Sends the agents to another coordinator, whose running requests still pass through here. */
+  private void handOver() throws InterruptedException {
+    Thread.sleep(LAST_OPENS);
+    relay.stopListening();
+    byJob.values().forEach(replica -> replica.link().close());
+    relay.awaitLastCall(LAST_REQUESTS);
   }
 }

@@ -47,10 +47,13 @@ final class ServiceLimits {
     return switch (use) {
       case ORDINARY -> connections.takeUnlessCrowded(host);
       case CROWDED -> connections.take(host);
+      case FORWARDED -> true;
     };
   }
 
-  void releaseConnection() {
-    connections.release(host);
+  void releaseConnection(ReplicaSocket.Use use) {
+    if (use != ReplicaSocket.Use.FORWARDED) {
+      connections.release(host);
+    }
   }
 }

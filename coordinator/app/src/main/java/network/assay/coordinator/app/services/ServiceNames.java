@@ -17,6 +17,7 @@ import network.assay.contracts.protocol.service.internal.ServiceTerms;
 final class ServiceNames {
   private static final Duration WELL_FOR = Duration.ofMinutes(5);
   private static final Duration UNWELL_FOR = Duration.ofSeconds(30);
+  private static final Duration CADDY_START = Duration.ofSeconds(3);
 
   /** Let's Encrypt allows five failures an hour for a name. */
   private static final Duration UNCERTIFIED_FOR = Duration.ofMinutes(15);
@@ -58,9 +59,13 @@ final class ServiceNames {
    * attempts, so a missing one is not retried often.
    */
   Duration checkCertificates(List<String> domains) {
+    boolean isStarting = !ServedCertificate.isCaddyListening(config);
     List<String> names =
         Stream.concat(Stream.of(host), domains.stream().filter(proven::contains)).toList();
     names.forEach(name -> certificates.put(name, ServedCertificate.read(config, name)));
+    if (isStarting) {
+      return CADDY_START;
+    }
     return names.stream().anyMatch(this::lacksCertificate) ? UNCERTIFIED_FOR : WELL_FOR;
   }
 

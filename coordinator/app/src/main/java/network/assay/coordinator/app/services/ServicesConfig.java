@@ -22,6 +22,8 @@ public record ServicesConfig(
     @DefaultValue("80") int httpPort,
     Optional<Integer> publicPort,
     @DefaultValue("8482") int relayPort,
+    Optional<Integer> publicRelayPort,
+    Optional<Path> storageFolder,
     @DefaultValue("caddy") String caddy,
     @DefaultValue("https://acme-v02.api.letsencrypt.org/directory") URI acmeUrl,
     Optional<String> acmeEmail,
@@ -46,6 +48,7 @@ public record ServicesConfig(
     requireRange("httpPort", httpPort, 1, PORT_MAX);
     requireRange("publicPort", publicPort.orElse(HTTPS), 1, PORT_MAX);
     requireRange("relayPort", relayPort, 1, PORT_MAX);
+    requireRange("publicRelayPort", publicRelayPort.orElse(relayPort), 1, PORT_MAX);
     requireRange("servicesMax", servicesMax, 1, 1_000);
     requireRange("connectionsMax", connectionsMax, 1, ServiceTerms.CONNECTIONS_MAX);
     requireRange("requestsPerS", requestsPerS, 1, 1_000_000);

@@ -9,16 +9,25 @@ import java.util.function.Predicate;
 /** The streams that the relay expects from agents, by the secret that each must show. */
 final class Tickets<T> {
   private static final int SECRET_BYTES = 16;
+  private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final SecureRandom random = new SecureRandom();
   private final Map<String, Predicate<AgentStream<T>>> takers = new ConcurrentHashMap<>();
 
-  /** Returns a new ticket. The taker runs on a network thread, and returns false to refuse. */
-  String issue(Predicate<AgentStream<T>> taker) {
+  static String newTicket() {
     byte[] secret = new byte[SECRET_BYTES];
-    random.nextBytes(secret);
-    String ticket = HexFormat.of().formatHex(secret);
+    RANDOM.nextBytes(secret);
+    return HexFormat.of().formatHex(secret);
+  }
+
+  /** The taker runs on a network thread, and returns false to refuse. */
+  void expect(String ticket, Predicate<AgentStream<T>> taker) {
     takers.put(ticket, taker);
+  }
+
+  /** Expects a new ticket, and returns it. */
+  String issue(Predicate<AgentStream<T>> taker) {
+    String ticket = newTicket();
+    expect(ticket, taker);
     return ticket;
   }
 

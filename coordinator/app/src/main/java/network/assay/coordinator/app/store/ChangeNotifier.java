@@ -70,6 +70,24 @@ public final class ChangeNotifier implements AutoCloseable {
     listeners.add(listener);
   }
 
+  /** Runs the action after each notification of a topic, and after a gap. */
+  public void on(String watched, Runnable action) {
+    add(
+        new Listener() {
+          @Override
+          public void onChange(String topic, String id) {
+            if (topic.equals(watched)) {
+              action.run();
+            }
+          }
+
+          @Override
+          public void onGap() {
+            action.run();
+          }
+        });
+  }
+
   public void remove(Listener listener) {
     listeners.remove(listener);
   }

@@ -33,6 +33,7 @@ public final class TestDatabase {
           network_device_hours rentals rental_vouchers rental_tranches volume_files acceptances job_vouchers
           volume_reservations network_events network_windows gas_accounts gas_charges account_events
           inference_audit_counts
+          service_rentals service_relays
           """
               .split("\\s+"));
 

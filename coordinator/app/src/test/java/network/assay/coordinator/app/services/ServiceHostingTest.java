@@ -40,6 +40,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.service.NodeCertificate;
+import network.assay.coordinator.app.store.ServedRentals;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -51,8 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("integration")
 class ServiceHostingTest {
-  private static final String CADDY =
-      System.getenv().getOrDefault("ASSAY_TEST_CADDY", "/usr/bin/caddy");
+  static final String CADDY = System.getenv().getOrDefault("ASSAY_TEST_CADDY", "/usr/bin/caddy");
   private static final Address WALLET = Address.fromHex("0x" + "11".repeat(20));
   private static final Address OTHER = Address.fromHex("0x" + "22".repeat(20));
   private static final String TOKEN = "a1".repeat(32);
@@ -73,14 +73,17 @@ class ServiceHostingTest {
     config = config("apps.localhost", Optional.empty());
     certificate = NodeCertificate.loadOrGenerate(folder.resolve("tls.pem"));
     files = closing(new ServiceFiles(folder));
-    directory =
-        closing(
-            new ServiceDirectory(
-                config, closing(new RelayServer(certificate, "127.0.0.1", 0)), files));
+    directory = closing(directory(config, closing(new RelayServer(certificate, "127.0.0.1", 0))));
     caddy = closing(new CaddyProcess(config, files, closing(new Gate(directory))));
   }
 
-  private static ServicesConfig config(String domain, Optional<Path> wildcard) throws IOException {
+  /** A coordinator without other replicas, which therefore needs no database. */
+  private static ServiceDirectory directory(ServicesConfig settings, RelayServer relay) {
+    var peers = new RelayPeers(null, Optional.empty(), relay.port());
+    return new ServiceDirectory(settings, relay, new Forwarders(peers, certificate.pin()), files);
+  }
+
+  static ServicesConfig config(String domain, Optional<Path> wildcard) throws IOException {
     return new ServicesConfig(
         domain,
         Optional.of("127.0.0.1"),
@@ -88,6 +91,8 @@ class ServiceHostingTest {
         freePort(),
         Optional.empty(),
         1,
+        Optional.empty(),
+        Optional.empty(),
         CADDY,
         URI.create("https://acme.invalid"),
         Optional.empty(),
@@ -103,7 +108,7 @@ class ServiceHostingTest {
         1 << 20);
   }
 
-  private static int freePort() throws IOException {
+  static int freePort() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
     }
@@ -127,6 +132,7 @@ class ServiceHostingTest {
     private final AtomicInteger waiting = new AtomicInteger();
     private final ServiceRental rental;
     private final RelayAgent agent;
+    private final String ticket = ServiceDirectory.newTicket();
     private final String label;
     private final String address;
     private volatile int healthStatus = 200;
@@ -142,13 +148,19 @@ class ServiceHostingTest {
       var hash = Optional.of(token).filter(text -> !text.isEmpty()).map(RentalTerms::hash);
       var terms = new ServiceTerms(name, 80, "/health", hash, List.of());
       rental = new ServiceRental(JOB_IDS.incrementAndGet(), Keccak.hashUtf8(label), wallet, terms);
-      String ticket = directory.billed(rental, false).orElseThrow();
+      bill();
       agent =
           closing(
               new RelayAgent(
                   directory.relayPort(), certificate.pin(), ticket, server.getAddress().getPort()));
       address = config.addressOf(config.hostOf(wallet, name));
       awaitHealth(true);
+    }
+
+    void bill() {
+      directory.serve(
+          rental,
+          new ServedRentals.Row(rental.jobId(), ticket, false, false, Duration.ofMinutes(5)));
     }
 
     void awaitHealth(boolean healthy) {
@@ -214,7 +226,11 @@ class ServiceHostingTest {
 
   /** Returns each response's body, followed by its status. */
   private static String curl(String... words) {
-    Path root = files.caddyStorage().resolve("pki/authorities/local/root.crt");
+    return curl(files, words);
+  }
+
+  static String curl(ServiceFiles trusted, String... words) {
+    Path root = trusted.caddyStorage().resolve("pki/authorities/local/root.crt");
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -327,7 +343,7 @@ class ServiceHostingTest {
 
     directory.retire(old.rental.jobId());
 
-    assertThat(directory.billed(old.rental, false)).isPresent();
+    old.bill();
     directory.sweep();
     assertThat(curl(old.address)).contains("No machine serves").endsWith("[503]");
     old.release.countDown();
@@ -474,7 +490,7 @@ class ServiceHostingTest {
     assertThat(curl(machine.address)).doesNotContain("own");
     assertThat(directory.refusal(machine.rental))
         .hasValueSatisfying(why -> assertThat(why).contains("blocked"));
-    assertThat(directory.billed(machine.rental, false)).isEmpty();
+    machine.bill();
     assertThat(directory.find(URI.create(machine.address).getHost()))
         .as("its place is free")
         .isEmpty();
@@ -546,7 +562,7 @@ class ServiceHostingTest {
   private static HealthReading certificateHealthIn(ServicesConfig settings, int days)
       throws IOException {
     try (RelayServer relay = new RelayServer(certificate, "127.0.0.1", 0);
-        ServiceDirectory empty = new ServiceDirectory(settings, relay, files)) {
+        ServiceDirectory empty = directory(settings, relay)) {
       var watch = new CertificateWatch(empty, () -> Instant.now().plus(Duration.ofDays(days)));
       watch.refresh();
       return watch.health();

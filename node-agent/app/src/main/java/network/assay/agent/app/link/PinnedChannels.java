@@ -4,8 +4,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.util.concurrent.TimeUnit;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.service.Tls;
+import network.assay.contracts.service.relay.ServiceRelayClient;
 
 /**
  * TLS 1.3 to servers with pinned keys; the agent shows no certificate, its messages carry the
@@ -18,29 +18,17 @@ public final class PinnedChannels implements Channels {
   /** Keeps a mapping in a NAT alive, and notices a dead coordinator behind an idle stream. */
   private static final long KEEP_ALIVE_S = 30;
 
-  /** A service is down until its agent has noticed a broken connection. */
-  private static final long RELAY_KEEP_ALIVE_S = 10;
-
   @Override
   public ManagedChannel open(Endpoint endpoint, Bytes32 pin) {
-    return builder(endpoint, pin).build();
-  }
-
-  /** A channel for hundreds of streams, each with a small and fixed buffer. */
-  public static ManagedChannel openRelay(Endpoint endpoint, Bytes32 pin) {
-    return builder(endpoint, pin)
-        .flowControlWindow(ServiceTerms.WINDOW_BYTES)
-        .maxInboundMessageSize(2 * ServiceTerms.CHUNK_BYTES)
-        .keepAliveTime(RELAY_KEEP_ALIVE_S, TimeUnit.SECONDS)
-        .keepAliveTimeout(RELAY_KEEP_ALIVE_S, TimeUnit.SECONDS)
-        .disableRetry()
-        .build();
-  }
-
-  private static NettyChannelBuilder builder(Endpoint endpoint, Bytes32 pin) {
     return NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
         .sslContext(Tls.anonymousClientTo(pin))
         .maxInboundMessageSize(ANSWER_BYTES_MAX)
-        .keepAliveTime(KEEP_ALIVE_S, TimeUnit.SECONDS);
+        .keepAliveTime(KEEP_ALIVE_S, TimeUnit.SECONDS)
+        .build();
+  }
+
+  /** A channel to the relay of services. */
+  public static ManagedChannel openRelay(Endpoint endpoint, Bytes32 pin) {
+    return ServiceRelayClient.channel(endpoint.host(), endpoint.port(), pin);
   }
 }

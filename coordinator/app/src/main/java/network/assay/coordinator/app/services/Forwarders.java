@@ -1,0 +1,69 @@
+package network.assay.coordinator.app.services;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import network.assay.contracts.client.HealthReading;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.relay.ServiceRelayClient;
+
+/** Keeps a {@link Forwarder} to each other coordinator, for each machine whose agent is here. */
+public final class Forwarders {
+  private record Route(Replica machine, RelayPeers.Peer peer) {}
+
+  private final RelayPeers peers;
+  private final Bytes32 pin;
+  private final Map<Route, Forwarder> running = new ConcurrentHashMap<>();
+
+  /**
+   * Starts none yet.
+   *
+   * @param pin of the TLS key that all replicas of a coordinator share
+   */
+  public Forwarders(RelayPeers peers, Bytes32 pin) {
+    this.peers = peers;
+    this.pin = pin;
+  }
+
+  boolean hasPeers() {
+    return !peers.others().isEmpty();
+  }
+
+  /** Forwards these machines, and no others. */
+  void keep(Collection<Replica> machines) {
+    Set<Route> wanted = new HashSet<>();
+    for (Replica machine : machines) {
+      peers.others().forEach(peer -> wanted.add(new Route(machine, peer)));
+    }
+    for (Route route : Set.copyOf(running.keySet())) {
+      if (!wanted.contains(route)) {
+        running.remove(route).close();
+      }
+    }
+    wanted.forEach(route -> running.computeIfAbsent(route, this::start));
+  }
+
+  private Forwarder start(Route route) {
+    return new Forwarder(
+        ServiceRelayClient.channel(route.peer().host(), route.peer().port(), pin),
+        route.machine().link().ticketOfPeers(),
+        route.machine().socketPath(ReplicaSocket.Use.FORWARDED));
+  }
+
+  public HealthReading health() {
+    Optional<String> unreachable =
+        running.entrySet().stream()
+            .filter(each -> each.getValue().isUnreachable())
+            .findAny()
+            .map(each -> "The replica at " + each.getKey().peer() + " cannot be reached.");
+    return peers
+        .sharedAddress()
+        .map(address -> "Another replica also has the address " + address + ".")
+        .or(() -> unreachable)
+        .map(fault -> HealthReading.degraded(fault + " Check replicaHost and the firewall."))
+        .orElseGet(() -> HealthReading.up(peers.others().size() + " other replicas"));
+  }
+}
