@@ -117,7 +117,7 @@ class ReplicatedServicesTest {
   private static void answer(HttpExchange call) throws IOException {
     try (call) {
       call.getRequestBody().transferTo(OutputStream.nullOutputStream());
-      Thread.sleep(200);
+      Thread.sleep(500);
       call.sendResponseHeaders(200, 2);
       call.getResponseBody().write("ok".getBytes(StandardCharsets.UTF_8));
     } catch (InterruptedException e) {
@@ -160,6 +160,7 @@ class ReplicatedServicesTest {
         };
     List<Thread> visitors =
         Stream.generate(() -> Thread.startVirtualThread(visitor)).limit(4).toList();
+    await().until(() -> replies.size() > 12);
 
     CompletableFuture<Void> stopping = CompletableFuture.runAsync(first::close);
     await().until(() -> !replica(second).isConnected());
