@@ -7,7 +7,8 @@ import network.assay.testchain.bench.report.Results;
 
 /** What the clients saw: failures, discounts and delays. */
 record TurnFigures(BusyLoad load, List<Turn> turns, Restart restart) {
-  static final String FAILED = "failed requests that were not streaming at the restart";
+  static final String FAILED = "failed requests";
+  static final String FINISHED = "answers that were streaming at the restart and finished";
   static final String DISCOUNTED = "later turns with the discount";
   static final String DISCOUNTED_WITHOUT_RESTART =
       "discounted, except directly after the restart, %";
@@ -46,8 +47,10 @@ record TurnFigures(BusyLoad load, List<Turn> turns, Restart restart) {
       String label = restart.foundStreaming(turn) ? "streaming at the restart: " : "failed: ";
       figures.merge(label + turn.failure().orElseThrow(), 1L, Long::sum);
     }
-    long unexcused = failed.stream().filter(turn -> !restart.foundStreaming(turn)).count();
-    results.goals().add(Goal.atMost(FAILED, unexcused + unfinished, 0, "requests"));
+    results.goals().add(Goal.atMost(FAILED, failed.size() + unfinished, 0, "requests"));
+    long streaming = turns.stream().filter(restart::foundStreaming).count();
+    long finished = answered().stream().filter(restart::foundStreaming).count();
+    results.goals().add(Goal.atLeast(FINISHED, finished, Math.max(1, streaming), "answers"));
   }
 
   private static long discountedPercent(List<Turn> later) {

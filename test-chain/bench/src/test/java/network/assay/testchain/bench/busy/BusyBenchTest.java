@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @Tag("deep")
 class BusyBenchTest {
-  /** In so few turns, the sample can be empty, and cut answers cost many of the discounts. */
+  /** In so few turns, the sample can be empty, and the restart can cost many of the discounts. */
   private static final Set<String> GOALS_OF_LONG_RUNS =
       Set.of(TurnFigures.DISCOUNTED, Settlement.AUDITED);
 
