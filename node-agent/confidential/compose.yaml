@@ -8,8 +8,8 @@ services:
       NVIDIA_DRIVER_CAPABILITIES: compute,utility
     init: true
     restart: always
-    # The agent claims its sales before it stops.
-    stop_grace_period: 75s
+    # The agent finishes its answers and claims its sales before it stops.
+    stop_grace_period: 16m
     # No file and no process outlasts the container, apart from the data in /private/disk.
     read_only: true
     tmpfs:

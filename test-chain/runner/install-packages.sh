@@ -53,6 +53,8 @@ fi
 if [[ $1 == deep ]]; then
   # The testnet story has a network namespace for each role, and a TLS proxy.
   [[ -x /usr/sbin/nginx ]] || packages+=(nginx)
+  # It also balances the TCP ports of two coordinators.
+  [[ -f /usr/lib/nginx/modules/ngx_stream_module.so ]] || packages+=(libnginx-mod-stream)
   # Services get certificates from a test authority, and `bench jobs` loads them with h2load.
   has pebble || packages+=(pebble)
   has h2load || packages+=(nghttp2-client)

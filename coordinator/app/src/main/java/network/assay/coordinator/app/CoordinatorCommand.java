@@ -12,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.StopSignals;
 import network.assay.contracts.service.cli.CommandLines;
 import network.assay.contracts.service.spring.ServiceStartException;
 import network.assay.coordinator.app.chain.Chain.ChainUnavailable;
@@ -92,7 +93,7 @@ public final class CoordinatorCommand {
       mixinStandardHelpOptions = true,
       description = "Run the coordinator until it is stopped.")
   public static final class Up implements Callable<Integer> {
-    /** Below the 60 s that the Helm chart allows. */
+    /** Below the minute that the service managers allow after the drain. */
     private static final Duration STOP_MAX = Duration.ofSeconds(40);
 
     @Option(
@@ -111,6 +112,7 @@ public final class CoordinatorCommand {
       CoordinatorNode node = CoordinatorNode.start(settings);
       node.followOracles(() -> read().oracles());
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node)));
+      StopSignals.drainBeforeExit(node::drain);
       System.out.printf(
           "coordinator %s%n  consumers  http port %d%n  agents     gRPC port %d, pin %s%n",
           node.address(), node.httpPort(), node.grpcPort(), node.tlsPin());

@@ -183,6 +183,11 @@ public final class CoordinatorNode implements AutoCloseable {
         && context.getBean(CoordinatorHealth.class).get().level().equals("UP");
   }
 
+  /** Hands over to another coordinator if there is one, and waits for the running answers. */
+  public void drain(Duration timeout) throws InterruptedException {
+    new CoordinatorDrain(context).run(timeout);
+  }
+
   /** Finishes the requests in progress, stops the tasks and releases the leases. */
   @Override
   public void close() {

@@ -14,6 +14,7 @@ import network.assay.coordinator.app.api.BackupController;
 import network.assay.coordinator.app.api.BooksController;
 import network.assay.coordinator.app.api.ComplaintController;
 import network.assay.coordinator.app.api.DescriptionController;
+import network.assay.coordinator.app.api.DrainingProtocol;
 import network.assay.coordinator.app.api.FacilitatorController;
 import network.assay.coordinator.app.api.FaucetController;
 import network.assay.coordinator.app.api.FiguresController;
@@ -32,6 +33,7 @@ import network.assay.coordinator.app.api.QueryTimeoutFilter;
 import network.assay.coordinator.app.api.QuoteController;
 import network.assay.coordinator.app.api.ReceiptAccess;
 import network.assay.coordinator.app.api.ReportsController;
+import network.assay.coordinator.app.api.RunningRequests;
 import network.assay.coordinator.app.api.StreamController;
 import network.assay.coordinator.app.api.VoucherController;
 import network.assay.coordinator.app.api.WakeFilter;
@@ -72,6 +74,8 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.thymeleaf.autoconfigure.ThymeleafAutoConfiguration;
 import org.springframework.boot.tomcat.TomcatConnectorCustomizer;
+import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -186,6 +190,16 @@ public class HttpConfiguration {
     // Spring creates filters first, which must not change the order in which the modules start.
     Supplier<Payers> later = SingletonSupplier.of(() -> payers.getIfAvailable(() -> Payers.NONE));
     return new LimitFilter(config.limits(), request -> later.get().of(request), clockMs);
+  }
+
+  @Bean
+  RunningRequests runningRequests() {
+    return new RunningRequests();
+  }
+
+  @Bean
+  static WebServerFactoryCustomizer<TomcatServletWebServerFactory> drainingProtocol() {
+    return factory -> factory.setProtocol(DrainingProtocol.class.getName());
   }
 
   @Bean

@@ -27,6 +27,7 @@ import network.assay.coordinator.app.scheduling.PeriodicTasks;
 import network.assay.coordinator.app.store.ChangeNotifier;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Lease;
+import network.assay.coordinator.app.store.LeaseManager;
 import network.assay.oracle.models.Workloads;
 import network.assay.oracle.models.store.ModelStore;
 import org.slf4j.Logger;
@@ -89,9 +90,16 @@ class InferenceConfiguration {
   }
 
   @Bean
-  PeriodicTask replicaTask(PeriodicTasks tasks, InferenceModule inference) {
+  PeriodicTask replicaTask(PeriodicTasks tasks, LeaseManager leases, InferenceModule inference) {
     return tasks.background(
-        "inference replicas", Duration.ofSeconds(2), inference::announceReplica);
+        "inference replicas",
+        Duration.ofSeconds(2),
+        () -> {
+          // Agents would keep looking for a replica that has closed its port.
+          if (!leases.hasSuccessor()) {
+            inference.announceReplica();
+          }
+        });
   }
 
   @Bean

@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -39,6 +41,7 @@ import tools.jackson.databind.JsonNode;
 @Tag("integration")
 class OperationsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final String CHAT = "/v1/chat/completions";
   private static final Pattern METRIC = Pattern.compile("(assay_coordinator|http_server|jvm)_\\w+");
 
   @TempDir static Path folder;
@@ -49,6 +52,7 @@ class OperationsTest {
   @BeforeAll
   static void start() throws Exception {
     network = new TestNetwork(folder);
+    network.register(TestNetwork.key("device 3"));
     postgres = PostgresServer.start(folder.resolve("database"));
     client = HttpClient.newHttpClient();
   }
@@ -99,7 +103,7 @@ class OperationsTest {
           .atMost(TIMEOUT)
           .untilAsserted(() ->
               assertThat(get(port, "/actuator/prometheus").body())
-                  .containsPattern("assay_coordinator_jobs_open\\{state=\"ASSIGNED\"} [12].0")
+                  .containsPattern("assay_coordinator_jobs_open\\{state=\"ASSIGNED\"} [123].0")
                   .containsPattern("assay_coordinator_gas_balance_eth [1-9]")
                   .contains("assay_coordinator_leader 1.0", "assay_coordinator_outbox_pending 0.0")
                   .contains("assay_coordinator_component_health{component=\"committee\"} 1.0")
@@ -181,6 +185,97 @@ class OperationsTest {
     }
   }
 
+  @Test
+  void aloneItDrainsWithItsDutiesAndRefusesOnlyNewAnswers() throws Exception {
+    try (CoordinatorNode node = start(config());
+        Http http = new Http(node.httpPort());
+        HeldAnswer answer = new HeldAnswer(node.httpPort())) {
+      Future<?> drain = drain(node);
+      HttpRequest another =
+          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + CHAT))
+              .POST(HttpRequest.BodyPublishers.ofString("{}"))
+              .build();
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(() ->
+              assertThat(client.send(another, HttpResponse.BodyHandlers.ofString()).body())
+                  .contains("OVERLOADED", "is stopping"));
+
+      assertThat(get(node.httpPort(), "/actuator/health/readiness").statusCode()).isEqualTo(503);
+      assertThat(http.get("/v1/network").status()).isEqualTo(200);
+      assertThat(refusesConnections(node.grpcPort())).isFalse();
+      assertThat(heldLeases()).contains("keeper", "sender", "follower");
+      assertThat(drain).isNotDone();
+      assertThat(answer.finish()).startsWith("HTTP/1.1 4");
+      assertThat(drain).succeedsWithin(TIMEOUT);
+    }
+  }
+
+  @Test
+  void aSuccessorGetsTheDutiesAndNewConnectionsWhileAnAnswerRuns() throws Exception {
+    CoordinatorNode node = start(config());
+    try (Http http = new Http(node.httpPort());
+        node;
+        CoordinatorNode _ = start(config().with("DATA_FOLDER", folder.resolve("successor")))) {
+      BlockingQueue<String> stream = http.lines("/v1/jobs/" + openJob(node, http, 3) + "/stream");
+      await().atMost(TIMEOUT).until(() -> !stream.isEmpty());
+      int port = node.httpPort();
+      List<String> first = keeper();
+      assertThat(get(port, "/v1/network").statusCode()).isEqualTo(200);
+      try (HeldAnswer answer = new HeldAnswer(port)) {
+        Future<?> drain = drain(node);
+        await()
+            .atMost(TIMEOUT)
+            .until(() -> refusesConnections(port) && refusesConnections(node.grpcPort()));
+
+        assertThat(get(port, "/v1/network").headers().firstValue("Connection"))
+            .as("a connection that was kept alive serves one more request")
+            .contains("close");
+        await().atMost(TIMEOUT).until(() -> !keeper().equals(first));
+        assertThat(drain).isNotDone();
+        assertThat(answer.finish()).startsWith("HTTP/1.1 4");
+        assertThat(drain).as("with an open event stream").succeedsWithin(TIMEOUT);
+      }
+    }
+  }
+
+  private static Future<?> drain(CoordinatorNode node) {
+    var drain =
+        new FutureTask<>(() -> {
+          node.drain(Duration.ofMinutes(15));
+          return true;
+        });
+    Thread.startVirtualThread(drain);
+    return drain;
+  }
+
+  /** A request for an answer, which runs until the test sends its body. */
+  private static final class HeldAnswer implements AutoCloseable {
+    private final Socket socket;
+    private final BufferedReader response;
+
+    HeldAnswer(int port) throws IOException {
+      socket = new Socket(InetAddress.getLoopbackAddress(), port);
+      response = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+      String head =
+          "POST %s HTTP/1.1\r\nHost: test\r\nContent-Type: application/json\r\n".formatted(CHAT)
+              + "Expect: 100-continue\r\nContent-Length: 2\r\n\r\n";
+      socket.getOutputStream().write(head.getBytes(UTF_8));
+      assertThat(response.readLine()).startsWith("HTTP/1.1 100");
+    }
+
+    /** Returns the status line. */
+    String finish() throws IOException {
+      socket.getOutputStream().write("{}".getBytes(UTF_8));
+      return response.lines().filter(line -> line.startsWith("HTTP/")).findFirst().orElseThrow();
+    }
+
+    @Override
+    public void close() throws IOException {
+      socket.close();
+    }
+  }
+
   private static boolean refusesConnections(int port) {
     try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
       return false;
@@ -190,9 +285,17 @@ class OperationsTest {
   }
 
   private static List<String> heldLeases() {
+    return query("SELECT name FROM leases WHERE expires_at > now()");
+  }
+
+  private static List<String> keeper() {
+    return query("SELECT holder FROM leases WHERE name = 'keeper'");
+  }
+
+  private static List<String> query(String sql) {
     return JdbcClient.create(
             new DriverManagerDataSource(postgres.jdbcUrl(), postgres.user(), postgres.password()))
-        .sql("SELECT name FROM leases WHERE expires_at > now()")
+        .sql(sql)
         .query((row, _) -> row.getString(1))
         .list();
   }

@@ -177,7 +177,7 @@ final class TestNetwork implements AutoCloseable {
     }
   }
 
-  private void register(Secp256k1.PrivateKey device) throws Exception {
+  void register(Secp256k1.PrivateKey device) throws Exception {
     DeviceRegistration registration =
         new DeviceRegistration(
             sender.address(), device.address(), CPU, Keccak.hashUtf8("d"), 4_000_000_000L);

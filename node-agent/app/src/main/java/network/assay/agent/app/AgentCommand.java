@@ -17,6 +17,7 @@ import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.StopSignals;
 import network.assay.contracts.service.cli.CommandLines;
 import network.assay.contracts.service.spring.ServiceStartException;
 import org.springframework.boot.logging.LogLevel;
@@ -103,6 +104,7 @@ public final class AgentCommand {
                 node.close();
                 stopped.countDown();
               }));
+      StopSignals.drainBeforeExit(node::drain);
       announce.run();
       stopped.await();
     }

@@ -1,5 +1,6 @@
 package network.assay.agent.app;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -125,6 +126,14 @@ public final class AgentNode implements AutoCloseable {
 
   Tee tee() {
     return context.getBean(Tee.class);
+  }
+
+  /** Withdraws all offers, and waits for the running answers. Jobs and rentals go on meanwhile. */
+  public void drain(Duration timeout) throws InterruptedException {
+    context.getBean(SalesGate.class).closeForShutdown();
+    for (InferenceService inference : context.getBeanProvider(InferenceService.class)) {
+      inference.awaitAnswers(timeout);
+    }
   }
 
   /** Stops; unfinished jobs are taken up at the next start over the same folder. */

@@ -11,7 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Stops sales while the agent could not store its work, or pay the gas to claim it. */
+/**
+ * Stops sales while the agent shuts down, or could not store its work, or pay the gas to claim it.
+ */
 final class SalesGate {
   /** A full disk would be noticed only after an answer has been streamed. */
   private static final long FREE_MIB_MIN = 16;
@@ -28,6 +30,7 @@ final class SalesGate {
   private final int reservedCalls;
   private volatile LongUnaryOperator claimsGas = _ -> 0;
   private volatile Optional<String> obstacle = Optional.empty();
+  private volatile boolean stopping;
 
   SalesGate(Supplier<Optional<GasOutlook>> account, Path dataFolder, int jobsMax) {
     this.account = account;
@@ -63,8 +66,12 @@ final class SalesGate {
             "The data folder has less than " + FREE_MIB_MIN + " MiB free, or cannot be written.");
   }
 
+  void closeForShutdown() {
+    stopping = true;
+  }
+
   Optional<String> obstacle() {
-    return obstacle;
+    return stopping ? Optional.of("The agent is stopping.") : obstacle;
   }
 
   /** The reserve counts as pending, so the warning and the top-up refer to the stop of sales. */

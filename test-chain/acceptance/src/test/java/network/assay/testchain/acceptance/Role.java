@@ -105,6 +105,9 @@ public final class Role implements AutoCloseable {
   @Override
   public void close() {
     process.destroy();
+    if (!ended(1)) {
+      process.destroy(); // Otherwise it would finish its running answers first.
+    }
     if (!ended(20)) {
       kill();
     }

@@ -4,13 +4,14 @@
 x-defaults: &defaults
   network_mode: host
   restart: unless-stopped
+  # A coordinator or an agent finishes its running answers for up to 15 minutes.
+  stop_grace_period: 16m
   logging: {driver: json-file, options: {max-size: 100m}}
 
 x-assay: &assay
   <<: *defaults
   image: localhost/assay:VERSION
   user: "USER"
-  stop_grace_period: 90s
   security_opt: [no-new-privileges]
 
 services:

@@ -57,6 +57,11 @@ public final class AgentServer implements SmartLifecycle, AutoCloseable {
     return server.getPort();
   }
 
+  /** Closes the port. Running calls go on, and agents send their next ones to another replica. */
+  public void refuseNewCalls() {
+    server.shutdown();
+  }
+
   /**
    * Stops after the HTTP server's grace period, but before that closes its connections. Devices
    * would otherwise bill the unfinished answers as cancelled by their consumers.
@@ -72,7 +77,7 @@ public final class AgentServer implements SmartLifecycle, AutoCloseable {
 
   @Override
   public boolean isRunning() {
-    return !server.isShutdown();
+    return !executor.isShutdown();
   }
 
   @Override

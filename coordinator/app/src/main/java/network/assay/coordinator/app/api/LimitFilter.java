@@ -116,7 +116,7 @@ public final class LimitFilter extends OncePerRequestFilter {
     }
   }
 
-  private static boolean isInference(HttpServletRequest request) {
+  static boolean isInference(HttpServletRequest request) {
     return INFERENCE.contains(request.getServletPath());
   }
 
@@ -131,7 +131,7 @@ public final class LimitFilter extends OncePerRequestFilter {
     rate.ifPresent(limit -> limit.charge(rateKey(request), requests, clockMs.getAsLong()));
   }
 
-  private static void refuse(HttpServletResponse response, RequestRefused refusal, long waitS)
+  static void refuse(HttpServletResponse response, RequestRefused refusal, long waitS)
       throws IOException {
     response.setStatus(refusal.status());
     response.setHeader("Retry-After", Long.toString(waitS));

@@ -158,6 +158,11 @@ public final class InferenceModule implements AutoCloseable {
     keeper.sweep();
   }
 
+  /** Starts the sessions' steps that are due, such as refunds, and waits for all that run. */
+  public void settleSessions() {
+    keeper.settle();
+  }
+
   public void sweepReceipts() {
     interrupted.sweep();
     receipts.sweep();

@@ -55,6 +55,11 @@ final class SessionKeeper {
     }
   }
 
+  void settle() {
+    sweep();
+    CompletableFuture.allOf(running.values().toArray(CompletableFuture<?>[]::new)).join();
+  }
+
   /** Starts a session's next step, or joins the one in progress. Completes with the updated row. */
   CompletableFuture<StoredSession> advance(Bytes32 id) {
     CompletableFuture<StoredSession> mine = new CompletableFuture<>();

@@ -13,12 +13,21 @@ public final class LeaseManager implements AutoCloseable {
    */
   public static final Duration TERM = Duration.ofSeconds(5);
 
+  private static final String REPLICA = "replica ";
+
   private final Database database;
   private final String holder = UUID.randomUUID().toString();
   private final List<Lease> leases = new CopyOnWriteArrayList<>();
 
+  /** Tells the other coordinators that this one would take over their leases. */
+  private final Lease presence;
+
+  private boolean resigned;
+  private volatile boolean hasSuccessor;
+
   public LeaseManager(Database database) {
     this.database = database;
+    this.presence = new Lease(database, REPLICA + holder, holder, TERM);
   }
 
   /** Identifies this process. The value is never reused. */
@@ -33,13 +42,32 @@ public final class LeaseManager implements AutoCloseable {
   }
 
   /** Takes what is free, renews what is ours. */
-  public void renew() {
-    leases.forEach(Lease::renew);
+  public synchronized void renew() {
+    if (resigned) {
+      hasSuccessor = database.transaction(tx -> Leases.anyOtherHolder(tx, REPLICA, holder));
+    } else {
+      presence.renew();
+    }
+    leases.forEach(hasSuccessor ? Lease::close : Lease::renew);
+  }
+
+  /** From now on, holds leases only while no other coordinator would take them. */
+  public synchronized void resign() {
+    resigned = true;
+    presence.close();
+    renew();
+    database.run(tx -> Leases.deleteExpired(tx, REPLICA));
+  }
+
+  /** Whether this coordinator has resigned, and another one is running. */
+  public boolean hasSuccessor() {
+    return hasSuccessor;
   }
 
   /** Gives everything back, so that another goes on at once. */
   @Override
   public void close() {
+    presence.close();
     leases.forEach(Lease::close);
   }
 }

@@ -59,6 +59,24 @@ public final class Leases {
     }
   }
 
+  static boolean anyOtherHolder(Transaction tx, String namePrefix, String holder) {
+    return tx.sql(
+            "SELECT EXISTS (SELECT FROM leases WHERE starts_with(name, ?) AND holder<>?"
+                + " AND expires_at>clock_timestamp())",
+            namePrefix,
+            holder)
+        .query(Boolean.class)
+        .single();
+  }
+
+  /** Only for leases whose fences guard nothing, because they start again at 1. */
+  static void deleteExpired(Transaction tx, String namePrefix) {
+    tx.sql(
+            "DELETE FROM leases WHERE starts_with(name, ?) AND expires_at<clock_timestamp()",
+            namePrefix)
+        .update();
+  }
+
   /** Gives a lease back before its time, so that the next takes it at once. */
   public static void release(Transaction tx, String name, String holder) {
     tx.sql(

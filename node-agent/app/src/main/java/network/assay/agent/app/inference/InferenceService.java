@@ -90,6 +90,7 @@ public final class InferenceService implements AutoCloseable {
   private final CoordinatorLink link;
   private final TaskGroup tasks;
   private final TaskGroup loader;
+  private volatile boolean awaitsAnswers;
   private volatile boolean stopping;
 
   InferenceService(
@@ -270,7 +271,8 @@ public final class InferenceService implements AutoCloseable {
   }
 
   private void closeWindows() {
-    claims.closeWindows(obstacle().isPresent());
+    // A window for each of the last answers would waste gas.
+    claims.closeWindows(stopping || (obstacle().isPresent() && !awaitsAnswers));
     budgets.maintain();
   }
 
@@ -423,6 +425,20 @@ public final class InferenceService implements AutoCloseable {
         ? HealthReading.up(
             obstacle().orElseGet(() -> "Models on offer: " + offers.terms().size() + "."))
         : HealthReading.degraded(String.join(" ", problems));
+  }
+
+  /** Waits until no answer is running. The caller has stopped the sales. */
+  public void awaitAnswers(Duration timeout) throws InterruptedException {
+    awaitsAnswers = true;
+    if (!server.isIdle()) {
+      LOG.info(
+          "Stopping after the running answers, in {} minutes at most. A second signal stops at once.",
+          timeout.toMinutes());
+    }
+    long deadlineNs = System.nanoTime() + timeout.toNanos();
+    while (!server.isIdle() && System.nanoTime() - deadlineNs < 0) {
+      Thread.sleep(TICK);
+    }
   }
 
   /** Ends running responses and tries to commit them, because their sessions may close soon. */

@@ -3,6 +3,7 @@ package network.assay.agent.app.inference;
 import static network.assay.agent.app.inference.Provider.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,24 @@ class ShutdownTest extends ProviderTestBase {
     stopped.join();
 
     assertThat(running.end()).isCompleted();
+    assertThat(running.response().amount()).isPositive();
+  }
+
+  @Test
+  void aDrainEndsWithTheLastAnswerOrItsTimeout() throws InterruptedException {
+    provider.start();
+    provider.engine.paused = true;
+    FakeCoordinator.Exchange running = provider.ask(provider.open(100), "hello");
+    until("the first delta", () -> !running.deltas().isEmpty());
+
+    provider.draining = true;
+    provider.service().awaitAnswers(Duration.ofMillis(300));
+    assertThat(running.end()).isNotDone();
+    assertThat(provider.ask(provider.open(100), "hello").error())
+        .isEqualTo("503 DEVICE_UNAVAILABLE");
+
+    provider.engine.paused = false;
+    provider.service().awaitAnswers(Duration.ofDays(1));
     assertThat(running.response().amount()).isPositive();
   }
 

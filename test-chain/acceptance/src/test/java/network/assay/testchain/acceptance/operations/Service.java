@@ -67,6 +67,8 @@ final class Service implements AutoCloseable {
   public void close() {
     List<ProcessHandle> children = process.descendants().toList();
     process.destroy();
+    // The second signal keeps it from finishing its running answers first.
+    process.onExit().completeOnTimeout(process, 1, TimeUnit.SECONDS).join().destroy();
     process.onExit().completeOnTimeout(process, 20, TimeUnit.SECONDS).join();
     process.destroyForcibly();
     children.forEach(ProcessHandle::destroyForcibly);
