@@ -41,7 +41,7 @@ public final class ServiceRelayClient {
 
   /** Where visitors' connections go. */
   public interface ServedPort {
-    Connection connect() throws IOException;
+    Connection connect() throws IOException, InterruptedException;
   }
 
   /** A channel for hundreds of streams, each with a small and fixed buffer. */

@@ -46,7 +46,7 @@ final class GrpcServiceRelay implements AutoCloseable {
   }
 
   private static ServiceRelayClient.Connection connect(RentalLink.ServedPort port)
-      throws IOException {
+      throws IOException, InterruptedException {
     Sandbox.Connection server = port.connect();
     return new ServiceRelayClient.Connection(
         server.fromServer(), server.toServer(), server.stop()::run);
