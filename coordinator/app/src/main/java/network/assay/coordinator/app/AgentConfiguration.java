@@ -30,10 +30,13 @@ import network.assay.coordinator.app.store.ChangeNotifier;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Lease;
 import network.assay.coordinator.app.store.LeaseManager;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.event.ContextClosedEvent;
 
 /** The gRPC server for node agents, and the tasks that keep agents and devices up to date. */
 @Configuration(proxyBeanMethods = false)
@@ -45,8 +48,31 @@ import org.springframework.context.annotation.Import;
 })
 class AgentConfiguration {
   @Bean
-  SessionService sessions(Database database, Deployment at, LongSupplier clockMs) {
-    return new SessionService(database, at.markets(), clockMs);
+  SessionService sessions(
+      Database database, ChangeNotifier notifier, Deployment at, LongSupplier clockMs) {
+    return new SessionService(database, notifier, at.markets(), clockMs);
+  }
+
+  @Bean
+  PeriodicTask sessionDevicesTask(PeriodicTasks tasks, SessionService sessions) {
+    return tasks.background("session devices", Duration.ofSeconds(2), sessions::shareDevices);
+  }
+
+  @Bean
+  PeriodicTask sessionAsksTask(
+      PeriodicTasks tasks,
+      SessionService sessions,
+      @Qualifier("sessionDevicesTask") PeriodicTask share) {
+    PeriodicTask task =
+        tasks.background("session asks", Duration.ofSeconds(1), sessions::serveForwarded);
+    sessions.listen(share::trigger, task::trigger);
+    return task;
+  }
+
+  /** The event precedes the end of the agents' streams. */
+  @Bean
+  ApplicationListener<ContextClosedEvent> sessionsDrain(SessionService sessions) {
+    return _ -> sessions.finishForwarded();
   }
 
   @Bean

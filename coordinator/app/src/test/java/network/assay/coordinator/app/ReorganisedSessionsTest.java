@@ -7,14 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.math.BigInteger;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -37,14 +35,12 @@ import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.payment.Sessions;
 import network.assay.contracts.wire.SessionRequest;
 import network.assay.coordinator.app.postgres.PostgresServer;
-import network.assay.coordinator.pay.SessionPayment;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Sessions on a real chain that drops their transactions, at two coordinators on one database, with
@@ -243,35 +239,20 @@ class ReorganisedSessionsTest {
   }
 
   private Optional<JsonNode> way(CoordinatorNode at) throws Exception {
-    return http
-        .send(request(at).build(), HttpResponse.BodyHandlers.discarding())
-        .headers()
-        .firstValue("PAYMENT-REQUIRED")
-        .stream()
-        .flatMap(price ->
-            JsonMapper.shared()
-                .readTree(Base64.getDecoder().decode(price))
-                .path("accepts")
-                .valueStream())
-        .filter(way -> way.path("scheme").asString().equals(SessionPayment.SCHEME))
-        .findFirst();
+    return TestSession.offeredAt(http, at.httpPort());
   }
 
   private int send(CoordinatorNode at, String payment, Duration patience)
       throws InterruptedException {
-    HttpRequest paid = request(at).header("PAYMENT-SIGNATURE", payment).timeout(patience).build();
+    HttpRequest paid =
+        TestSession.request(at.httpPort(), "A passage.")
+            .header("PAYMENT-SIGNATURE", payment)
+            .timeout(patience)
+            .build();
     try {
       return http.send(paid, HttpResponse.BodyHandlers.discarding()).statusCode();
     } catch (IOException e) {
       return HUNG_UP;
     }
-  }
-
-  private static HttpRequest.Builder request(CoordinatorNode at) {
-    String body = "{\"model\":\"%s\",\"input\":\"A passage.\"}".formatted(TestNetwork.MODEL.hex());
-    return HttpRequest.newBuilder(
-            URI.create("http://127.0.0.1:" + at.httpPort() + "/v1/embeddings"))
-        .header("Authorization", "Bearer " + CONSUMER.address().hex())
-        .POST(HttpRequest.BodyPublishers.ofString(body));
   }
 }

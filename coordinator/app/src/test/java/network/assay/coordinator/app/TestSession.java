@@ -3,9 +3,14 @@ package network.assay.coordinator.app;
 import static network.assay.coordinator.app.TestNetwork.CONSUMER;
 
 import java.math.BigInteger;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Hex;
@@ -14,6 +19,7 @@ import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.payment.PaymentAuthorization;
 import network.assay.contracts.protocol.payment.Sessions;
 import network.assay.contracts.protocol.payment.Voucher;
+import network.assay.coordinator.pay.SessionPayment;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,6 +35,29 @@ record TestSession(TestNetwork network, JsonNode way, Order order) {
     Map<String, String> members = new HashMap<>(proposed.toText());
     members.put("amount", proposed.priceMax().multiply(BigInteger.valueOf(requests)).toString());
     return new TestSession(network, way, Order.fromWords(Order.TYPE.wordsFromText(members)));
+  }
+
+  /** The way of paying by a session, if the coordinator at this port offers one. */
+  static Optional<JsonNode> offeredAt(HttpClient http, int port) throws Exception {
+    return http
+        .send(request(port, "A passage.").build(), HttpResponse.BodyHandlers.discarding())
+        .headers()
+        .firstValue("PAYMENT-REQUIRED")
+        .stream()
+        .flatMap(price ->
+            JsonMapper.shared()
+                .readTree(Base64.getDecoder().decode(price))
+                .path("accepts")
+                .valueStream())
+        .filter(way -> way.path("scheme").asString().equals(SessionPayment.SCHEME))
+        .findFirst();
+  }
+
+  static HttpRequest.Builder request(int port, String text) {
+    String body = "{\"model\":\"%s\",\"input\":\"%s\"}".formatted(TestNetwork.MODEL.hex(), text);
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/embeddings"))
+        .header("Authorization", "Bearer " + CONSUMER.address().hex())
+        .POST(HttpRequest.BodyPublishers.ofString(body));
   }
 
   private Eip712Domain market() {

@@ -2,13 +2,18 @@ package network.assay.coordinator.app.agents;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -16,13 +21,16 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Markets;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.payment.Sessions;
+import network.assay.contracts.protocol.work.ChatAnswer;
 import network.assay.contracts.wire.AgentSessionsGrpc;
 import network.assay.contracts.wire.SessionAnswer;
 import network.assay.contracts.wire.SessionAsk;
@@ -30,10 +38,14 @@ import network.assay.contracts.wire.SessionHello;
 import network.assay.contracts.wire.SessionRequest;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.coordinator.app.store.ChangeNotifier;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.vouchers.SessionDevices;
 
-/** Streams of devices that serve sessions; see coordinator.proto. */
+/**
+ * Streams of devices that serve sessions; see coordinator.proto. A device keeps one stream, so the
+ * other replicas reach it through the {@link SessionExchange}.
+ */
 public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBase
     implements SessionDevices {
   private static final int MODELS_MAX = 64;
@@ -41,13 +53,97 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
   /** A device that says nothing for so long has lost the request. */
   private static final long ANSWER_S = 60;
 
+  private static final int REMEMBERED_MAX = 2_000;
+  private static final int REMEMBERED_BYTES_MAX = ChatAnswer.BYTES_MAX + 64;
+  private static final String DEVICES = "session-devices";
+
   private final AgentAuthenticator door;
   private final Markets markets;
+  private final ChangeNotifier notifier;
+  private final SessionExchange exchange;
   private final Map<Address, Stream> streams = new ConcurrentHashMap<>();
+  private final AtomicBoolean streamsChanged = new AtomicBoolean();
+  private volatile Runnable onStreamsChanged = () -> {};
+  private volatile List<SessionSeller> elsewhere = List.of();
+  private final List<CompletableFuture<SessionAnswer>> forwarded = new ArrayList<>();
+  private boolean stopping;
 
-  public SessionService(Database database, Markets markets, LongSupplier clockMs) {
+  /** By the request's hash, for a consumer that repeats its request at another replica. */
+  private final Map<Bytes32, CompletableFuture<SessionAnswer>> remembered =
+      Collections.synchronizedMap(BoundedMap.fifo(REMEMBERED_MAX));
+
+  public SessionService(
+      Database database, ChangeNotifier notifier, Markets markets, LongSupplier clockMs) {
     this.door = new AgentAuthenticator(database, markets.fixed(), clockMs);
     this.markets = markets;
+    this.notifier = notifier;
+    this.exchange = new SessionExchange(database, notifier);
+  }
+
+  /** Triggers the tasks that call {@link #shareDevices} and {@link #serveForwarded}. */
+  public void listen(Runnable share, Runnable serve) {
+    onStreamsChanged = share;
+    notifier.add(
+        new ChangeNotifier.Listener() {
+          @Override
+          public void onChange(String topic, String id) {
+            switch (topic) {
+              case DEVICES -> share.run();
+              case SessionExchange.ASKED -> serve.run();
+              case SessionExchange.ANSWERED -> exchange.onAnswered(id);
+              default -> {}
+            }
+          }
+
+          @Override
+          public void onGap() {} // Both tasks also run periodically.
+        });
+  }
+
+  /** Tells the other replicas of this one's devices, and learns theirs. */
+  public void shareDevices() {
+    boolean changed = streamsChanged.getAndSet(false);
+    elsewhere = exchange.share(own());
+    if (changed) {
+      notifier.publish(DEVICES, List.of(""));
+    }
+  }
+
+  private void noteChange() {
+    streamsChanged.set(true);
+    onStreamsChanged.run();
+  }
+
+  private List<SessionSeller> own() {
+    return streams.values().stream().flatMap(stream -> stream.seller.stream()).toList();
+  }
+
+  /** A device that has just moved may be listed twice. Its newest entry counts. */
+  private Map<Address, SessionSeller> sellers() {
+    Map<Address, SessionSeller> all = new HashMap<>();
+    elsewhere.forEach(seller -> all.put(seller.device(), seller));
+    own().forEach(seller -> all.put(seller.device(), seller));
+    return all;
+  }
+
+  /** Passes the other replicas' asks to this one's devices. */
+  public synchronized void serveForwarded() {
+    forwarded.removeIf(CompletableFuture::isDone);
+    if (stopping || streams.isEmpty()) {
+      return;
+    }
+    for (SessionExchange.Forwarded each : exchange.take(streams.keySet())) {
+      forwarded.add(
+          askHere(each.device(), each.ask(), each.isReplay())
+              .whenCompleteAsync(
+                  (answer, _) -> exchange.reply(each.id(), answer), Thread::startVirtualThread));
+    }
+  }
+
+  /** Finishes the other replicas' asks. Later ones wait until their device has moved. */
+  public synchronized void finishForwarded() {
+    stopping = true;
+    forwarded.forEach(each -> each.exceptionally(_ -> SessionAnswer.getDefaultInstance()).join());
   }
 
   @Override
@@ -55,60 +151,103 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     return new Stream(asks);
   }
 
+  /** Ties go by address, because one replica quotes a session and another may open it. */
   @Override
   public Optional<Standing> cheapest(Bytes32 model) {
-    return streams.values().stream()
-        .flatMap(stream -> stream.offering(model).stream())
-        .min(Comparator.comparing(standing -> standing.offer().price()));
+    return sellers().values().stream()
+        .filter(seller -> seller.models().contains(model))
+        .map(SessionSeller::standing)
+        .min(
+            Comparator.comparing((Standing standing) -> standing.offer().price())
+                .thenComparing(standing -> standing.offer().device().hex()));
   }
 
   @Override
   public boolean takesLongPassages(Address device) {
-    Stream stream = streams.get(device);
-    if (stream == null) {
-      throw away(device);
-    }
-    return stream.longPassages;
+    return Optional.ofNullable(sellers().get(device))
+        .orElseThrow(() -> away(device))
+        .longPassages();
   }
 
   @Override
   public CompletableFuture<Signature> open(Address device, Order order) {
-    return ask(
-            device,
-            SessionAsk.newBuilder()
-                .setOpen(SignedStruct.newBuilder().setWords(ByteString.copyFrom(order.words()))))
+    var words = SignedStruct.newBuilder().setWords(ByteString.copyFrom(order.words()));
+    return ask(device, SessionAsk.newBuilder().setOpen(words).build(), false)
         .thenApply(answer -> Signature.of(answer.getAccept().toByteArray()));
   }
 
   @Override
   public CompletableFuture<Done> serve(Address device, Request request) {
-    return ask(
-            device,
-            SessionAsk.newBuilder()
-                .setRequest(
-                    SessionRequest.newBuilder()
-                        .setJobId(request.jobId())
-                        .setCumulative(
-                            ByteString.copyFrom(Bytes.start().u96(request.cumulative()).toArray()))
-                        .setSignature(ByteString.copyFrom(request.voucher().toArray()))
-                        .setModel(ByteString.copyFrom(request.model().toArray()))
-                        .setLongPassages(request.longPassages())
-                        .setInput(ByteString.copyFrom(request.input()))))
-        .thenApply(answer ->
-            new Done(
-                answer.getResult().getPlaintext().toByteArray(), answer.getResult().getRows()));
+    return ask(device, toAsk(request), false).thenApply(SessionService::toDone);
   }
 
-  private CompletableFuture<SessionAnswer> ask(Address device, SessionAsk.Builder ask) {
+  @Override
+  public Optional<Done> replay(Address device, Request request) {
+    if (!sellers().containsKey(device)) {
+      return Optional.empty();
+    }
+    return ask(device, toAsk(request), true)
+        .handle((answer, _) -> Optional.ofNullable(answer).map(SessionService::toDone))
+        .join();
+  }
+
+  private static SessionAsk toAsk(Request request) {
+    return SessionAsk.newBuilder()
+        .setRequest(
+            SessionRequest.newBuilder()
+                .setJobId(request.jobId())
+                .setCumulative(
+                    ByteString.copyFrom(Bytes.start().u96(request.cumulative()).toArray()))
+                .setSignature(ByteString.copyFrom(request.voucher().toArray()))
+                .setModel(ByteString.copyFrom(request.model().toArray()))
+                .setLongPassages(request.longPassages())
+                .setInput(ByteString.copyFrom(request.input())))
+        .build();
+  }
+
+  private static Done toDone(SessionAnswer answer) {
+    return new Done(answer.getResult().getPlaintext().toByteArray(), answer.getResult().getRows());
+  }
+
+  private CompletableFuture<SessionAnswer> ask(Address device, SessionAsk ask, boolean isReplay) {
+    CompletableFuture<SessionAnswer> asked =
+        streams.containsKey(device)
+            ? askHere(device, ask, isReplay)
+            : CompletableFuture.supplyAsync(
+                () -> exchange.forward(device, ask, isReplay).orElseThrow(() -> away(device)),
+                Thread::startVirtualThread);
+    return asked.thenApply(answer -> {
+      if (answer.hasRefused()) {
+        throw RefusedException.unavailable(
+            "DEVICE_REFUSED", "The device reported: " + answer.getRefused());
+      }
+      return answer;
+    });
+  }
+
+  private CompletableFuture<SessionAnswer> askHere(
+      Address device, SessionAsk ask, boolean isReplay) {
     Stream stream = streams.get(device);
-    return stream == null
-        ? CompletableFuture.failedFuture(away(device))
-        : stream.ask(ask).orTimeout(ANSWER_S, TimeUnit.SECONDS);
+    Bytes32 key = Keccak.hash(ask.toByteArray());
+    if (isReplay || stream == null) {
+      CompletableFuture<SessionAnswer> earlier = isReplay ? remembered.get(key) : null;
+      return earlier == null ? CompletableFuture.failedFuture(away(device)) : earlier;
+    }
+    CompletableFuture<SessionAnswer> answer =
+        stream.ask(ask.toBuilder()).orTimeout(ANSWER_S, TimeUnit.SECONDS);
+    remembered.put(key, answer);
+    var _ =
+        answer.thenAccept(given -> {
+          if (given.getSerializedSize() > REMEMBERED_BYTES_MAX) {
+            var _ = remembered.remove(key);
+          }
+        });
+    return answer;
   }
 
   private static RefusedException away(Address device) {
     return RefusedException.unavailable(
-        "DEVICE_AWAY", "The session's device " + device + " is not connected here. Try again.");
+        "DEVICE_AWAY", "The session's device " + device + " is not connected. Try again.");
   }
 
   /** One device's stream. */
@@ -116,16 +255,10 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     private final StreamObserver<SessionAsk> asks;
     private final AtomicLong ids = new AtomicLong();
     private final Map<Long, CompletableFuture<SessionAnswer>> waiting = new ConcurrentHashMap<>();
-    private volatile Optional<Standing> standing = Optional.empty();
-    private volatile Set<Bytes32> models = Set.of();
-    private volatile boolean longPassages;
+    private volatile Optional<SessionSeller> seller = Optional.empty();
 
     Stream(StreamObserver<SessionAsk> asks) {
       this.asks = asks;
-    }
-
-    Optional<Standing> offering(Bytes32 model) {
-      return models.contains(model) ? standing : Optional.empty();
     }
 
     CompletableFuture<SessionAnswer> ask(SessionAsk.Builder ask) {
@@ -154,14 +287,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
         return;
       }
       CompletableFuture<SessionAnswer> asked = waiting.get(answer.getId());
-      if (asked == null) {
-        return;
-      }
-      if (answer.hasRefused()) {
-        asked.completeExceptionally(
-            RefusedException.unavailable(
-                "DEVICE_REFUSED", "The device reported: " + answer.getRefused()));
-      } else {
+      if (asked != null) {
         asked.complete(answer);
       }
     }
@@ -183,20 +309,22 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
         throw new ProtocolException(
             "WRONG_OFFER", "the device's own offer by the request, and at most 64 models", hash);
       }
-      models = hello.getModelsList().stream().map(Bytes32::fromHex).collect(Collectors.toSet());
-      longPassages = hello.getLongPassages();
-      standing = Optional.of(new Standing(offer, hash));
+      Set<Bytes32> models =
+          hello.getModelsList().stream().map(Bytes32::fromHex).collect(Collectors.toSet());
+      seller =
+          Optional.of(
+              new SessionSeller(new Standing(offer, hash), models, hello.getLongPassages()));
       streams.put(device, this);
+      noteChange();
     }
 
     /** What it owes an answer fails at once: its payment counts for the next try. */
     private void gone() {
-      standing.ifPresent(mine -> streams.remove(mine.offer().device(), this));
-      waiting
-          .values()
-          .forEach(asked ->
-              asked.completeExceptionally(
-                  away(standing.map(mine -> mine.offer().device()).orElse(Address.ZERO))));
+      Address device = seller.map(SessionSeller::device).orElse(Address.ZERO);
+      if (streams.remove(device, this)) {
+        noteChange();
+      }
+      waiting.values().forEach(asked -> asked.completeExceptionally(away(device)));
     }
 
     @Override

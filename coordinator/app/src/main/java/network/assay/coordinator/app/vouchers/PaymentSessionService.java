@@ -335,15 +335,22 @@ public final class PaymentSessionService {
       throw malformed(
           "WRONG_INPUT", "This session's device takes texts of at most 600 characters.");
     }
-    return devices.serve(
-        session.device(),
-        new SessionDevices.Request(
-            session.jobId(),
-            paid.cumulative(),
-            paid.voucher(),
-            work.modelHash(),
-            work.input(),
-            work.hasLongPassages()));
+    return devices.serve(session.device(), request(paid, work));
+  }
+
+  /** The answer that this voucher has bought for this work, possibly through another replica. */
+  Optional<SessionDevices.Done> replay(Session session, SessionPayment paid, Work work) {
+    return devices.replay(session.device(), request(paid, work));
+  }
+
+  private static SessionDevices.Request request(SessionPayment paid, Work work) {
+    return new SessionDevices.Request(
+        paid.jobId(),
+        paid.cumulative(),
+        paid.voucher(),
+        work.modelHash(),
+        work.input(),
+        work.hasLongPassages());
   }
 
   /** Why one that is not open sells nothing. */

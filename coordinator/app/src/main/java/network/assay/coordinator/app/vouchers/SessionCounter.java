@@ -121,25 +121,33 @@ public final class SessionCounter {
       known.remove(session.jobId());
       Optional<Session> dropped =
           desk.find(session.jobId()).filter(now -> now.state() == State.OPENING);
-      throw dropped.isPresent()
-          ? PaymentSessionService.gone(dropped.get())
-          : used(new Key(session.jobId(), ticket));
+      if (dropped.isPresent()) {
+        throw PaymentSessionService.gone(dropped.get());
+      }
+      Done earlier =
+          desk.replay(session, paid, work)
+              .orElseThrow(() -> used(new Key(session.jobId(), ticket)));
+      return new Sold(session, checked(earlier, work), 0);
     }
     long began = System.nanoTime();
     try {
-      Done done = SessionAnswers.join(desk.serve(session, paid, work));
-      if (done.plaintext().length > ANSWER_BYTES_MAX) {
-        throw RefusedException.unavailable(
-            "WRONG_RESULT",
-            "The device may send at most %d bytes, but sent %d."
-                .formatted(ANSWER_BYTES_MAX, done.plaintext().length));
-      }
-      work.requireResult(done.plaintext());
+      Done done = checked(SessionAnswers.join(desk.serve(session, paid, work)), work);
       return new Sold(session, done, System.nanoTime() - began);
     } catch (RuntimeException e) {
       boolean _ = takings.run(new Taking(session.jobId(), ticket, null, 0));
       throw e;
     }
+  }
+
+  private static Done checked(Done done, Work work) {
+    if (done.plaintext().length > ANSWER_BYTES_MAX) {
+      throw RefusedException.unavailable(
+          "WRONG_RESULT",
+          "The device may send at most %d bytes, but sent %d."
+              .formatted(ANSWER_BYTES_MAX, done.plaintext().length));
+    }
+    work.requireResult(done.plaintext());
+    return done;
   }
 
   private static RuntimeException used(Key key) {

@@ -9,7 +9,7 @@ import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.Signature;
 
-/** Devices that serve sessions, as far as they can be reached from here. */
+/** Devices that serve sessions, whichever replica they are connected to. */
 public interface SessionDevices {
   /** An offer by the request that stands now. */
   record Standing(Offer offer, Bytes32 offerHash) {}
@@ -48,4 +48,11 @@ public interface SessionDevices {
 
   /** Has a request served; fails with what the device said, or where it is away. */
   CompletableFuture<Done> serve(Address device, Request request);
+
+  /**
+   * The device's earlier answer to this very request, if it is remembered. It is not asked again.
+   */
+  default Optional<Done> replay(Address device, Request request) {
+    return Optional.empty();
+  }
 }

@@ -33,7 +33,7 @@ public final class TestDatabase {
           network_device_hours rentals rental_vouchers rental_tranches volume_files acceptances job_vouchers
           volume_reservations network_events network_windows gas_accounts gas_charges account_events
           inference_audit_counts
-          service_rentals service_relays
+          service_rentals service_relays cluster_relay_key cluster_relays cluster_nodes upload_parts
           """
               .split("\\s+"));
 
