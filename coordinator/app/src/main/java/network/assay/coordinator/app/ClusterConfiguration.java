@@ -7,28 +7,28 @@ import network.assay.coordinator.app.clusters.RelayHost;
 import network.assay.coordinator.app.clusters.Relays;
 import network.assay.coordinator.app.scheduling.PeriodicTask;
 import network.assay.coordinator.app.scheduling.PeriodicTasks;
+import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.store.LeaseManager;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The relays of clusters. Spring ends them before it removes their firewall. */
+/** The relays of clusters. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty(ClusterConfiguration.ENABLED)
 class ClusterConfiguration {
   static final String ENABLED = "assay.coordinator.relays";
 
   @Bean
-  RelayHost relayHost(CoordinatorConfig config) throws IOException {
-    return new RelayHost(config.clusters().orElseThrow(), config.dataFolder());
-  }
-
-  @Bean
-  Relays clusterRelays(RelayHost host, LongSupplier clockMs) {
-    return new Relays(host, clockMs);
+  Relays clusterRelays(
+      CoordinatorConfig config, Database database, LeaseManager leases, LongSupplier clockMs)
+      throws IOException {
+    var host = new RelayHost(config.clusters().orElseThrow(), config.dataFolder());
+    return new Relays(host, database, leases.lease("relays"), clockMs);
   }
 
   @Bean
   PeriodicTask relayTask(PeriodicTasks tasks, Relays relays) {
-    return tasks.background("relays", Duration.ofSeconds(5), relays::sweep);
+    return tasks.background("relays", Duration.ofSeconds(1), relays::step);
   }
 }

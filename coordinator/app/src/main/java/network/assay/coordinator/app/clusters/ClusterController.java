@@ -36,8 +36,8 @@ public class ClusterController {
   ClusterRelayView clusterRelay(@PathVariable("wallet") String wallet) {
     Relays all = relays.orElseThrow(() -> RefusedException.notFound("NO_CLUSTERS", NO_CLUSTERS));
     return new ClusterRelayView(
-        all.host().publicKey(),
-        all.host().config().bytesPerS(),
+        all.publicKey(),
+        all.config().bytesPerS(),
         all.lackOfRoom(Address.fromHex(wallet), "").orElse(""),
         chain.nowS());
   }

@@ -5,13 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
-import network.assay.contracts.protocol.cluster.internal.RelayRoute;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,50 +17,35 @@ final class Relay {
   private static final long RESTART_PAUSE_MS = 5_000;
 
   private final RelayHost host;
-  private final ClusterTerms terms;
   private final int port;
-  private final Set<String> revoked = new TreeSet<>();
-  private final Map<Long, Long> reportedAtMsByJob = new HashMap<>();
   private @Nullable Process process;
-  private long startedAtMs;
+  private long generation;
   private boolean failureLogged;
   private volatile String lastLine = "";
 
-  Relay(RelayHost host, ClusterTerms terms, int port) {
+  Relay(RelayHost host, int port) {
     this.host = host;
-    this.terms = terms;
     this.port = port;
   }
 
-  int port() {
-    return port;
+  /** Whether the cluster's nodes are sent to this process, and not to a later one. */
+  boolean serves(RelayRows.Cluster cluster) {
+    return generation != 0 && generation == cluster.generation();
   }
 
-  /** Takes a paid report of one of its nodes, and runs with all that its nodes have revoked. */
-  RelayRoute billed(long jobId, List<String> moreRevoked, long nowMs) {
-    reportedAtMsByJob.put(jobId, nowMs);
-    boolean changed = false;
-    for (String fingerprint : moreRevoked) {
-      changed |= revoked.size() < ClusterTerms.REVOKED_MAX && revoked.add(fingerprint);
-    }
-    if (changed || (hasEnded() && nowMs - startedAtMs >= RESTART_PAUSE_MS)) {
-      restart(nowMs);
-    }
-    return new RelayRoute(host.config().address() + ":" + port, startedAtMs, List.copyOf(revoked));
+  boolean needsStart(RelayRows.Cluster cluster, long nowMs) {
+    boolean hasEnded = process == null || !process.isAlive();
+    return !serves(cluster) || (hasEnded && nowMs - generation >= RESTART_PAUSE_MS);
   }
 
-  private boolean hasEnded() {
-    return process == null || !process.isAlive();
-  }
-
-  private void restart(long nowMs) {
+  void restart(RelayRows.Cluster cluster, String privateKey) {
     if (process != null && !process.isAlive()) {
       logFailure(lastLine);
     }
     stop();
-    startedAtMs = Math.max(nowMs, startedAtMs + 1);
+    generation = cluster.generation();
     try {
-      Process started = host.start(terms, revoked, port);
+      Process started = host.start(cluster, privateKey);
       process = started;
       Thread.ofPlatform().daemon().name("relay-log").start(() -> follow(started));
     } catch (IOException e) {
@@ -89,16 +67,6 @@ final class Relay {
     } catch (IOException | UncheckedIOException e) {
       LOG.debug("The output of the relay on port {} ended: {}", port, e.getMessage());
     }
-  }
-
-  void retire(long jobId) {
-    reportedAtMsByJob.remove(jobId);
-  }
-
-  /** Whether one of its nodes has been billed since then, and has not ended. */
-  boolean isUsedSince(long sinceMs) {
-    reportedAtMsByJob.values().removeIf(atMs -> atMs < sinceMs);
-    return !reportedAtMsByJob.isEmpty();
   }
 
   /** Returns once its port is free. */

@@ -14,12 +14,15 @@ import network.assay.contracts.protocol.cluster.internal.NebulaConfig;
 import network.assay.contracts.protocol.cluster.internal.Pem;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.coordinator.app.process.ChildProcesses;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.springframework.util.FileSystemUtils;
 
-/** What all relays share on this host: their key, their folder and their firewall. */
-public final class RelayHost implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(RelayHost.class);
+/**
+ * What all relays share on this host: their folder and their firewall. The firewall outlives the
+ * process, because a successor on the same host may already rely on it.
+ */
+public final class RelayHost {
+  private static final String NEEDS_NEBULA =
+      "Install the packages nebula (1.6 or later) and util-linux.";
 
   /**
    * A relay only answers, so that no node can aim it at another host. The kernel limits what each
@@ -42,25 +45,12 @@ public final class RelayHost implements AutoCloseable {
 
   private final ClustersConfig config;
   private final Path folder;
-  private final String privateKey;
-  private final String publicKey;
 
   public RelayHost(ClustersConfig config, Path dataFolder) throws IOException {
     this.config = config;
     this.folder = Files.createDirectories(dataFolder.resolve("clusters")).toAbsolutePath();
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
-    String needsNebula = "Install the packages nebula (1.6 or later) and util-linux.";
-    run(command("-version"), needsNebula);
-    // Running clusters have signed this key, so it must outlive a restart.
-    Path key = folder.resolve("relay.key");
-    Path pub = folder.resolve("relay.pub");
-    if (!Files.exists(pub)) {
-      run(
-          List.of("nebula-cert", "keygen", "-out-key", key.toString(), "-out-pub", pub.toString()),
-          needsNebula);
-    }
-    this.privateKey = Pem.PRIVATE_KEY.body(Files.readString(key));
-    this.publicKey = Pem.PUBLIC_KEY.body(Files.readString(pub));
+    run(command("-version"), NEEDS_NEBULA);
     String ports = "{ " + config.firstPort() + "-" + config.lastPort() + " }";
     nft(RULES.formatted(table(), ports, config.bytesPerS()));
   }
@@ -69,15 +59,37 @@ public final class RelayHost implements AutoCloseable {
     return config;
   }
 
-  /** The key for which consumers sign a relay's certificate. */
-  String publicKey() {
-    return publicKey;
+  /** The key that an earlier release kept in the data folder, or else a new one. */
+  RelayRows.Key proposeKey() throws IOException {
+    if (Files.exists(folder.resolve("relay.pub"))) {
+      return readKey(folder, true);
+    }
+    Path draft = Files.createTempDirectory(folder, "key");
+    try {
+      String key = draft.resolve("relay.key").toString();
+      String pub = draft.resolve("relay.pub").toString();
+      run(List.of("nebula-cert", "keygen", "-out-key", key, "-out-pub", pub), NEEDS_NEBULA);
+      return readKey(draft, false);
+    } finally {
+      boolean _ = FileSystemUtils.deleteRecursively(draft);
+    }
+  }
+
+  private static RelayRows.Key readKey(Path from, boolean imported) throws IOException {
+    return new RelayRows.Key(
+        Pem.PRIVATE_KEY.body(Files.readString(from.resolve("relay.key"))),
+        Pem.PUBLIC_KEY.body(Files.readString(from.resolve("relay.pub"))),
+        imported);
   }
 
   /** Starts the relay of a cluster. */
-  Process start(ClusterTerms terms, Set<String> revoked, int port) throws IOException {
+  Process start(RelayRows.Cluster cluster, String privateKey) throws IOException {
+    int port = config.firstPort() + cluster.slot();
     Path file = folder.resolve(port + ".yml");
-    Files.writeString(file, NebulaConfig.ofRelay(terms, privateKey, revoked, port));
+    // A relay reads only the certificates from these terms.
+    var terms = new ClusterTerms(0, 2, cluster.authority(), cluster.certificate(), List.of());
+    Files.writeString(
+        file, NebulaConfig.ofRelay(terms, privateKey, Set.copyOf(cluster.revoked()), port));
     return ChildProcesses.builder(command("-config", file.toString())).start();
   }
 
@@ -111,15 +123,6 @@ public final class RelayHost implements AutoCloseable {
     String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
     if (process.onExit().join().exitValue() != 0) {
       throw new ConfigProblem("clusters: " + remedy + " " + output);
-    }
-  }
-
-  @Override
-  public void close() {
-    try {
-      nft("delete table inet " + table() + "\n");
-    } catch (IOException | ConfigProblem e) {
-      LOG.warn("The relays' firewall was not removed: {}", e.getMessage());
     }
   }
 }

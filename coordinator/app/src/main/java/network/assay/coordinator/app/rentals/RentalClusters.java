@@ -43,7 +43,9 @@ public final class RentalClusters {
   }
 
   void retire(Rental rental) {
-    relays.ifPresent(all -> all.retire(rental.jobId()));
+    if (rental.container().has(ContainerFeature.CLUSTER)) {
+      relays.ifPresent(all -> all.retire(rental.jobId()));
+    }
   }
 
   private static Optional<ClusterTerms> terms(Rental rental) {
