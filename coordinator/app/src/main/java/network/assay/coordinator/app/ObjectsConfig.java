@@ -51,7 +51,7 @@ public record ObjectsConfig(
   }
 
   /** Opens the store; throws {@link ConfigProblem} where it does not answer. */
-  StoredObjects open(Database database, Path dataFolder) {
+  StoredObjects open(Database database, Path dataFolder, boolean mayHaveReplicas) {
     var limits =
         new StoredObjects.Limits(
             bytesMax, consumerBytesMax, objectBytesMax, UNORDERED, volumeBytesPerDollar);
@@ -60,7 +60,8 @@ public record ObjectsConfig(
           s3Endpoint.isPresent()
               ? s3(s3Endpoint.get())
               : new DiskStore(folder.orElse(dataFolder.resolve("objects")));
-      return new StoredObjects(database, store, dataFolder.resolve("incoming"), limits);
+      return new StoredObjects(
+          database, store, dataFolder.resolve("incoming"), limits, mayHaveReplicas);
     } catch (IOException e) {
       throw new ConfigProblem("The object store cannot be used: " + e.getMessage(), e);
     }

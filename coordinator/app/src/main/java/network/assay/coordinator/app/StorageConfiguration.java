@@ -101,7 +101,7 @@ class StorageConfiguration {
 
   @Bean
   StoredObjects objects(CoordinatorConfig config, Database database) {
-    return config.objects().open(database, config.dataFolder());
+    return config.objects().open(database, config.dataFolder(), config.databaseUrl().isPresent());
   }
 
   @Bean

@@ -1,11 +1,13 @@
 package network.assay.coordinator.app.objects;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,6 +98,16 @@ final class Staging {
       }
       AtomicWriter.PRIVATE.write(state(name), hasher.state());
     }
+  }
+
+  /** A new file with the bytes from this offset on. */
+  Path copyFrom(Bytes32 name, long offset) throws IOException {
+    Path copy = folder.resolve(name.hex().substring(2) + ".part");
+    try (InputStream in = Files.newInputStream(data(name))) {
+      in.skipNBytes(offset);
+      Files.copy(in, copy, StandardCopyOption.REPLACE_EXISTING);
+    }
+    return copy;
   }
 
   Path whole(Bytes32 name) {

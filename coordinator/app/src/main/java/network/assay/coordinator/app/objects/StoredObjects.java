@@ -41,11 +41,16 @@ public final class StoredObjects implements AutoCloseable {
 
   private static final int DROPPED_AT_ONCE = 20;
 
+  /** Another replica may have finished the upload. */
+  private static final Duration LOCAL_COPY_AGE_MAX = Duration.ofMinutes(30);
+
   private final Database database;
   private final ObjectStore store;
   private final Path folder;
   private final Staging staging;
   private final Limits limits;
+  private final SharedParts parts;
+  private final boolean sharesParts;
   private final Set<Bytes32> writing = ConcurrentHashMap.newKeySet();
   private final Sha256Cache hashes = new Sha256Cache();
 
@@ -89,11 +94,20 @@ public final class StoredObjects implements AutoCloseable {
    */
   public StoredObjects(Database database, ObjectStore store, Path folder, Limits limits)
       throws IOException {
+    this(database, store, folder, limits, false);
+  }
+
+  /** With {@code sharesParts}, other replicas can continue an upload, at the cost of a copy. */
+  public StoredObjects(
+      Database database, ObjectStore store, Path folder, Limits limits, boolean sharesParts)
+      throws IOException {
+    this.sharesParts = sharesParts;
     this.database = database;
     this.store = store;
     this.folder = folder;
     this.staging = new Staging(folder);
     this.limits = limits;
+    this.parts = new SharedParts(database, store);
   }
 
   /**
@@ -164,7 +178,11 @@ public final class StoredObjects implements AutoCloseable {
   public long received(Claim claim) throws IOException {
     boolean whole =
         database.transaction(tx -> Holdings.whole(tx, claim.holder(), claim.root())).orElse(false);
-    return whole ? claim.bytes() : staging.received(claim.stagingName());
+    if (whole) {
+      return claim.bytes();
+    }
+    Bytes32 name = claim.stagingName();
+    return sharesParts ? parts.received(name) : staging.received(name);
   }
 
   /**
@@ -182,6 +200,9 @@ public final class StoredObjects implements AutoCloseable {
       throw RefusedException.conflict("SENT_TWICE", "Another request is uploading this object.");
     }
     try {
+      if (sharesParts && from < claim.bytes()) {
+        catchUp(claim.stagingName(), from);
+      }
       return new Incoming(claim, staging.open(claim.stagingName()));
     } catch (IOException | RuntimeException e) {
       writing.remove(claim.stagingName());
@@ -189,14 +210,25 @@ public final class StoredObjects implements AutoCloseable {
     }
   }
 
+  private void catchUp(Bytes32 name, long length) throws IOException {
+    if (staging.received(name) > length) {
+      staging.drop(name);
+    }
+    try (Staging.Part local = staging.open(name)) {
+      parts.catchUp(name, local, length);
+    }
+  }
+
   /** A part on its way. Whatever came before it broke off counts. */
   public final class Incoming implements AutoCloseable {
     private final Claim claim;
     private final Staging.Part part;
+    private final long from;
 
     private Incoming(Claim claim, Staging.Part part) {
       this.claim = claim;
       this.part = part;
+      this.from = part.received();
     }
 
     /** Takes bytes; refuses the first that the object cannot have. */
@@ -215,6 +247,9 @@ public final class StoredObjects implements AutoCloseable {
         part.close();
         if (part.received() == claim.bytes()) {
           end(claim, part.root());
+        } else if (sharesParts && part.received() > from) {
+          Bytes32 name = claim.stagingName();
+          parts.add(name, from, part.received(), staging.copyFrom(name, from));
         }
       } finally {
         writing.remove(claim.stagingName());
@@ -225,6 +260,7 @@ public final class StoredObjects implements AutoCloseable {
   private void end(Claim claim, Bytes32 root) throws IOException {
     if (!root.equals(claim.root())) {
       staging.drop(claim.stagingName());
+      parts.drop(claim.stagingName());
       throw RefusedException.malformed(
           "OBJECT_ROOT_MISMATCH",
           "Expected content root %s, but got %s. The upload was discarded."
@@ -233,6 +269,7 @@ public final class StoredObjects implements AutoCloseable {
     store.put(root, staging.whole(claim.stagingName()));
     staging.drop(claim.stagingName());
     database.run(tx -> Holdings.markWhole(tx, root));
+    parts.drop(claim.stagingName());
   }
 
   /** A new file in the folder of unfinished uploads, for {@link #keep}. */
@@ -344,7 +381,8 @@ public final class StoredObjects implements AutoCloseable {
   /** One round of each coordinator: drops what was begun here and is not gone on with. */
   public void sweepIncoming() {
     try {
-      staging.sweep(limits.keepUnordered());
+      staging.sweep(sharesParts ? LOCAL_COPY_AGE_MAX : limits.keepUnordered());
+      parts.sweep(limits.keepUnordered());
     } catch (IOException e) {
       throw new UncheckedIOException("unfinished uploads cannot be removed", e);
     }
