@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.rental.internal.RentalState;
 
 /**
@@ -83,6 +84,16 @@ final class Fleet {
   }
 
   void observe() throws IOException {
+    try {
+      machines.refresh();
+      observeEach();
+    } catch (ConsumerException e) {
+      replicas.values().forEach(Replica::loseSight);
+      throw e;
+    }
+  }
+
+  private void observeEach() throws IOException {
     for (Ledger.Entry entry : ledger.rentals()) {
       if (!entry.closed()) {
         Optional<Machines.Observation> seen = machines.observe(entry.name());
@@ -174,6 +185,7 @@ final class Fleet {
     long unsignedS = entry(replica).signedS() - seen.signedS();
     if (unsignedS > 0) {
       machines.extend(replica.name, unsignedS);
+      replica.noteExtension(unsignedS);
     }
   }
 

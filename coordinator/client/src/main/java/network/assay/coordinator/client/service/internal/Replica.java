@@ -22,6 +22,10 @@ final class Replica {
   private static final int FORGIVEN_MAX = 3;
 
   private static final long FORGIVEN_FOR_MS = 3_600_000;
+
+  /** After an outage of the coordinator, its agent and the health check need time to reconnect. */
+  private static final long RECONNECT_MS = 120_000;
+
   private static final long LEAD_MIN_S = 300;
   private static final long SNAPSHOT_MIN_S = 600;
 
@@ -49,6 +53,9 @@ final class Replica {
   private long silentMs;
   private long unhealthyMs;
   private long savingMs;
+  private boolean isReconnecting;
+  private long reconnectingMs;
+  private long extendedS;
   private final Deque<Long> recoveriesMs = new ArrayDeque<>();
   private Optional<Departure> departure = Optional.empty();
 
@@ -62,14 +69,36 @@ final class Replica {
     return seen;
   }
 
+  /**
+   * The coordinator could not be asked. A machine gets this excuse once until it is healthy again,
+   * so a bad connection cannot keep a dead one.
+   */
+  void loseSight() {
+    isReconnecting = reconnectingMs < RECONNECT_MS;
+  }
+
+  /** It was extended since its last observation. */
+  void noteExtension(long seconds) {
+    extendedS = seconds;
+  }
+
   void take(Machines.Observation next, boolean wasHealthy, long nowMs) {
     long stepMs = Math.clamp(nowMs - seenAtMs, 0, STEP_MAX_MS);
     boolean hasRecovered = wasHealthy && !seen.healthy() && next.healthy();
-    if (hasRecovered && forgives(nowMs)) {
+    if (hasRecovered && !isReconnecting && forgives(nowMs)) {
       unhealthyMs = 0;
     }
     seen = next;
     seenAtMs = nowMs;
+    extendedS = 0;
+    if (next.healthy()) {
+      isReconnecting = false;
+      reconnectingMs = 0;
+    } else if (isReconnecting) {
+      reconnectingMs += stepMs;
+      isReconnecting = reconnectingMs < RECONNECT_MS;
+      return;
+    }
     silentMs = next.answers() ? 0 : silentMs + stepMs;
     if (next.state().isStopped()) {
       savingMs += stepMs;
@@ -149,7 +178,9 @@ final class Replica {
     if (seen.perSecond().compareTo(wanted.priceMax()) > 0) {
       return Optional.of(Departure.TOO_DEAR);
     }
-    return Optional.of(Departure.EXPIRING).filter(_ -> seen.leftS() < leadS(aheadS));
+    // A machine can be extended only once it has reconnected.
+    return Optional.of(Departure.EXPIRING)
+        .filter(_ -> !isReconnecting && seen.leftS() + extendedS < leadS(aheadS));
   }
 
   boolean isLeaving() {

@@ -15,7 +15,6 @@ import network.assay.coordinator.client.rental.internal.Warnings;
 public final class ServiceKeeper {
 
   private final ServiceFolder folder;
-  private final Machines machines;
   private final Consumer<String> say;
   private final Fleet fleet;
   private final Warnings warnings;
@@ -25,7 +24,6 @@ public final class ServiceKeeper {
   ServiceKeeper(ServiceFolder folder, Machines machines, LongSupplier clockMs, Consumer<String> say)
       throws IOException {
     this.folder = folder;
-    this.machines = machines;
     this.say = say;
     this.fleet = new Fleet(folder, machines, clockMs, say);
     this.warnings = new Warnings(say);
@@ -77,7 +75,6 @@ public final class ServiceKeeper {
 
   private void keep(Definition wanted) throws IOException {
     try {
-      machines.refresh();
       fleet.observe();
       // Only a budget that was lowered can be below what is signed for.
       if (fleet.spentSoon().compareTo(wanted.budget()) > 0) {

@@ -298,6 +298,50 @@ class ServiceKeeperTest {
   }
 
   @Test
+  void aMachineGetsTimeToReconnectAfterEachOutage() throws IOException {
+    start("data");
+    for (int outage = 0; outage < 5; outage++) {
+      market.down = true;
+      run(60);
+      market.down = false;
+      market.providers.getFirst().dead = true;
+      run(90);
+      market.providers.getFirst().dead = false;
+      run(30);
+    }
+
+    assertThat(market.rentals).hasSize(1);
+  }
+
+  @Test
+  void aMachineWhoseTimeNearlyRanOutInAnOutageIsExtended() throws IOException {
+    start("data");
+    market.down = true;
+    run(HOUR_S - 300);
+    market.down = false;
+    market.providers.getFirst().dead = true;
+    run(20);
+    market.providers.getFirst().dead = false;
+
+    assertThat(run(600)).isZero();
+    assertThat(market.rentals).hasSize(1);
+  }
+
+  @Test
+  void aBadConnectionDoesNotKeepADeadMachine() throws IOException {
+    start("");
+    market.providers.getFirst().dead = true;
+    for (int round = 0; round < 15; round++) {
+      market.down = true;
+      run(STEP_S);
+      market.down = false;
+      run(2 * STEP_S);
+    }
+
+    assertThat(market.healthy()).hasSize(1);
+  }
+
+  @Test
   void aProviderThatIsHealthyOnlyNowAndThenIsReplaced() throws IOException {
     start("");
     for (int round = 0; round < 10; round++) {
