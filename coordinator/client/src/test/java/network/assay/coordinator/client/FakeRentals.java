@@ -104,6 +104,7 @@ public final class FakeRentals implements AutoCloseable {
         BigInteger.ONE,
         60,
         null,
+        false,
         false);
   }
 

@@ -197,6 +197,12 @@ class AgentConfiguration {
       TransactionSender sender,
       GrpcOracles oracles) {
     AgentSettings settings = config.settings();
+    long outageS =
+        settings
+            .containers()
+            .flatMap(AgentContainers.Choice::rent)
+            .map(AgentContainers.Rent::outageS)
+            .orElse(0L);
     return settings
         .containers()
         .map(choice ->
@@ -205,7 +211,7 @@ class AgentConfiguration {
                 .with(keys)
                 .with(shared.map(SharedCards.class::cast).orElse(SharedCards.NONE))
                 .with(soldPrograms(config, choice, contracts, sender, oracles)))
-        .map(containers -> containers.with(settings.offer().paymentTerms()))
+        .map(containers -> containers.with(settings.offer().paymentTerms(outageS)))
         .orElse(null);
   }
 

@@ -122,6 +122,7 @@ final class AgentContainers {
    *
    * @param store the coordinator's URL, where volumes are kept
    * @param reserveS the stake for this many seconds of rent is kept for wallets that have paid
+   * @param outageS how long a rental may run unpaid while the coordinator is unreachable
    * @param interruptible whether idle capacity is rented at half the price until it is ordered
    * @param noticeS how long an interruptible rental runs on after that order
    * @param services whether the coordinator may serve a rental's port at an HTTPS address
@@ -130,6 +131,7 @@ final class AgentContainers {
   record Rent(
       URI store,
       Optional<Long> reserveS,
+      @DefaultValue("0") long outageS,
       @DefaultValue("false") boolean interruptible,
       @DefaultValue("120") long noticeS,
       @DefaultValue("false") boolean services,
@@ -138,6 +140,9 @@ final class AgentContainers {
       if (noticeS < 10 || noticeS > 600) {
         throw new IllegalArgumentException(
             "'containers.rent.noticeS' must be from 10 to 600, but it is " + noticeS + ".");
+      }
+      if (outageS < 0) {
+        throw new IllegalArgumentException("'containers.rent.outageS' must not be negative.");
       }
       if (reserveS.orElse(0L) < 0) {
         throw new IllegalArgumentException("'containers.rent.reserveS' must not be negative.");

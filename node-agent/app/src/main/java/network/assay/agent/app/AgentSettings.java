@@ -119,8 +119,8 @@ public record AgentSettings(
           "'offer.priceMaxPercent' needs 'offer.pricePerSecond', which is its floor.");
     }
 
-    PaymentTerms paymentTerms() {
-      return new PaymentTerms(trustConsumers, unpaidMaxS);
+    PaymentTerms paymentTerms(long outageS) {
+      return new PaymentTerms(trustConsumers, unpaidMaxS, outageS);
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
@@ -24,6 +25,10 @@ final class InitialContainers {
   private static final long HOUR_S = 3_600;
   private static final long RENTAL_MAX_S = 7 * 24 * HOUR_S;
   private static final long RESERVE_S = 8 * HOUR_S;
+
+  /** The longest escrow that a renter's client funds. */
+  private static final long OUTAGE_S = RentalTerms.FUNDED_AHEAD_S + RentalTerms.TRANCHE_S;
+
   private static final long GIB = 1L << 30;
 
   @Option(
@@ -118,7 +123,14 @@ final class InitialContainers {
     hourPrice.ifPresent(_ ->
         section.put(
             "rent",
-            new TreeMap<>(Map.of("store", coordinator.orElseThrow(), "reserveS", RESERVE_S))));
+            new TreeMap<>(
+                Map.of(
+                    "store",
+                    coordinator.orElseThrow(),
+                    "reserveS",
+                    RESERVE_S,
+                    "outageS",
+                    OUTAGE_S))));
     return Map.of(
         "containers",
         containers || openNetwork ? "\n  \"containers\": " + Json.write(section) + "," : "",

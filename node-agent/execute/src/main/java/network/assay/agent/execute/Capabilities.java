@@ -16,6 +16,7 @@ import network.assay.contracts.protocol.admission.AdmissionRules;
 import network.assay.contracts.protocol.admission.Refusal;
 import network.assay.contracts.protocol.admission.Resource;
 import network.assay.contracts.protocol.admission.Resources;
+import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.protocol.program.ProgramJob;
 import network.assay.contracts.protocol.work.Passages;
 
@@ -78,10 +79,14 @@ public record Capabilities(WorkloadRuntime runtime, Optional<Containers> contain
 
   private static Resources limits(Containers here) {
     ContainerLimits most = here.most();
+    Resources outages =
+        here.payment().outageS() >= RentalTerms.FUNDED_AHEAD_S
+            ? Resources.NONE.with(Resource.LONG_OUTAGE, 1)
+            : Resources.NONE;
     return here.programs()
         .filter(sold -> sold.unitsPerJob() < ProgramJob.UNITS_MAX)
-        .map(sold -> Resources.NONE.with(Resource.UNITS, sold.unitsPerJob()))
-        .orElse(Resources.NONE)
+        .map(sold -> outages.with(Resource.UNITS, sold.unitsPerJob()))
+        .orElse(outages)
         .with(here.offeredFeatures())
         .with(Resource.CPU, most.cpuMillis())
         .with(Resource.MEMORY, most.memoryBytes())

@@ -119,7 +119,9 @@ public final class JobMachine {
   }
 
   private static AgentJob refunded(AgentJob job, ChainFacts facts, Moment now) {
-    Phase next = facts.liableUntilS() > 0 ? Phase.LIABLE : Phase.CLOSED;
+    // A rental's disk may wait for the coordinator for longer than its stake is locked.
+    boolean hasDisk = job.ticket().spec().has(ContainerFeature.RENTAL) && !job.containerRemoved();
+    Phase next = facts.liableUntilS() > 0 || hasDisk ? Phase.LIABLE : Phase.CLOSED;
     if (job.phase() == Phase.LIABLE) {
       return next == Phase.LIABLE ? job : job.at(next, job.note(), now);
     }

@@ -37,7 +37,9 @@ public interface Journal extends SignOnce {
      */
     RENTAL_END,
     /** Exists once a rental that must evict others has paid its first minute. */
-    MAY_EVICT
+    MAY_EVICT,
+    /** Until when a closed rental's disk waits for the coordinator, in decimal milliseconds. */
+    KEPT_UNTIL
   }
 
   /** A job as it was last noted. */

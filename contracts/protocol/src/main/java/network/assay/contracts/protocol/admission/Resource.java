@@ -42,7 +42,8 @@ public enum Resource {
   LOCAL_FOLDERS("localFolders", "writable local folders (or mount them with :ro)"),
   CLUSTER_OPTIONS(
       "clusterOptions",
-      "a cluster's sealed variables with several lines or dotted names (or use --input or --public-env)");
+      "a cluster's sealed variables with several lines or dotted names (or use --input or --public-env)"),
+  LONG_OUTAGE("longOutage", "rentals that outlast an outage of the coordinator (--fund-ahead)");
 
   private static final List<String> BYTE_UNITS = List.of("bytes", "KiB", "MiB", "GiB", "TiB");
 
@@ -94,7 +95,8 @@ public enum Resource {
           HTTP_SERVICE,
           CLUSTER,
           LOCAL_FOLDERS,
-          CLUSTER_OPTIONS ->
+          CLUSTER_OPTIONS,
+          LONG_OUTAGE ->
           amount > 0 ? "yes" : "no";
     };
   }

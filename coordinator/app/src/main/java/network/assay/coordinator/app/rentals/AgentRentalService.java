@@ -105,7 +105,7 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
       noteEnd(rental);
     }
     if (orders.getEnd().isEmpty() && !rental.row().isGone()) {
-      rental = volumes.attach(rental, clockMs.getAsLong());
+      rental = volumes.attach(rental, clockMs.getAsLong(), chain.nowS() - rental.startedAtS());
       if (rental.volume().isPresent() && rental.row().volume().isEmpty()) {
         return waitForVolume(rental);
       }
@@ -117,7 +117,7 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
     if (state.getHostKey().isEmpty()) {
       orders
           .setVolumeToken(rental.row().volumeToken())
-          .setVolumePrunable(true)
+          .setVolumePrunable(rental.isOpen())
           .setVolumeLost(!rental.mayWrite());
       rental.row().volume().flatMap(volumes::newestSnapshot).ifPresent(orders::setVolumeSnapshot);
     } else if (orders.getEnd().isEmpty()) {

@@ -121,9 +121,9 @@ record Rental(
         .map(hash -> Backups.volumeId(job.order().consumer(), hash));
   }
 
-  /** Whether its device may still write to its volume. */
+  /** Whether its device may still write to its volume. After its job's close, it can only add. */
   boolean mayWrite() {
-    return isOpen()
+    return (isOpen() || (row.isGone() && row.ranRecently()))
         && !row.superseded()
         && !row.discarded()
         && row.stage() != RentalStage.RENTAL_STAGE_DONE;
@@ -131,6 +131,14 @@ record Rental(
 
   /** Whether the volume's next rental must wait for this one's last snapshot. */
   boolean holdsVolume(long nowMs) {
-    return row.volume().isPresent() && mayWrite() && (row.isAttended(nowMs) || row.isGone());
+    return row.volume().isPresent()
+        && isOpen()
+        && mayWrite()
+        && (row.isAttended(nowMs) || row.isGone());
+  }
+
+  /** Whether its device is sending a last snapshot that an outage has kept back. */
+  boolean savesLate(long nowMs) {
+    return !isOpen() && mayWrite() && row.isAttended(nowMs);
   }
 }

@@ -25,12 +25,13 @@ import network.assay.coordinator.app.store.Rentals;
 import network.assay.coordinator.app.store.Transaction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.InitializingBean;
 
 /**
  * Releases what a consumer has signed in advance, as its machine stays reachable: one voucher for
  * each minute that begins, and the next tranche of the escrow when it is due.
  */
-public final class RentalBilling {
+public final class RentalBilling implements InitializingBean {
   private static final Logger LOG = LoggerFactory.getLogger(RentalBilling.class);
 
   private final Database database;
@@ -46,6 +47,12 @@ public final class RentalBilling {
     this.chain = chain;
     this.topUps = new TopUpService(database, chain, clockMs, intake::wake);
     this.clockMs = clockMs;
+  }
+
+  /** Runs before this coordinator takes its first report. */
+  @Override
+  public void afterPropertiesSet() {
+    database.run(tx -> RentalEndings.excuseOutage(tx, clockMs.getAsLong()));
   }
 
   RentalMeter meter(Rental rental) {
@@ -140,7 +147,11 @@ public final class RentalBilling {
         new Payment(tranche.validAfterS(), tranche.validBeforeS(), tranche.signature());
     var asked = new TopUpService.Asked(tranche.funded(), tranche.amount(), payment);
     boolean isCovered =
-        RentalMeter.paysForTopUp(tranche.amount(), rental.paidPerSecond(), fundedLeftS)
+        RentalMeter.paysForTopUp(
+                tranche.amount(),
+                rental.paidPerSecond(),
+                fundedLeftS,
+                RentalTerms.fundsAhead(rental.container()))
             && database.transaction(tx -> isFirstTry(tx, rental.jobId()));
     try {
       topUps.take(rental.job(), asked, isCovered ? Relay.COVERED : Relay.TOP_UP);

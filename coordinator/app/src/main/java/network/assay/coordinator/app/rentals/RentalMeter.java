@@ -30,10 +30,13 @@ public record RentalMeter(Stop stop, long billedMs, long releasedS, boolean unan
    * Whether a rental's fees pay for the gas of this top-up. Only a rental that spends its escrow
    * gets more than a few of them.
    */
-  static boolean paysForTopUp(BigInteger amount, BigInteger paidPerSecond, long fundedLeftS) {
-    BigInteger lead = paidPerSecond.multiply(BigInteger.valueOf(RentalTerms.TRANCHE_LEAD_S));
-    return amount.compareTo(lead.max(COVERED_TOP_UP_MIN)) >= 0
-        && fundedLeftS <= RentalTerms.TRANCHE_S / 2;
+  static boolean paysForTopUp(
+      BigInteger amount, BigInteger paidPerSecond, long fundedLeftS, boolean fundsAhead) {
+    // A longer lead needs larger tranches, or more of them would be free before any is spent.
+    long amountMinS = fundsAhead ? RentalTerms.TRANCHE_S : RentalTerms.TRANCHE_LEAD_S;
+    BigInteger amountMin = paidPerSecond.multiply(BigInteger.valueOf(amountMinS));
+    return amount.compareTo(amountMin.max(COVERED_TOP_UP_MIN)) >= 0
+        && fundedLeftS <= RentalTerms.leadS(fundsAhead) + RentalTerms.TRANCHE_LEAD_S;
   }
 
   /** Empty while the rental goes on. */

@@ -180,22 +180,32 @@ public class VolumeController {
     if (credentials.matches()) {
       access =
           credentials.group(1).equals("rental")
-              ? ofRental(credentials.group(2))
+              ? ofRental(
+                  credentials.group(2), removesData(request.getMethod(), request.getRequestURI()))
               : ofOwner(Address.fromHex(credentials.group(1)), credentials.group(2));
     }
     return access.orElseThrow(
         () -> RefusedException.unauthorized("WRONG_TOKEN", "These credentials open no volume."));
   }
 
+  /** Whether a request may do more than read, add to a repository, or unlock it. */
+  static boolean removesData(String method, String path) {
+    return switch (method) {
+      case "DELETE" -> !path.matches("/v1/volume/+locks/[0-9a-f]{64}");
+      case "POST" -> !path.matches("/v1/volume/+(data|index|locks|snapshots)/[0-9a-f]{64}");
+      default -> false;
+    };
+  }
+
   /**
-   * A device's access ends with its last snapshot, when its job closes, or when another rental
-   * takes the volume.
+   * A device's access ends with its last snapshot, or when another rental takes the volume. Once
+   * its job has closed, the owner may prune and rely on what it has saved, so it can only add.
    */
-  private Optional<Volumes.Writer> ofRental(String token) {
+  private Optional<Volumes.Writer> ofRental(String token, boolean removesData) {
     return database.transaction(tx ->
         Rentals.withVolumeToken(tx, token)
             .map(row -> Rental.load(tx, row.jobId()))
-            .filter(Rental::mayWrite)
+            .filter(rental -> rental.mayWrite() && (rental.isOpen() || !removesData))
             .map(rental ->
                 new Volumes.Writer(
                     rental.row().volume().orElseThrow(),

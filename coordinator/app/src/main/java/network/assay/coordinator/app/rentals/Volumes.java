@@ -36,6 +36,9 @@ public final class Volumes {
   /** An upload may take a minute, and a second more for each this many bytes that have come. */
   private static final long UPLOAD_BYTES_PER_S_MIN = 16 << 10;
 
+  /** A closed job's device cannot keep the next rental waiting for longer than this. */
+  private static final long LATE_WAIT_S = 90;
+
   private final Database database;
   private final StoredObjects objects;
   private final VolumeSpace space;
@@ -69,8 +72,12 @@ public final class Volumes {
 
   record StoredEntry(String name, Bytes32 root, long bytes, long writer) {}
 
-  /** Gives a rental its volume, unless an earlier one can still save it. That one is stopped. */
-  Rental attach(Rental rental, long nowMs) {
+  /**
+   * Gives a rental its volume, unless an earlier one can still save it. That one is stopped.
+   *
+   * @param waitedS the time since the rental opened
+   */
+  Rental attach(Rental rental, long nowMs, long waitedS) {
     Optional<Bytes32> volume = rental.volume();
     if (volume.isEmpty() || rental.row().volume().isPresent()) {
       return rental;
@@ -80,8 +87,12 @@ public final class Volumes {
     return database.transaction(tx -> {
       Optional<Rental> earlier =
           Rentals.lastOf(tx, volume.get())
-              .flatMap(row -> open(tx, row))
-              .filter(other -> other.jobId() != rental.jobId() && other.holdsVolume(nowMs));
+              .filter(row -> row.jobId() != rental.jobId())
+              .flatMap(row ->
+                  waitedS < LATE_WAIT_S && row.isAttended(nowMs)
+                      ? Optional.of(Rental.load(tx, row.jobId()))
+                      : open(tx, row))
+              .filter(other -> other.holdsVolume(nowMs) || other.savesLate(nowMs));
       if (earlier.isPresent()) {
         Rentals.stop(tx, earlier.get().jobId());
         return rental;

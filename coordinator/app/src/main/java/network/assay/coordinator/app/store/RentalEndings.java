@@ -68,6 +68,23 @@ public record RentalEndings(EarlyEnds ordinary, EarlyEnds interruptible, EarlyEn
         .update();
   }
 
+  /**
+   * If no coordinator has taken a report for a while, the rentals that reported last may have run
+   * to their end unseen. They count as early again only after their next report.
+   */
+  public static void excuseOutage(Transaction tx, long nowMs) {
+    tx.sql(
+            """
+            UPDATE rentals r SET funded_left_s=0
+            FROM attempts a, (SELECT max(contact_ms) AS ms FROM rentals) latest
+            WHERE a.job_id=r.job_id AND NOT a.vacated AND NOT a.settled
+            AND latest.ms < ? AND r.seen_ms >= latest.ms - ?
+            """,
+            nowMs - SLACK_S * 1_000,
+            Rentals.SILENCE_MAX_MS)
+        .update();
+  }
+
   public static RentalEndings of(Transaction tx, Address provider) {
     return tx.sql(SELECT + "WHERE provider=? GROUP BY provider", SLACK_S, provider)
         .query((row, _) -> read(row))

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.wire.RentalStage;
 
 /** The state of rented machines, and the payments that their consumers have signed in advance. */
@@ -16,11 +17,18 @@ public final class Rentals {
   /** A longer silence between two reports is an outage, which is not billed. */
   public static final long SILENCE_MAX_MS = 20_000;
 
+  /**
+   * Covers an outage up to the job's close, and the time for which the device then keeps its disk.
+   */
+  private static final long RECENT_S = 2L * RentalTerms.UNSENT_KEPT_S;
+
   private static final String SELECT =
       "SELECT job_id, volume, volume_token, host_key, host_key_signature, reachable_ms, seen_ms,"
           + " stopped, volume_order < (SELECT max(volume_order) FROM rentals n"
           + " WHERE n.volume=r.volume), contact_ms, stage, note, unanswered, discarded,"
-          + " volume_order, volume_bytes FROM rentals r WHERE ";
+          + " volume_order, volume_bytes, seen_ms > 1000 * (extract(epoch FROM now()) - "
+          + RECENT_S
+          + ") FROM rentals r WHERE ";
 
   private Rentals() {}
 
@@ -36,6 +44,7 @@ public final class Rentals {
    * @param discarded whether its consumer has given up the last snapshot
    * @param volumeOrder its place among the volume's rentals
    * @param volumeBytes the size of the volume's files, if its device reports that
+   * @param ranRecently whether its last snapshot may still arrive after its job's close
    */
   public record Row(
       long jobId,
@@ -52,7 +61,8 @@ public final class Rentals {
       boolean unanswered,
       boolean discarded,
       long volumeOrder,
-      Optional<Long> volumeBytes) {
+      Optional<Long> volumeBytes,
+      boolean ranRecently) {
     public boolean isGone() {
       return stage == RentalStage.RENTAL_STAGE_SAVING || stage == RentalStage.RENTAL_STAGE_DONE;
     }
@@ -118,7 +128,8 @@ public final class Rentals {
         row.getBoolean(13),
         row.getBoolean(14),
         row.getLong(15),
-        Optional.ofNullable(row.getObject(16, Long.class)));
+        Optional.ofNullable(row.getObject(16, Long.class)),
+        row.getBoolean(17));
   }
 
   /** Gives the volume to this rental, once. Earlier rentals lose it. */

@@ -82,4 +82,33 @@ class RentalEndingsTest {
       assertThat(Jobs.cardsTaken(tx, DEVICE, Offer.FIXED)).isEqualTo(2);
     });
   }
+
+  @Test
+  void aRentalThatEndsUnseenInAnOutageIsNotEarly() {
+    long outageMs = nowMs - 7_200_000;
+    ran(1, Kind.ORDINARY, outageMs, 600);
+    ran(2, Kind.ORDINARY, outageMs - 300_000, 600); // silent before the outage
+    ran(3, Kind.ORDINARY, outageMs, 600); // ended before it
+    database.run(tx -> {
+      Rentals.contact(tx, 1, outageMs);
+      Jobs.settle(tx, 3);
+      RentalEndings.excuseOutage(tx, nowMs);
+      Jobs.settle(tx, 1);
+      Jobs.settle(tx, 2);
+
+      assertThat(RentalEndings.of(tx, PROVIDER).ordinary()).isEqualTo(new EarlyEnds(2, 3));
+    });
+  }
+
+  @Test
+  void aShortRestartExcusesNoEarlyEnd() {
+    ran(1, Kind.ORDINARY, nowMs, 600);
+    database.run(tx -> {
+      Rentals.contact(tx, 1, nowMs);
+      RentalEndings.excuseOutage(tx, nowMs + 30_000);
+      Jobs.settle(tx, 1);
+
+      assertThat(RentalEndings.of(tx, PROVIDER).ordinary()).isEqualTo(new EarlyEnds(1, 1));
+    });
+  }
 }

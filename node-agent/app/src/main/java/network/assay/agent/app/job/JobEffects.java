@@ -151,6 +151,9 @@ final class JobEffects {
         yield look();
       }
       case Effect.RemoveContainer _ -> {
+        if (work instanceof RentalWork rental) {
+          rental.saveLate(vouchers.paidTime());
+        }
         work.forget();
         yield Optional.of(new Event.ContainerRemoved());
       }

@@ -27,7 +27,6 @@ final class LastSnapshot {
   private final RentalLink link;
   private final String reason;
   private final Duration earned;
-  private final long startNs = System.nanoTime();
   private volatile String state = "";
 
   /**
@@ -43,35 +42,67 @@ final class LastSnapshot {
     this.earned = FREE.plus(paid);
   }
 
-  /** Returns the reason of the end, and what became of the volume. */
-  String take(String password) throws InterruptedException {
+  /**
+   * Returns the reason of the end, and what became of the volume.
+   *
+   * @param waitsOutOutages whether time without a coordinator is not counted against the rental
+   */
+  String take(String password, boolean waitsOutOutages) throws InterruptedException {
     if (storage.isUnsaved(run) && !password.isEmpty()) {
-      state = "The volume is being saved.";
-      Thread reports = Thread.ofVirtual().name("agent-saving-" + run).start(this::keepReporting);
-      try {
-        retry(password);
-      } finally {
-        reports.interrupt();
-        reports.join();
-      }
+      whileReporting(() -> retry(password, waitsOutOutages));
     }
     reportDone();
     return note();
   }
 
-  private void retry(String password) throws InterruptedException {
+  /**
+   * Tries once, after the job's close.
+   *
+   * @throws PortException if the coordinator is away, so that the disk must be kept
+   */
+  void takeLate(String password) throws PortException, InterruptedException {
+    RentalLink.Orders orders = link.saving(note());
+    if (orders.volumeLost()) {
+      state = RentalTerms.NOT_SAVED;
+    } else {
+      whileReporting(() -> save(password, orders));
+    }
+    if (storage.isUnsaved(run)) {
+      link.done(note());
+    } else {
+      reportDone();
+    }
+  }
+
+  private interface Upload {
+    void run() throws InterruptedException;
+  }
+
+  private void whileReporting(Upload upload) throws InterruptedException {
+    state = "The volume is being saved.";
+    Thread reports = Thread.ofVirtual().name("agent-saving-" + run).start(this::keepReporting);
+    try {
+      upload.run();
+    } finally {
+      reports.interrupt();
+      reports.join();
+    }
+  }
+
+  private void retry(String password, boolean waitsOutOutages) throws InterruptedException {
+    long startNs = System.nanoTime();
     for (Duration pause = PAUSE; ; pause = shorter(pause.multipliedBy(2), PAUSE_MAX)) {
       Optional<RentalLink.Orders> orders = report();
+      if (orders.isEmpty() && waitsOutOutages) {
+        startNs = System.nanoTime(); // No order that needs the disk can arrive either.
+      }
       boolean overstays = System.nanoTime() - startNs > earned.toNanos() && storage.blocksHost(run);
       if (overstays || orders.filter(RentalLink.Orders::volumeLost).isPresent()) {
         state = RentalTerms.NOT_SAVED;
         return;
       }
       if (orders.isPresent()) {
-        state =
-            storage
-                .save(run, password, orders.get().volume(), shorter(earned, ATTEMPT_MAX))
-                .orElse(RentalTerms.SAVED);
+        save(password, orders.get());
       }
       boolean wasUnpaidTry = orders.isPresent() && earned.equals(FREE);
       if (wasUnpaidTry || !storage.isUnsaved(run)) {
@@ -79,6 +110,13 @@ final class LastSnapshot {
       }
       Thread.sleep(pause);
     }
+  }
+
+  private void save(String password, RentalLink.Orders orders) throws InterruptedException {
+    state =
+        storage
+            .save(run, password, orders.volume(), shorter(earned, ATTEMPT_MAX))
+            .orElse(RentalTerms.SAVED);
   }
 
   private void keepReporting() {

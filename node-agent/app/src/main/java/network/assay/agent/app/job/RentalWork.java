@@ -26,9 +26,13 @@ import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.internal.RentalTerms;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A rented machine. It has no result: vouchers pay for it, and the agent stops it on chain. */
 final class RentalWork extends ContainerWork {
+  private static final Logger LOG = LoggerFactory.getLogger(RentalWork.class);
+
   /** The exit code after SIGKILL. */
   private static final int KILLED = 137;
 
@@ -151,17 +155,53 @@ final class RentalWork extends ContainerWork {
 
   /** Saves the volume of the ended machine, and then erases everything of the rental. */
   WorkOutcome save(Duration paid) throws WorkRefusedException, PortException, InterruptedException {
-    String reason =
-        new String(
-            ports.journal().artifact(ticket.jobId(), Journal.Artifact.RENTAL_END).orElseThrow(),
-            UTF_8);
     try (RentalLink link = link()) {
-      String note = new LastSnapshot(run, storage(), link, reason, paid).take(password());
+      String note = lastSnapshot(link, paid).take(password(), keepsUnsent());
       sandbox().forget(run);
       return new WorkOutcome.RentalEnded(note);
     } catch (SandboxException | IOException e) {
       throw failed(e);
     }
+  }
+
+  /**
+   * Sends the last snapshot of a closed job, if an outage has kept it back.
+   *
+   * @throws PortException while its disk must be kept
+   */
+  void saveLate(Duration paid) throws PortException, InterruptedException {
+    try {
+      if (keepsUnsent() && paid.isPositive() && storage().isUnsaved(run) && isKept()) {
+        stop();
+        try (RentalLink link = link()) {
+          lastSnapshot(link, paid).takeLate(password());
+        }
+      }
+    } catch (WorkRefusedException | IOException e) {
+      LOG.warn("The volume of run {} was not saved: {}", run, e.getMessage());
+    }
+  }
+
+  private boolean keepsUnsent() {
+    return ports.containers().filter(here -> here.payment().keepsUnsent()).isPresent();
+  }
+
+  private boolean isKept() {
+    long nowMs = ports.clock().wallMs();
+    byte[] until = Long.toString(nowMs + RentalTerms.UNSENT_KEPT_S * 1_000L).getBytes(UTF_8);
+    byte[] stored = ports.journal().putOnce(ticket.jobId(), Journal.Artifact.KEPT_UNTIL, until);
+    return nowMs < Long.parseLong(new String(stored, UTF_8));
+  }
+
+  /** An agent that was restarted during an outage has stored no reason. */
+  private LastSnapshot lastSnapshot(RentalLink link, Duration paid) throws WorkRefusedException {
+    String reason =
+        ports
+            .journal()
+            .artifact(ticket.jobId(), Journal.Artifact.RENTAL_END)
+            .map(bytes -> new String(bytes, UTF_8))
+            .orElse(RentalTerms.TIME_OVER);
+    return new LastSnapshot(run, storage(), link, reason, paid);
   }
 
   /** Empty if the rental has no volume, or its input is lost. */

@@ -12,6 +12,7 @@ import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.Signed;
 import network.assay.agent.execute.Ticket;
 import network.assay.agent.execute.container.Containers;
+import network.assay.agent.execute.container.PaymentTerms;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.ByteReader;
 import network.assay.contracts.protocol.ContainerFeature;
@@ -47,6 +48,9 @@ final class VoucherCollector {
   /** A rental's unpaid time before this agent started, which includes the agent's own downtime. */
   private OptionalLong forgivenS = OptionalLong.empty();
 
+  /** The part of a rental's unpaid time in which the coordinator was unreachable. */
+  private long excusedS;
+
   private volatile long redeemedS;
   private volatile boolean settled;
 
@@ -69,6 +73,7 @@ final class VoucherCollector {
       return false;
     }
     nextPollMs = nowMs + POLL_MS;
+    long stepS = runS - lastRunS;
     lastRunS = runS;
     try {
       store(ports.coordinator().voucher(ticket.jobId(), runS), provider);
@@ -76,17 +81,26 @@ final class VoucherCollector {
     } catch (PortException e) {
       LOG.debug("No voucher for job {}: {}", JobIds.text(ticket.jobId()), e.getMessage());
       reachableSinceMs = OptionalLong.empty();
+      // An order that has never paid gains nothing from an outage.
+      excusedS += e.isUnreachable() && paidS() > 0 ? stepS : 0;
+    }
+    if (ticket.spec().has(ContainerFeature.RENTAL)) {
+      return isRentalOverdue(runS, here.payment());
     }
     long limitS = here.payment().unpaidMaxS();
-    if (ticket.spec().has(ContainerFeature.RENTAL)) {
-      // Outages are never paid later. The coordinator ends an unpaid rental; this limits the loss
-      // if it does not.
-      forgivenS = OptionalLong.of(forgivenS.orElse(Math.max(0, runS - paidS())));
-      return runS - paidS() - forgivenS.getAsLong()
-          > limitS + OUTAGE_S + runS / RENTAL_OUTAGE_DIVISOR;
-    }
     boolean couldPay = nowMs - reachableSinceMs.orElse(nowMs) >= limitS * 1_000;
     return runS - paidS() > (couldPay ? limitS : limitS + OUTAGE_S);
+  }
+
+  /**
+   * Outages are never paid later. The coordinator ends an unpaid rental; this limits the loss if it
+   * does not.
+   */
+  private boolean isRentalOverdue(long runS, PaymentTerms terms) {
+    forgivenS = OptionalLong.of(forgivenS.orElse(Math.max(0, runS - paidS())));
+    long unpaidS = runS - paidS() - forgivenS.getAsLong();
+    excusedS = Math.clamp(Math.min(excusedS, unpaidS), 0, terms.outageS());
+    return unpaidS - excusedS > terms.unpaidMaxS() + OUTAGE_S + runS / RENTAL_OUTAGE_DIVISOR;
   }
 
   /** Fetches a voucher that was released in a rental's last second. */

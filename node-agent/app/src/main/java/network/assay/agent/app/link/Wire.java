@@ -69,6 +69,10 @@ public final class Wire {
     int length = Math.min(description.length(), DESCRIPTION_CHARS_MAX);
     // A peer's words end in our log: one line, no commands to a terminal.
     String printable = PrintableText.of(description.substring(0, length), " ");
-    return new PortException(peer + ": " + status.getCode() + " " + printable, cause);
+    String message = peer + ": " + status.getCode() + " " + printable;
+    return switch (status.getCode()) {
+      case UNAVAILABLE, DEADLINE_EXCEEDED -> PortException.unreachable(message, cause);
+      default -> new PortException(message, cause);
+    };
   }
 }

@@ -1,5 +1,6 @@
 package network.assay.agent.app.job;
 
+import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -127,6 +128,7 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
   // How it misbehaves.
   volatile boolean readsTimeOut;
   volatile boolean vouchersTimeOut;
+  volatile boolean refusesVouchers;
   volatile boolean refusesResult;
   volatile byte[] voucher = new byte[0];
   final Map<Address, List<Signed<DrawReveal>>> unopened = new HashMap<>();
@@ -588,7 +590,10 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
   @Override
   public byte[] voucher(long jobId, long runS) throws PortException {
     if (vouchersTimeOut) {
-      throw new PortException("timeout");
+      throw PortException.unreachable("timeout", new IOException());
+    }
+    if (refusesVouchers) {
+      throw new PortException("refused");
     }
     return voucher;
   }

@@ -5,8 +5,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
+import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.RentalLink;
 import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
@@ -16,6 +18,8 @@ import network.assay.agent.execute.container.RentalStorage;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.VolumeAccess;
+import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.ContainerJob;
 
 /** A machine that runs until it is ended, and its coordinator. It records what happens. */
 final class PaperRental extends PaperSandbox implements RentalLink, RentalStorage, Sandbox.Shell {
@@ -24,11 +28,29 @@ final class PaperRental extends PaperSandbox implements RentalLink, RentalStorag
   /** Lets the program exit, once it has been told to. */
   volatile boolean mayExit = true;
 
+  volatile boolean unreachable;
+  volatile boolean volumeLost;
+
   volatile Optional<EndReason> reason = Optional.empty();
   private Optional<byte[]> input = Optional.empty();
 
   PaperRental() {
     super(0);
+  }
+
+  static ContainerJob job() {
+    return new ContainerJob(
+            "sha256:" + "ab".repeat(32),
+            "",
+            List.of("/bin/work"),
+            new TreeMap<>(),
+            List.of(new ContainerJob.Output("out", 1, 100)),
+            List.of(),
+            new ContainerJob.Limits(1_000, 64 << 20, 64, 64 << 20, 100, 60_000, 1_024))
+        .with(ContainerFeature.VOUCHERS)
+        .with(ContainerFeature.FILE_NAMES)
+        .with(ContainerFeature.WRITABLE_ROOT)
+        .with(ContainerFeature.RENTAL);
   }
 
   @Override
@@ -115,7 +137,8 @@ final class PaperRental extends PaperSandbox implements RentalLink, RentalStorag
   }
 
   @Override
-  public Orders watch(Optional<String> hostKey, String warning, boolean isEnding) {
+  public Orders watch(Optional<String> hostKey, String warning, boolean isEnding)
+      throws PortException {
     events.add(hostKey.isPresent() ? "billed" : "unbilled: " + warning);
     LockSupport.parkNanos(20_000_000);
     return saving(warning);
@@ -127,9 +150,12 @@ final class PaperRental extends PaperSandbox implements RentalLink, RentalStorag
   }
 
   @Override
-  public Orders saving(String note) {
+  public Orders saving(String note) throws PortException {
+    if (unreachable) {
+      throw PortException.unreachable("timeout", new IOException());
+    }
     return new Orders(
-        "", List.of(), VolumeAccess.NONE, false, "", Optional.empty(), Optional.empty());
+        "", List.of(), VolumeAccess.NONE, volumeLost, "", Optional.empty(), Optional.empty());
   }
 
   @Override

@@ -17,6 +17,7 @@ import network.assay.agent.execute.Tee;
 import network.assay.agent.execute.Ticket;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.Containers;
+import network.assay.agent.execute.container.PaymentTerms;
 import network.assay.agent.gpu.NoGpu;
 import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.protocol.Address;
@@ -24,6 +25,7 @@ import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Markets;
 import network.assay.contracts.protocol.payment.Voucher;
@@ -31,6 +33,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumers and coordinators that try to get run time without paying for it. */
 class VoucherCollectorTest {
@@ -42,6 +46,8 @@ class VoucherCollectorTest {
   private final WordRuntime runtime = new WordRuntime();
   private final FakeNet net = new FakeNet(runtime, WordRuntime.MODEL);
   private final PaperSandbox sandbox = new PaperSandbox(0);
+  private PaymentTerms terms = PaymentTerms.TRUSTING;
+  private JobSpec spec = net.spec;
   private SqliteStore store;
   private VoucherCollector collector;
 
@@ -83,10 +89,10 @@ class VoucherCollectorTest {
             net,
             net,
             net,
-            Optional.of(new Containers(sandbox, ContainerLimits.small())));
+            Optional.of(new Containers(sandbox, ContainerLimits.small()).with(terms)));
     collector =
         new VoucherCollector(
-            new Ticket(assignment, net.spec, Bytes32.ZERO, Bytes32.ZERO, 1),
+            new Ticket(assignment, spec, Bytes32.ZERO, Bytes32.ZERO, 1),
             ports,
             new Markets(net.market, Optional.of(METERED)));
   }
@@ -175,5 +181,54 @@ class VoucherCollectorTest {
     collector.redeem(900);
     collector.redeem(0);
     assertThat(net.redeemed).containsExactly(5_000 * PRICE, 5_000 * PRICE);
+  }
+
+  /** A rental that has run and paid for its first minute. */
+  private void rent(long outageS) {
+    spec = JobSpec.ofContainer(PaperRental.job(), Bytes32.ZERO, 100, 100_000);
+    terms = new PaymentTerms(true, 15, outageS);
+    restart();
+    assertThat(run(60, _ -> voucher(60))).isEqualTo(60);
+  }
+
+  @Test
+  void aRentalOutlastsAnOutageAndItsUnpaidGap() {
+    rent(3_600);
+    net.vouchersTimeOut = true;
+    assertThat(run(3_660, _ -> new byte[0])).isEqualTo(3_660);
+    net.vouchersTimeOut = false;
+
+    assertThat(run(3_900, second -> voucher(second - 3_600))).isEqualTo(3_900);
+  }
+
+  @Test
+  void withoutItsSettingAnOutageEndsAYoungRental() {
+    rent(0);
+    net.vouchersTimeOut = true;
+
+    assertThat(run(3_600, _ -> new byte[0])).isEqualTo(417);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCoordinatorThatAnswersWithoutAVoucherGivesNoFreeTime(boolean refuses) {
+    rent(3_600);
+    net.refusesVouchers = refuses;
+
+    assertThat(run(3_600, _ -> new byte[0])).isEqualTo(417);
+  }
+
+  @Test
+  void allOutagesOfARentalShareOneLimit() {
+    rent(900);
+    long endedS =
+        run(
+            3_600,
+            second -> {
+              net.vouchersTimeOut = second % 100 != 0;
+              return new byte[0];
+            });
+
+    assertThat(endedS).isEqualTo(1_417);
   }
 }

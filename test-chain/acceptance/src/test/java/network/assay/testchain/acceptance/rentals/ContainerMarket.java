@@ -31,6 +31,8 @@ import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.client.sign.KeySigner;
 import network.assay.contracts.client.store.SqliteStore;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.service.LoopbackPorts;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
@@ -318,6 +320,10 @@ final class ContainerMarket implements AutoCloseable {
   }
 
   record Machine(String name, String config, JsonNode rented) {
+    long jobId() {
+      return JobIds.metered(Bytes32.fromHex(rented.path("orderHash").asString()), 1);
+    }
+
     String ssh(String script) {
       return Shell.run("ssh", "-F", config, name, script);
     }

@@ -250,7 +250,7 @@ class OrdinaryContainersTest {
         .content()
         .contains(
             "\"pricePerSecond\": \"100\"",
-            "\"rent\":{\"reserveS\":28800,\"store\":\"" + network,
+            "\"rent\":{\"outageS\":10800,\"reserveS\":28800,\"store\":\"" + network,
             "sentBytesPerHour");
   }
 

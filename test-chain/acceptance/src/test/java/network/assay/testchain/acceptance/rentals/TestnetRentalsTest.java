@@ -13,12 +13,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import network.assay.agent.runtime.container.TestImage;
 import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.client.assay.DeploymentPlan;
 import network.assay.contracts.client.assay.OracleParams;
-import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.LoopbackPorts;
 import network.assay.testchain.acceptance.Role;
@@ -37,7 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Rentals of one stand-in GPU with the windows of testnet.jsonc. The agent and two replicas of the
- * coordinator are processes. The chain's time jumps only after the last rental.
+ * coordinator are processes. The chain's time jumps only after the last rental has started.
  */
 @Tag("integration")
 @Tag("deep")
@@ -60,6 +59,7 @@ class TestnetRentalsTest {
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final List<Role> replicas = new ArrayList<>();
+  private final AtomicLong skippedMs = new AtomicLong();
   private ContainerMarket market;
   private Role agent;
   private String image;
@@ -106,7 +106,14 @@ class TestnetRentalsTest {
         .succeeded();
     assertThat(market.awaitState(third, "CLOSING"))
         .contains("Its consumer stopped it. The volume is saved.");
-    assertThat(paidAfterTheClose(List.of(first, second, third)))
+    awaitRedemption(third);
+
+    var outages = new OutageStory(market, replicas, skippedMs);
+    var lasting = outages.rent(image);
+    outages.outlastAnHour(lasting);
+    outages.saveAfterTheClose(lasting);
+
+    assertThat(paidAfterTheClose(List.of(first, second, third, lasting)))
         .isEqualTo(before.subtract(market.wealth()));
   }
 
@@ -130,14 +137,13 @@ class TestnetRentalsTest {
             () -> machine.ssh("until [ 0$(cat step) -ge " + step + " ]; do sleep 1; done"));
   }
 
-  private BigInteger paidAfterTheClose(List<ContainerMarket.Machine> machines) throws IOException {
-    long lastId =
-        JobIds.metered(
-            Bytes32.fromHex(machines.getLast().rented().path("orderHash").asString()), 1);
+  private void awaitRedemption(ContainerMarket.Machine machine) {
     await("the last voucher")
         .atMost(Duration.ofMinutes(1))
-        .until(() -> market.devnet.contracts().metered().job(lastId).paid().signum() > 0);
-    market.devnet.chain().advanceTime(2 * 3_600);
+        .until(() -> market.devnet.contracts().metered().job(machine.jobId()).paid().signum() > 0);
+  }
+
+  private BigInteger paidAfterTheClose(List<ContainerMarket.Machine> machines) throws IOException {
     long paid = 0;
     for (var machine : machines) {
       market.awaitState(machine, "ENDED");
@@ -160,7 +166,8 @@ class TestnetRentalsTest {
                 images,
                 images,
                 this::withTestnetWindows,
-                new ContainerMarket.Provider("host", 1 << 20, ports -> ports)));
+                new ContainerMarket.Provider("host", 1 << 20, ports -> ports),
+                OutageStory.provider(skippedMs)));
     startReplicas();
     for (int oracle = 0; oracle < market.devnet.oracleCount(); oracle++) {
       market.devnet.startOracle(oracle);

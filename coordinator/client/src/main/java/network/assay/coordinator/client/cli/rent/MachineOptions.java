@@ -75,6 +75,12 @@ public final class MachineOptions {
               + "and a snapshot.")
   private boolean interruptible;
 
+  @Option(
+      names = "--fund-ahead",
+      description =
+          "Keep two hours of rent in the escrow, so that the machine outlasts an outage of the coordinator.")
+  private boolean fundsAhead;
+
   /** A rental has no result, and always a writable root. Its defaults are in its description. */
   public static final class WithoutJobOptions implements IModelTransformer {
     @Override
@@ -180,5 +186,9 @@ public final class MachineOptions {
 
   boolean isInterruptible() {
     return interruptible;
+  }
+
+  boolean fundsAhead() {
+    return fundsAhead;
   }
 }

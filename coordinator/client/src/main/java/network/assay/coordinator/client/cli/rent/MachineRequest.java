@@ -218,6 +218,9 @@ public final class MachineRequest {
 
   /** One order for all nodes of a cluster, or one for each if their inputs differ. */
   List<MachineTemplate> nodeTemplates(String sshKey, int nodes) throws IOException {
+    if (given.fundsAhead()) {
+      throw new ConsumerException("INVALID_SPEC", "A cluster cannot use --fund-ahead.");
+    }
     boolean differ =
         container.inputs().values().stream().anyMatch(file -> file.toString().contains(RANK));
     List<MachineTemplate> templates = new ArrayList<>();
@@ -245,6 +248,10 @@ public final class MachineRequest {
       throw new ConsumerException("INVALID_SPEC", "A rental always has outgoing traffic.");
     }
     Map<String, String> hashes = new HashMap<>(variables);
+    if (given.fundsAhead()) {
+      requireLongOutages();
+      hashes.put(RentalTerms.FUND_AHEAD, "1");
+    }
     String volumeKey = "";
     Optional<Long> size = given.volumeSizeBytes();
     if (size.isPresent() && volume.isEmpty()) {
@@ -306,6 +313,23 @@ public final class MachineRequest {
    * way.
    */
   private boolean hasOnlyEarlierAgents() {
+    return isLackedByAll(Resource.LOCAL_FOLDERS);
+  }
+
+  /**
+   * A coordinator up to release 0.6.0 would ignore the wish, and shows no offer with this feature.
+   */
+  private void requireLongOutages() {
+    if (isLackedByAll(Resource.LONG_OUTAGE)) {
+      throw new ConsumerException(
+          "NO_OFFER",
+          "No rental on offer outlasts an outage. --fund-ahead needs a coordinator and an agent newer than"
+              + " 0.6.0, and a provider that has set containers.rent.outageS. Nothing was paid.");
+    }
+  }
+
+  /** False if no rental is on offer. */
+  private boolean isLackedByAll(Resource feature) {
     try (CoordinatorApi api = new CoordinatorApi(options.coordinator())) {
       List<JsonNode> fitting =
           api.get("/v1/network")
@@ -314,8 +338,7 @@ public final class MachineRequest {
               .filter(offer -> amount(offer, Resource.RENTAL) > 0)
               .filter(offer -> amount(offer, Resource.GPUS) >= machine.hardware().cards())
               .toList();
-      return !fitting.isEmpty()
-          && fitting.stream().allMatch(offer -> amount(offer, Resource.LOCAL_FOLDERS) == 0);
+      return !fitting.isEmpty() && fitting.stream().allMatch(offer -> amount(offer, feature) == 0);
     }
   }
 

@@ -8,6 +8,7 @@ import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.admission.Resource;
+import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.JobRequest;
@@ -116,6 +117,12 @@ final class ServiceChange {
     if (revision.aheadS() < AHEAD_MIN_S) {
       throw new ConsumerException(
           "INVALID_SERVICE", "--time must be at least " + AHEAD_MIN_S + "s.");
+    }
+    if (RentalTerms.fundsAhead(revision.job())
+        && revision.aheadS() < 2 * RentalTerms.FUNDED_AHEAD_S) {
+      throw new ConsumerException(
+          "INVALID_SERVICE",
+          "--fund-ahead needs --time 4h or more, because a machine's time is renewed when half is left.");
     }
     return revision;
   }

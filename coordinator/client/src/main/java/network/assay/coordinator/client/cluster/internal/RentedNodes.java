@@ -145,7 +145,9 @@ final class RentedNodes implements Nodes {
         template(order, keys).requests(plan.offeredMax(), order.seconds(), owners, token);
     String volume = order.rank() == 0 ? plan.volume() : "";
     RentalClient.Reservation reserved =
-        client.reserve(forms, token, volume, signedS, say).signedFor(signedS);
+        client
+            .reserve(forms, token, volume, Math.min(signedS, RentalTerms.TRANCHE_S), say)
+            .signedFor(signedS);
     Member member =
         new Member(
             order.rank(),

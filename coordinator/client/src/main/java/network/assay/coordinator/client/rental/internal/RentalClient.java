@@ -199,7 +199,7 @@ public final class RentalClient implements AutoCloseable {
    *
    * @param forms each with the highest price of a second as its price
    * @param volume empty for none
-   * @param escrowS the most time in its first escrow
+   * @param escrowS the most time in its first escrow, without what it funds ahead
    * @param onSent is told of each order, also of one that is then lost and ordered again
    */
   public RentalFile order(
@@ -210,8 +210,13 @@ public final class RentalClient implements AutoCloseable {
       Consumer<String> say,
       Consumer<RentalFile> onSent)
       throws IOException {
+    // With the lead in the first escrow, the order itself tests the wallet and the provider's
+    // stake.
+    boolean fundsAhead = RentalTerms.fundsAhead(forms.getFirst().container().orElseThrow());
+    long firstS =
+        Math.min(escrowS, RentalTerms.TRANCHE_S) + (fundsAhead ? RentalTerms.FUNDED_AHEAD_S : 0);
     return new RentalOrdering(this, say)
-        .order(forms, some -> reserve(some, token, volume, escrowS, say), onSent);
+        .order(forms, some -> reserve(some, token, volume, firstS, say), onSent);
   }
 
   /** A signed order that has not left this machine. Its device is reserved for a minute. */
@@ -226,7 +231,7 @@ public final class RentalClient implements AutoCloseable {
   public Reservation reserve(
       List<JobRequest> forms, String token, String volume, long escrowS, Consumer<String> say) {
     List<JobRequest> sized = volume.isEmpty() ? forms : volumeSizes().reserving(forms, say);
-    ConsumerClient.Quote quote = quote(sized, Math.min(escrowS, RentalTerms.TRANCHE_S));
+    ConsumerClient.Quote quote = quote(sized, escrowS);
     ContainerJob job = quote.request().container().orElseThrow();
     if (job.gpus() > 0 && !quote.request().hardware().confirmed()) {
       say.accept(
@@ -246,7 +251,8 @@ public final class RentalClient implements AutoCloseable {
             quote.price(),
             job.limits().timeS(),
             MachineSize.of(job),
-            job.has(ContainerFeature.INTERRUPTIBLE));
+            job.has(ContainerFeature.INTERRUPTIBLE),
+            RentalTerms.fundsAhead(job));
     if (rental.yields()) {
       say.accept(interruptibleTerms(rental));
     }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param seconds the whole time that the consumer has asked for
  * @param unseen the machine that was ordered; null once a login has shown it and all time is signed
  * @param interruptible null in the files of earlier releases
+ * @param fundsAhead null in the files of earlier releases
  */
 public record RentalFile(
     String name,
@@ -26,7 +27,8 @@ public record RentalFile(
     BigInteger pricePerSecond,
     long seconds,
     @Nullable MachineSize unseen,
-    @Nullable Boolean interruptible) {
+    @Nullable Boolean interruptible,
+    @Nullable Boolean fundsAhead) {
 
   RentalFile lasting(long otherSeconds) {
     return new RentalFile(
@@ -39,7 +41,8 @@ public record RentalFile(
         pricePerSecond,
         otherSeconds,
         unseen,
-        interruptible);
+        interruptible,
+        fundsAhead);
   }
 
   RentalFile seen() {
@@ -53,7 +56,13 @@ public record RentalFile(
         pricePerSecond,
         seconds,
         null,
-        interruptible);
+        interruptible,
+        fundsAhead);
+  }
+
+  /** How long before the escrow runs out its next tranche can be paid in. */
+  long leadS() {
+    return RentalTerms.leadS(Boolean.TRUE.equals(fundsAhead));
   }
 
   boolean yields() {

@@ -68,7 +68,7 @@ record RentalPayments(CoordinatorApi api, Deployment deployment, EcdsaSigner sig
       RentalFile rental, long jobId, long startedAtS, long fromS, ObjectNode into) {
     long seconds = Math.min(RentalTerms.TRANCHE_S, rental.seconds() - fromS);
     TopUp topUp = new TopUp(jobId, escrow(rental, fromS), escrow(rental, seconds));
-    long afterS = startedAtS + fromS - RentalTerms.TRANCHE_LEAD_S;
+    long afterS = startedAtS + fromS - rental.leadS();
     long beforeS = startedAtS + fromS + CLOCK_SLACK_S;
     PaymentAuthorization payment =
         PaymentAuthorization.forTopUp(

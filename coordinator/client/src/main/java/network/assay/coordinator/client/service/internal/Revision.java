@@ -178,6 +178,7 @@ public record Revision(
   private Map<String, String> variables() {
     Map<String, String> env = new HashMap<>(job().env());
     env.remove(RentalTerms.VOLUME_SIZE);
+    env.remove(RentalTerms.FUND_AHEAD);
     return env;
   }
 
