@@ -35,7 +35,15 @@ public final class ContainerRules {
           new Range(Resource.FILES, 1, 100_000_000),
           new Range(Resource.LOG, 0, 64 * MIB));
 
+  /** The variable of a rental whose escrow stays two hours ahead. */
+  public static final String FUND_AHEAD = "ASSAY_FUND_AHEAD";
+
   private ContainerRules() {}
+
+  /** Whether it is a rental that needs {@link Resource#LONG_OUTAGE}. */
+  public static boolean fundsAhead(ContainerJob job) {
+    return job.has(ContainerFeature.RENTAL) && job.env().containsKey(FUND_AHEAD);
+  }
 
   /** The first thing in the job that no device would take. */
   static Optional<Refusal> check(ContainerJob job) {

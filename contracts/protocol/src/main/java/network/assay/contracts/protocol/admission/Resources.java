@@ -14,7 +14,6 @@ import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.StoredFile;
-import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.protocol.program.ProgramJob;
 import network.assay.contracts.protocol.work.Passages;
 
@@ -38,7 +37,7 @@ public record Resources(Map<Resource, Long> amounts) {
   /** What a job needs, as far as its specification says. */
   public static Resources of(JobSpec spec) {
     Resources needs = withoutUnits(spec);
-    if (spec.container().filter(RentalTerms::fundsAhead).isPresent()) {
+    if (spec.container().filter(ContainerRules::fundsAhead).isPresent()) {
       return needs.with(Resource.LONG_OUTAGE, 1);
     }
     return spec.isReplayed() ? needs.with(Resource.UNITS, ProgramJob.of(spec).count()) : needs;

@@ -3,8 +3,6 @@ package network.assay.contracts.protocol.internal;
 import java.math.BigInteger;
 import java.util.List;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.ContainerFeature;
-import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.PersonalMessage;
 
@@ -21,10 +19,7 @@ public final class RentalTerms {
   /** The variable with the bytes of files for which the coordinator must reserve space. */
   public static final String VOLUME_SIZE = "ASSAY_VOLUME_SIZE";
 
-  /** The variable of a rental whose escrow stays {@link #FUNDED_AHEAD_S} ahead. */
-  public static final String FUND_AHEAD = "ASSAY_FUND_AHEAD";
-
-  /** The lead of such a rental's tranches, and so the outage that it outlasts. */
+  /** The lead of the tranches of a rental that funds ahead, and so the outage that it outlasts. */
   public static final int FUNDED_AHEAD_S = 7_200;
 
   /** How long after its job's close a device keeps a last snapshot that it could not send. */
@@ -75,10 +70,6 @@ public final class RentalTerms {
       List.of("/bin/sh", "-c", "while :; do sleep 3600 & wait; done");
 
   private RentalTerms() {}
-
-  public static boolean fundsAhead(ContainerJob job) {
-    return job.has(ContainerFeature.RENTAL) && job.env().containsKey(FUND_AHEAD);
-  }
 
   /** How long before the escrow runs out its next tranche can be paid in. */
   public static int leadS(boolean fundsAhead) {

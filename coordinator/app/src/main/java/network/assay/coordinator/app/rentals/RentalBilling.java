@@ -9,6 +9,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.admission.ContainerRules;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.protocol.payment.Voucher;
 import network.assay.coordinator.app.chain.Chain;
@@ -151,7 +152,7 @@ public final class RentalBilling implements InitializingBean {
                 tranche.amount(),
                 rental.paidPerSecond(),
                 fundedLeftS,
-                RentalTerms.fundsAhead(rental.container()))
+                ContainerRules.fundsAhead(rental.container()))
             && database.transaction(tx -> isFirstTry(tx, rental.jobId()));
     try {
       topUps.take(rental.job(), asked, isCovered ? Relay.COVERED : Relay.TOP_UP);

@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.admission.ContainerRules;
 import network.assay.contracts.protocol.admission.Resource;
 import network.assay.contracts.protocol.cluster.internal.NodeKeys;
 import network.assay.contracts.protocol.internal.ContainerSetup;
@@ -250,7 +251,7 @@ public final class MachineRequest {
     Map<String, String> hashes = new HashMap<>(variables);
     if (given.fundsAhead()) {
       requireLongOutages();
-      hashes.put(RentalTerms.FUND_AHEAD, "1");
+      hashes.put(ContainerRules.FUND_AHEAD, "1");
     }
     String volumeKey = "";
     Optional<Long> size = given.volumeSizeBytes();

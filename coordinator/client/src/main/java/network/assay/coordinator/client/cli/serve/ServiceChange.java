@@ -7,6 +7,7 @@ import java.util.Map;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.admission.ContainerRules;
 import network.assay.contracts.protocol.admission.Resource;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
@@ -118,7 +119,7 @@ final class ServiceChange {
       throw new ConsumerException(
           "INVALID_SERVICE", "--time must be at least " + AHEAD_MIN_S + "s.");
     }
-    if (RentalTerms.fundsAhead(revision.job())
+    if (ContainerRules.fundsAhead(revision.job())
         && revision.aheadS() < 2 * RentalTerms.FUNDED_AHEAD_S) {
       throw new ConsumerException(
           "INVALID_SERVICE",

@@ -18,6 +18,7 @@ import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.admission.ContainerRules;
 import network.assay.contracts.protocol.content.InputKey;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.service.Amounts;
@@ -212,7 +213,7 @@ public final class RentalClient implements AutoCloseable {
       throws IOException {
     // With the lead in the first escrow, the order itself tests the wallet and the provider's
     // stake.
-    boolean fundsAhead = RentalTerms.fundsAhead(forms.getFirst().container().orElseThrow());
+    boolean fundsAhead = ContainerRules.fundsAhead(forms.getFirst().container().orElseThrow());
     long firstS =
         Math.min(escrowS, RentalTerms.TRANCHE_S) + (fundsAhead ? RentalTerms.FUNDED_AHEAD_S : 0);
     return new RentalOrdering(this, say)
@@ -252,7 +253,7 @@ public final class RentalClient implements AutoCloseable {
             job.limits().timeS(),
             MachineSize.of(job),
             job.has(ContainerFeature.INTERRUPTIBLE),
-            RentalTerms.fundsAhead(job));
+            ContainerRules.fundsAhead(job));
     if (rental.yields()) {
       say.accept(interruptibleTerms(rental));
     }

@@ -12,6 +12,7 @@ import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.admission.ContainerRules;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Source;
 import network.assay.contracts.protocol.internal.RentalTerms;
@@ -178,7 +179,7 @@ public record Revision(
   private Map<String, String> variables() {
     Map<String, String> env = new HashMap<>(job().env());
     env.remove(RentalTerms.VOLUME_SIZE);
-    env.remove(RentalTerms.FUND_AHEAD);
+    env.remove(ContainerRules.FUND_AHEAD);
     return env;
   }
 
