@@ -77,7 +77,10 @@ export const SHARDS = {
     classes: /\.(RentalCases|SharedCard|TestnetRentals|ComposeFiles)Test/,
     files: EXAMPLE_IMAGE,
   },
-  serve: { about: "services at HTTPS addresses, which outlive their providers", classes: /\.ServeTest/ },
+  serve: {
+    about: "services at HTTPS addresses, which outlive their providers, and updates under load",
+    classes: /\.(Serve|UpdateUnderLoad)Test/,
+  },
   clusters: {
     about: "Ray, torchrun and Flower on rented nodes behind NAT",
     classes: /\.rentals\.ClusterTest/,

@@ -2,6 +2,7 @@ package network.assay.testchain.acceptance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ public final class Role implements AutoCloseable {
   private final String word;
   private final Path config;
   private final Map<String, String> environment;
+  private String extraClassPath = "";
   private long saidBefore;
   private Process process;
 
@@ -37,6 +39,8 @@ public final class Role implements AutoCloseable {
 
   private Process spawn() throws IOException {
     List<String> command = TestJvm.assay(word);
+    int classPath = command.indexOf("-cp") + 1;
+    command.set(classPath, command.get(classPath) + extraClassPath);
     Path out = config.resolveSibling("process.out");
     saidBefore = Files.exists(out) ? Files.size(out) : 0;
     command.addAll(List.of("up", "--config", config.toString()));
@@ -61,7 +65,7 @@ public final class Role implements AutoCloseable {
     return process.pid();
   }
 
-  boolean isAlive() {
+  public boolean isAlive() {
     return process.isAlive();
   }
 
@@ -96,6 +100,17 @@ public final class Role implements AutoCloseable {
       Thread.currentThread().interrupt();
       return false;
     }
+  }
+
+  /** Sends SIGTERM, and does not wait. */
+  public void terminate() {
+    process.destroy();
+  }
+
+  /** Starts it again, from now on with one more entry on its class path. */
+  public void restartWith(Path classes) throws IOException {
+    extraClassPath = File.pathSeparator + classes;
+    restart();
   }
 
   public void restart() throws IOException {

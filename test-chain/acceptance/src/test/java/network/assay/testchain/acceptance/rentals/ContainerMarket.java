@@ -97,12 +97,24 @@ final class ContainerMarket implements AutoCloseable {
       UnaryOperator<DeploymentPlan> plan,
       Provider... providers)
       throws IOException {
+    this(folder, images, served, plan, List.of(), providers);
+  }
+
+  /** The same with other providers, which run no containers. */
+  ContainerMarket(
+      Path folder,
+      Path images,
+      Path served,
+      UnaryOperator<DeploymentPlan> plan,
+      List<ProviderSetup> others,
+      Provider... providers)
+      throws IOException {
     Assumptions.assumeTrue(
         Sandboxes.rentalsUnfit().isEmpty(), "SKIPPED: " + Sandboxes.rentalsUnfit());
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
     this.folder = folder;
     this.internet = new StandInInternet(served);
-    List<ProviderSetup> setups = new ArrayList<>();
+    List<ProviderSetup> setups = new ArrayList<>(others);
     for (Provider provider : providers) {
       Path state = folder.resolve(provider.name());
       homes.add(
