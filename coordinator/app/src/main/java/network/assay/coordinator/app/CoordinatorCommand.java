@@ -94,7 +94,7 @@ public final class CoordinatorCommand {
       description = "Run the coordinator until it is stopped.")
   public static final class Up implements Callable<Integer> {
     /** Below the minute that the service managers allow after the drain. */
-    private static final Duration STOP_MAX = Duration.ofSeconds(40);
+    private static final Duration STOP_MAX = Duration.ofSeconds(35);
 
     @Option(
         names = "--config",

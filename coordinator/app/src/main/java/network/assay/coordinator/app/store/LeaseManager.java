@@ -44,19 +44,23 @@ public final class LeaseManager implements AutoCloseable {
   /** Takes what is free, renews what is ours. */
   public synchronized void renew() {
     if (resigned) {
-      hasSuccessor = database.transaction(tx -> Leases.anyOtherHolder(tx, REPLICA, holder));
+      findSuccessor();
     } else {
       presence.renew();
     }
     leases.forEach(hasSuccessor ? Lease::close : Lease::renew);
   }
 
-  /** From now on, holds leases only while no other coordinator would take them. */
+  /** From the next renewal on, holds leases only while no other coordinator would take them. */
   public synchronized void resign() {
     resigned = true;
     presence.close();
-    renew();
+    findSuccessor();
     database.run(tx -> Leases.deleteExpired(tx, REPLICA));
+  }
+
+  private void findSuccessor() {
+    hasSuccessor = database.transaction(tx -> Leases.anyOtherHolder(tx, REPLICA, holder));
   }
 
   /** Whether this coordinator has resigned, and another one is running. */
