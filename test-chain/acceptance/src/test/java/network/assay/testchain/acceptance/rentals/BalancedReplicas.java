@@ -164,7 +164,9 @@ final class BalancedReplicas implements AutoCloseable {
         .formatted(port.applyAsInt(open), servers(port));
   }
 
-  /** By default nginx would avoid a replica for 10 s after its restart, also if no other is left. */
+  /**
+   * By default nginx would avoid a replica for 10 s after its restart, also if no other is left.
+   */
   private String servers(ToIntFunction<Ports> port) {
     return all.stream()
         .map(each -> "server 127.0.0.1:" + port.applyAsInt(each.ports()) + " max_fails=0;")

@@ -157,7 +157,9 @@ class UpdateUnderLoadTest {
   private String serve() {
     return market
         .order(
-            "serve " + serviceName + " --json --public --exit-when-ready --max-price=0.50/h --budget=5",
+            "serve "
+                + serviceName
+                + " --json --public --exit-when-ready --max-price=0.50/h --budget=5",
             "--image=" + image,
             "--port=8000",
             "--disk=64Mi",

@@ -47,7 +47,8 @@ final class X402Buyer implements AutoCloseable {
             .POST(HttpRequest.BodyPublishers.ofString(body));
     HttpResponse<String> price = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     assertThat(price.statusCode()).as(price.body()).isEqualTo(402);
-    byte[] required = Base64.getDecoder().decode(price.headers().allValues(X402.REQUIRED).getFirst());
+    byte[] required =
+        Base64.getDecoder().decode(price.headers().allValues(X402.REQUIRED).getFirst());
     JsonNode quote = JsonMapper.shared().readTree(required).at("/accepts/0");
     return send(request.header(X402.SIGNATURE, sign(quote)).build());
   }
