@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import network.assay.contracts.client.HealthReading;
 import network.assay.coordinator.app.agents.AgentServer;
 import network.assay.coordinator.app.api.DrainingProtocol;
@@ -45,7 +46,8 @@ final class CoordinatorDrain {
     this.context = context;
     this.requests = context.getBean(RunningRequests.class);
     this.leases = context.getBean(LeaseManager.class);
-    var server = (TomcatWebServer) ((WebServerApplicationContext) context).getWebServer();
+    var web = (WebServerApplicationContext) context;
+    var server = (TomcatWebServer) Objects.requireNonNull(web.getWebServer());
     this.http = (DrainingProtocol) server.getTomcat().getConnector().getProtocolHandler();
   }
 
