@@ -28,32 +28,6 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class BalancedReplicas implements AutoCloseable {
   private static final Path STREAM_MODULE = Path.of("/usr/lib/nginx/modules/ngx_stream_module.so");
-  private static final String NGINX =
-      """
-      load_module %s;
-      daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
-      http {
-        access_log off;
-        map $http_upgrade $connection_upgrade { default upgrade; '' ''; }
-        upstream replicas { %s keepalive 16; }
-        server {
-          listen 127.0.0.1:%d;
-          client_max_body_size 0;
-          location / {
-            proxy_pass http://replicas;
-            proxy_http_version 1.1;
-            proxy_buffering off;
-            proxy_request_buffering off;
-            proxy_read_timeout 15m;
-            proxy_set_header Upgrade $http_upgrade;
-            proxy_set_header Connection $connection_upgrade;
-            proxy_set_header Host $http_host;
-            add_header Upstreams $upstream_addr;
-          }
-        }
-      }
-      stream { %s }
-      """;
 
   final List<Replica> all = new ArrayList<>();
   private final Path folder;
@@ -152,7 +126,32 @@ final class BalancedReplicas implements AutoCloseable {
     String streams = tcp(open, Ports::agents) + tcp(open, Ports::https) + tcp(open, Ports::relay);
     Files.writeString(
         folder.resolve("nginx.conf"),
-        NGINX.formatted(STREAM_MODULE, servers(Ports::http), open.http(), streams));
+        """
+        load_module %s;
+        daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
+        http {
+          access_log off;
+          map $http_upgrade $connection_upgrade { default upgrade; '' ''; }
+          upstream replicas { %s keepalive 16; }
+          server {
+            listen 127.0.0.1:%d;
+            client_max_body_size 0;
+            location / {
+              proxy_pass http://replicas;
+              proxy_http_version 1.1;
+              proxy_buffering off;
+              proxy_request_buffering off;
+              proxy_read_timeout 15m;
+              proxy_set_header Upgrade $http_upgrade;
+              proxy_set_header Connection $connection_upgrade;
+              proxy_set_header Host $http_host;
+              add_header Upstreams $upstream_addr;
+            }
+          }
+        }
+        stream { %s }
+        """
+            .formatted(STREAM_MODULE, servers(Ports::http), open.http(), streams));
     return new ProcessBuilder("/usr/sbin/nginx", "-p", folder.toString(), "-c", "nginx.conf")
         .redirectErrorStream(true)
         .redirectOutput(folder.resolve("nginx.log").toFile())
