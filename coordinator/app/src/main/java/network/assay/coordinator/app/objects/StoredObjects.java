@@ -41,6 +41,9 @@ public final class StoredObjects implements AutoCloseable {
 
   private static final int DROPPED_AT_ONCE = 20;
 
+  /** Each shared part costs an object and a row, so smaller ones wait for more bytes. */
+  private static final int SHARED_PART_BYTES_MIN = 1 << 20;
+
   /** Another replica may have finished the upload. */
   private static final Duration LOCAL_COPY_AGE_MAX = Duration.ofMinutes(30);
 
@@ -182,7 +185,13 @@ public final class StoredObjects implements AutoCloseable {
       return claim.bytes();
     }
     Bytes32 name = claim.stagingName();
-    return sharesParts ? parts.received(name) : staging.received(name);
+    long local = staging.received(name);
+    if (!sharesParts) {
+      return local;
+    }
+    // A longer local copy is that of an upload which another replica has discarded.
+    long shared = parts.received(name);
+    return local > shared && local - shared < SHARED_PART_BYTES_MIN ? local : shared;
   }
 
   /**
@@ -219,16 +228,21 @@ public final class StoredObjects implements AutoCloseable {
     }
   }
 
+  private void share(Bytes32 name, long length) throws IOException {
+    long from = parts.received(name);
+    if (length - from >= SHARED_PART_BYTES_MIN) {
+      parts.add(name, from, length, staging.copyFrom(name, from));
+    }
+  }
+
   /** A part on its way. Whatever came before it broke off counts. */
   public final class Incoming implements AutoCloseable {
     private final Claim claim;
     private final Staging.Part part;
-    private final long from;
 
     private Incoming(Claim claim, Staging.Part part) {
       this.claim = claim;
       this.part = part;
-      this.from = part.received();
     }
 
     /** Takes bytes; refuses the first that the object cannot have. */
@@ -247,9 +261,8 @@ public final class StoredObjects implements AutoCloseable {
         part.close();
         if (part.received() == claim.bytes()) {
           end(claim, part.root());
-        } else if (sharesParts && part.received() > from) {
-          Bytes32 name = claim.stagingName();
-          parts.add(name, from, part.received(), staging.copyFrom(name, from));
+        } else if (sharesParts) {
+          share(claim.stagingName(), part.received());
         }
       } finally {
         writing.remove(claim.stagingName());

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Random;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One upload, whose parts a load balancer spreads over two replicas. */
 @Tag("integration")
 class SharedPartsTest {
-  private final byte[] content = new byte[900_000];
+  private final byte[] content = new byte[18_000_000];
   @TempDir Path folder;
   private Database database;
   private Claim claim;
@@ -47,11 +48,11 @@ class SharedPartsTest {
 
   @Test
   void eachReplicaContinuesWhereTheOtherStopped() throws IOException {
-    send(first, content, 0, 100_000);
-    send(second, content, 100_000, 500_001);
-    assertThat(first.received(claim)).isEqualTo(500_001);
-    send(first, content, 500_001, 600_000);
-    send(second, content, 600_000, content.length);
+    send(first, content, 0, 2_000_000);
+    send(second, content, 2_000_000, 10_000_020);
+    assertThat(first.received(claim)).isEqualTo(10_000_020);
+    send(first, content, 10_000_020, 12_000_000);
+    send(second, content, 12_000_000, content.length);
 
     assertWhole();
   }
@@ -59,18 +60,18 @@ class SharedPartsTest {
   @Test
   void aPartThatBothReplicasTookCountsOnce() throws IOException {
     try (StoredObjects.Incoming brokenOff = first.append(claim, 0)) {
-      brokenOff.write(content, 0, 70_000);
-      send(second, content, 0, 300_000);
+      brokenOff.write(content, 0, 1_400_000);
+      send(second, content, 0, 6_000_000);
     }
-    send(first, content, 300_000, content.length);
+    send(first, content, 6_000_000, content.length);
 
     assertWhole();
   }
 
   @Test
   void aWrongUploadBeginsAgainAtEveryReplica() throws IOException {
-    send(first, new byte[content.length], 0, 100_000);
-    assertThatThrownBy(() -> send(second, content, 100_000, content.length))
+    send(first, new byte[content.length], 0, 2_000_000);
+    assertThatThrownBy(() -> send(second, content, 2_000_000, content.length))
         .hasMessageContaining("discarded");
     assertThat(storedFiles()).isZero();
 
@@ -79,8 +80,20 @@ class SharedPartsTest {
   }
 
   @Test
+  void tinyPartsAreTakenButCostNoObjects() throws IOException {
+    for (int from = 0; from < 20; from++) {
+      send(first, content, from, from + 1);
+    }
+    assertThat(storedFiles()).isZero();
+
+    send(first, content, 20, 2_000_000);
+    send(second, content, 2_000_000, content.length);
+    assertWhole();
+  }
+
+  @Test
   void onlyAbandonedPartsAreSwept() throws IOException {
-    send(first, content, 0, 100_000);
+    send(first, content, 0, 2_000_000);
     second.sweepIncoming();
     assertThat(storedFiles()).isOne();
 
@@ -100,7 +113,7 @@ class SharedPartsTest {
   private void assertWhole() throws IOException {
     assertThat(first.received(claim)).isEqualTo(content.length);
     try (InputStream in = first.open(claim.root(), 0, content.length)) {
-      assertThat(in).hasBinaryContent(content);
+      assertThat(Arrays.mismatch(in.readAllBytes(), content)).isEqualTo(-1);
     }
     assertThat(storedFiles()).isOne();
   }
