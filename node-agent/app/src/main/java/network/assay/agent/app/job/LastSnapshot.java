@@ -21,6 +21,7 @@ final class LastSnapshot {
   private static final Duration PAUSE = Duration.ofSeconds(3);
   private static final Duration PAUSE_MAX = Duration.ofMinutes(2);
   private static final int DONE_TRIES = 20;
+  private static final int LATE_PAUSE_FACTOR = 10;
 
   private final RunId run;
   private final RentalStorage storage;
@@ -58,19 +59,24 @@ final class LastSnapshot {
   /**
    * Tries once, after the job's close.
    *
-   * @throws PortException if the coordinator is away, so that the disk must be kept
+   * @throws PortException if the disk must be kept for another try
    */
   void takeLate(String password) throws PortException, InterruptedException {
     RentalLink.Orders orders = link.saving(note());
-    if (orders.volumeLost()) {
-      state = RentalTerms.NOT_SAVED;
-    } else {
+    long startNs = System.nanoTime();
+    if (!orders.volumeLost()) {
       whileReporting(() -> save(password, orders));
     }
-    if (storage.isUnsaved(run)) {
+    if (!storage.isUnsaved(run)) {
+      reportDone();
+    } else if (orders.volumeLost() || storage.blocksHost(run)) {
+      state = RentalTerms.NOT_SAVED;
       link.done(note());
     } else {
-      reportDone();
+      // The store may still be down. The pause keeps unpaid tries from filling the whole day.
+      Duration took = Duration.ofNanos(System.nanoTime() - startNs);
+      Thread.sleep(took.multipliedBy(LATE_PAUSE_FACTOR));
+      throw new PortException(state);
     }
   }
 

@@ -105,6 +105,17 @@ class LateSnapshotTest {
   }
 
   @Test
+  void itIsKeptIfTheStoreReturnsAfterTheCoordinator() throws Exception {
+    machine.unreachable = false;
+    machine.storeIsDown = true;
+    assertKept();
+    machine.storeIsDown = false;
+    saveLate(PAID);
+
+    assertThat(machine.events).startsWith("saved");
+  }
+
+  @Test
   void itIsKeptForADay() throws Exception {
     assertKept();
     nowMs = Duration.ofDays(1).toMillis() - 1;

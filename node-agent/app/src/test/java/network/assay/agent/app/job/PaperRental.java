@@ -30,6 +30,7 @@ final class PaperRental extends PaperSandbox implements RentalLink, RentalStorag
 
   volatile boolean unreachable;
   volatile boolean volumeLost;
+  volatile boolean storeIsDown;
 
   volatile Optional<EndReason> reason = Optional.empty();
   private Optional<byte[]> input = Optional.empty();
@@ -132,6 +133,9 @@ final class PaperRental extends PaperSandbox implements RentalLink, RentalStorag
 
   @Override
   public Optional<String> save(RunId run, String password, VolumeAccess access, Duration timeout) {
+    if (storeIsDown) {
+      return Optional.of("The store does not answer.");
+    }
     events.add("saved");
     return Optional.empty();
   }
