@@ -3,6 +3,7 @@ package network.assay.coordinator.app.services;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 
 /** Counts the relay's connections, each of which holds a bounded buffer. Thread-safe. */
 final class ConnectionPool {
@@ -17,18 +18,29 @@ final class ConnectionPool {
   private final int ofServiceMax;
   private final Map<String, Integer> byHost = new HashMap<>();
   private int all;
+  private int coordinators = 1;
 
   ConnectionPool(int ofServiceMax) {
     this.ofServiceMax = ofServiceMax;
   }
 
+  /** The replicas of a coordinator divide the relay's limits, because one may carry them all. */
+  synchronized void shareWith(int others) {
+    coordinators = 1 + others;
+  }
+
+  /** An agent must have room for the connections and the health check of every coordinator. */
+  private int serviceLimit() {
+    return Math.min(ofServiceMax, (ServiceTerms.CONNECTIONS_MAX + 1) / coordinators - 1);
+  }
+
   /** The limit that keeps this service from another connection; empty if there is room. */
   synchronized Optional<String> reachedLimit(String host) {
     int own = byHost.getOrDefault(host, 0);
-    if (own >= ofServiceMax) {
-      return Optional.of("A service has at most " + ofServiceMax + " connections at once.");
+    if (own >= serviceLimit()) {
+      return Optional.of("A service has at most " + serviceLimit() + " connections at once.");
     }
-    if (all >= (own < FEW ? ALL_MAX : SHARED_MAX)) {
+    if (coordinators * all >= (own < FEW ? ALL_MAX : SHARED_MAX)) {
       return Optional.of(
           "The relay has at most %d connections, and %d for a service while it has %d or more."
               .formatted(ALL_MAX, FEW, SHARED_MAX));
@@ -38,7 +50,7 @@ final class ConnectionPool {
 
   /** Whether the service has three quarters of the connections that it can get now. */
   synchronized boolean isCrowded(String host) {
-    int limit = all >= SHARED_MAX ? Math.min(FEW, ofServiceMax) : ofServiceMax;
+    int limit = coordinators * all >= SHARED_MAX ? Math.min(FEW, serviceLimit()) : serviceLimit();
     return byHost.getOrDefault(host, 0) >= limit - limit / 4;
   }
 

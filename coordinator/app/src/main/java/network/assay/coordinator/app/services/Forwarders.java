@@ -28,8 +28,8 @@ public final class Forwarders {
     this.pin = pin;
   }
 
-  boolean hasPeers() {
-    return !peers.others().isEmpty();
+  int peerCount() {
+    return peers.others().size();
   }
 
   /** Forwards these machines, and no others. */
@@ -64,6 +64,6 @@ public final class Forwarders {
         .map(address -> "Another replica also has the address " + address + ".")
         .or(() -> unreachable)
         .map(fault -> HealthReading.degraded(fault + " Check replicaHost and the firewall."))
-        .orElseGet(() -> HealthReading.up(peers.others().size() + " other replicas"));
+        .orElseGet(() -> HealthReading.up(peerCount() + " other replicas"));
   }
 }

@@ -186,6 +186,7 @@ public final class ServiceDirectory implements AutoCloseable {
   /** Applies the block list, and closes what has ended. Call it every second. */
   public synchronized void sweep() {
     blockFile.refresh();
+    connections.shareWith(forwarders.peerCount());
     long nowNs = System.nanoTime();
     for (HostedService service : byHost.values()) {
       service.sweep(nowNs);
@@ -217,7 +218,7 @@ public final class ServiceDirectory implements AutoCloseable {
   public synchronized void close() {
     forwarders.keep(List.of());
     try {
-      if (forwarders.hasPeers() && !byJob.isEmpty()) {
+      if (forwarders.peerCount() > 0 && !byJob.isEmpty()) {
         handOver();
       }
     } catch (InterruptedException _) {

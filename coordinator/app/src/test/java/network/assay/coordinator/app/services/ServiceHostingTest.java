@@ -581,6 +581,16 @@ class ServiceHostingTest {
   }
 
   @Test
+  void twoCoordinatorsTogetherFitAnAgentAndOneRelay() {
+    ConnectionPool pool = new ConnectionPool(256);
+    pool.shareWith(1);
+
+    assertThat(IntStream.range(0, 300).filter(_ -> pool.take("one")).count()).isEqualTo(255);
+    assertThat(IntStream.range(0, 5_000).filter(i -> pool.take("other-" + i)).count())
+        .isEqualTo(ConnectionPool.ALL_MAX / 2 - 255);
+  }
+
+  @Test
   void busyServicesLeaveConnectionsForTheOthers() {
     ConnectionPool pool = new ConnectionPool(ServiceTerms.CONNECTIONS_MAX);
     long taken = IntStream.range(0, 5_000).filter(i -> pool.take("busy-" + i % 4)).count();
