@@ -89,16 +89,25 @@ final class CoordinatorDrain {
         http.closeServerSocketGraceful();
       }
       Thread.sleep(POLL);
-    } while (requests.answers() + requests.writes() > 0 && Instant.now().isBefore(end));
+    } while (requests.all() > 0 && Instant.now().isBefore(end));
   }
 
-  /** Open connections stay, and each closes after its next response. */
+  /**
+   * Open connections stay, and each closes after its next response. If the successor stops too,
+   * agents need their port again, or their rentals would go unbilled.
+   */
   private void followSuccessor() {
-    if (!handedOver && leases.hasSuccessor()) {
-      handedOver = true;
-      LOG.info("Another coordinator takes over the duties and all new connections.");
-      http.closeServerSocketGraceful();
-      context.getBean(AgentServer.class).refuseNewCalls();
+    if (leases.hasSuccessor() != handedOver) {
+      handedOver = !handedOver;
+      AgentServer agents = context.getBean(AgentServer.class);
+      if (handedOver) {
+        LOG.info("Another coordinator takes over the duties and all new connections.");
+        http.closeServerSocketGraceful();
+        agents.refuseNewCalls();
+      } else {
+        LOG.info("The other coordinator is gone, so this one takes its duties back.");
+        attempt(agents::acceptNewCalls, Instant.now().plus(DATABASE_TIMEOUT));
+      }
     }
     requests.refuseNewAnswers(!handedOver);
   }

@@ -25,6 +25,7 @@ import network.assay.coordinator.app.agents.OracleEntry;
 import network.assay.coordinator.app.faucet.Faucet;
 import network.assay.coordinator.app.monitoring.CoordinatorHealth;
 import network.assay.coordinator.app.orders.Deposits;
+import network.assay.coordinator.app.store.LeaseManager;
 import network.assay.coordinator.app.web.FirstVisit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,6 +115,7 @@ public final class CoordinatorNode implements AutoCloseable {
             .singleton(key)
             .singleton(NodeCertificate.loadOrGenerate(certificate))
             .run();
+    context.getBean(LeaseManager.class).volunteer();
     return new CoordinatorNode(context, config.httpHost());
   }
 

@@ -1,6 +1,7 @@
 package network.assay.coordinator.app;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -194,7 +195,7 @@ public class HttpConfiguration {
 
   @Bean
   RunningRequests runningRequests() {
-    return new RunningRequests();
+    return new RunningRequests(InstantSource.system());
   }
 
   @Bean

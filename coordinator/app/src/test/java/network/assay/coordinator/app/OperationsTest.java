@@ -239,6 +239,23 @@ class OperationsTest {
     }
   }
 
+  @Test
+  void itTakesItsAgentsBackIfItsSuccessorStopsToo() throws Exception {
+    try (CoordinatorNode node = start(config());
+        HeldAnswer answer = new HeldAnswer(node.httpPort())) {
+      Future<?> drain;
+      try (CoordinatorNode _ = start(config().with("DATA_FOLDER", folder.resolve("successor")))) {
+        drain = drain(node);
+        await().atMost(TIMEOUT).until(() -> refusesConnections(node.grpcPort()));
+      }
+
+      await().atMost(TIMEOUT).until(() -> !refusesConnections(node.grpcPort()));
+      await().atMost(TIMEOUT).until(() -> heldLeases().contains("keeper"));
+      assertThat(answer.finish()).startsWith("HTTP/1.1 4");
+      assertThat(drain).succeedsWithin(TIMEOUT);
+    }
+  }
+
   private static Future<?> drain(CoordinatorNode node) {
     var drain =
         new FutureTask<>(() -> {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +21,14 @@ public final class AgentServer implements SmartLifecycle, AutoCloseable {
 
   private static final int CALLS_PER_CONNECTION_MAX = 16;
 
-  private final Server server;
+  private final List<? extends BindableService> services;
+  private final NodeCertificate certificate;
+  private final String host;
+
+  /** The last one listens. Earlier ones only finish their calls. */
+  private final List<Server> servers = new CopyOnWriteArrayList<>();
+
+  private final int port;
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
 
   public AgentServer(
@@ -28,9 +36,16 @@ public final class AgentServer implements SmartLifecycle, AutoCloseable {
       NodeCertificate certificate,
       String host,
       int port) {
+    this.services = services;
+    this.certificate = certificate;
+    this.host = host;
+    this.port = listen(port);
+  }
+
+  private int listen(int wanted) {
     try {
-      this.server =
-          NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
+      Server server =
+          NettyServerBuilder.forAddress(new InetSocketAddress(host, wanted))
               // Agents show no certificate: their device key signs inside.
               .sslContext(Tls.serverForAll(certificate, pin -> false))
               .executor(executor)
@@ -47,19 +62,25 @@ public final class AgentServer implements SmartLifecycle, AutoCloseable {
               .addServices(services.stream().map(BindableService::bindService).toList())
               .build()
               .start();
+      servers.add(server);
+      return server.getPort();
     } catch (IOException e) {
-      executor.close();
-      throw new UncheckedIOException("cannot serve agents on " + host + ":" + port, e);
+      throw new UncheckedIOException("cannot serve agents on " + host + ":" + wanted, e);
     }
   }
 
   public int port() {
-    return server.getPort();
+    return port;
   }
 
   /** Closes the port. Running calls go on, and agents send their next ones to another replica. */
   public void refuseNewCalls() {
-    server.shutdown();
+    servers.getLast().shutdown();
+  }
+
+  /** Opens the port again. */
+  public void acceptNewCalls() {
+    int _ = listen(port);
   }
 
   /**
@@ -87,9 +108,11 @@ public final class AgentServer implements SmartLifecycle, AutoCloseable {
 
   @Override
   public void close() {
-    server.shutdownNow();
+    servers.forEach(Server::shutdownNow);
     try {
-      server.awaitTermination(5, TimeUnit.SECONDS);
+      for (Server server : servers) {
+        server.awaitTermination(5, TimeUnit.SECONDS);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

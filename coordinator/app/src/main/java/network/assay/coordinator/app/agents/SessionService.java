@@ -53,6 +53,9 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
   /** A device that says nothing for so long has lost the request. */
   private static final long ANSWER_S = 60;
 
+  /** A silent device must not hold up the exit. */
+  private static final long FINISH_S = 10;
+
   private static final int REMEMBERED_MAX = 2_000;
   private static final int REMEMBERED_BYTES_MAX = ChatAnswer.BYTES_MAX + 64;
   private static final String DEVICES = "session-devices";
@@ -143,7 +146,10 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
   /** Finishes the other replicas' asks. Later ones wait until their device has moved. */
   public synchronized void finishForwarded() {
     stopping = true;
-    forwarded.forEach(each -> each.exceptionally(_ -> SessionAnswer.getDefaultInstance()).join());
+    CompletableFuture.allOf(forwarded.toArray(CompletableFuture<?>[]::new))
+        .orTimeout(FINISH_S, TimeUnit.SECONDS)
+        .exceptionally(_ -> null)
+        .join();
   }
 
   @Override

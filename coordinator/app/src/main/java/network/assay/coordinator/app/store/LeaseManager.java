@@ -22,6 +22,7 @@ public final class LeaseManager implements AutoCloseable {
   /** Tells the other coordinators that this one would take over their leases. */
   private final Lease presence;
 
+  private boolean isReady;
   private boolean resigned;
   private volatile boolean hasSuccessor;
 
@@ -45,10 +46,16 @@ public final class LeaseManager implements AutoCloseable {
   public synchronized void renew() {
     if (resigned) {
       findSuccessor();
-    } else {
+    } else if (isReady) {
       presence.renew();
     }
     leases.forEach(hasSuccessor ? Lease::close : Lease::renew);
+  }
+
+  /** From now on, a stopping coordinator may hand over to this one. Its ports must be open. */
+  public synchronized void volunteer() {
+    isReady = true;
+    presence.renew();
   }
 
   /** From the next renewal on, holds leases only while no other coordinator would take them. */

@@ -35,7 +35,7 @@ public final class Upload implements AutoCloseable {
   /** Another thread replaces it to displace this upload, because a read cannot be interrupted. */
   private volatile ByteString.Output received = ByteString.newOutput();
 
-  private @Nullable Address payer;
+  private volatile @Nullable Address payer;
   private BodyPool.@Nullable Lease lease;
   private byte @Nullable [] body;
   private int completeBytes;
@@ -66,6 +66,11 @@ public final class Upload implements AutoCloseable {
 
   public static Upload of(HttpServletRequest request) {
     return (Upload) Objects.requireNonNull(request.getAttribute(Upload.class.getName()));
+  }
+
+  /** Whether the request has proved a payment. Any thread may ask while the request runs. */
+  public static boolean isPaid(HttpServletRequest request) {
+    return request.getAttribute(Upload.class.getName()) instanceof Upload upload && upload.isPaid();
   }
 
   /** The start of the body. It is not charged, so a request can prove its payer to a full pool. */
