@@ -92,7 +92,7 @@ class HostingConfiguration {
     // A load balancer sends visitors as soon as Caddy listens.
     step.run();
     PeriodicTask task = tasks.monitored("shared services", Duration.ofSeconds(1), step);
-    notifier.on(RentalServices.TOPIC, task::trigger);
+    notifier.on(RentalServices.TOPIC, _ -> task.trigger());
     return task;
   }
 

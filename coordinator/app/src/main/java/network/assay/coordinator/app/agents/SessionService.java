@@ -86,21 +86,9 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
   /** Triggers the tasks that call {@link #shareDevices} and {@link #serveForwarded}. */
   public void listen(Runnable share, Runnable serve) {
     onStreamsChanged = share;
-    notifier.add(
-        new ChangeNotifier.Listener() {
-          @Override
-          public void onChange(String topic, String id) {
-            switch (topic) {
-              case DEVICES -> share.run();
-              case SessionExchange.ASKED -> serve.run();
-              case SessionExchange.ANSWERED -> exchange.onAnswered(id);
-              default -> {}
-            }
-          }
-
-          @Override
-          public void onGap() {} // Both tasks also run periodically.
-        });
+    notifier.on(DEVICES, _ -> share.run());
+    notifier.on(SessionExchange.ASKED, _ -> serve.run());
+    notifier.on(SessionExchange.ANSWERED, exchange::onAnswered);
   }
 
   /** Tells the other replicas of this one's devices, and learns theirs. */

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 import org.slf4j.Logger;
@@ -70,20 +71,20 @@ public final class ChangeNotifier implements AutoCloseable {
     listeners.add(listener);
   }
 
-  /** Runs the action after each notification of a topic, and after a gap. */
-  public void on(String watched, Runnable action) {
+  /** Gives the action the id of each notification of a topic, and an empty one after a gap. */
+  public void on(String watched, Consumer<String> action) {
     add(
         new Listener() {
           @Override
           public void onChange(String topic, String id) {
             if (topic.equals(watched)) {
-              action.run();
+              action.accept(id);
             }
           }
 
           @Override
           public void onGap() {
-            action.run();
+            action.accept("");
           }
         });
   }
