@@ -66,6 +66,7 @@ import network.assay.coordinator.app.store.StoreException;
 import network.assay.coordinator.app.store.Usage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.dao.DataAccessException;
 
 /** The agents' interface; see coordinator.proto. What is refused says its name in the status. */
 public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsImplBase {
@@ -123,7 +124,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
               .asRuntimeException();
       case ChainUnavailable c ->
           Status.UNAVAILABLE.withDescription(c.getMessage()).asRuntimeException();
-      case StoreException _ ->
+      case StoreException _, DataAccessException _ ->
           Status.UNAVAILABLE
               .withDescription("the coordinator's database is not responding")
               .asRuntimeException();

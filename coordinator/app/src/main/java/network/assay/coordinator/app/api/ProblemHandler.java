@@ -51,8 +51,7 @@ public class ProblemHandler {
 
   @ExceptionHandler({StoreException.class, DataAccessException.class})
   ResponseEntity<ProblemJson> store(RuntimeException e) {
-    LOG.warn("a request failed: {}", e.getMessage()); // health says since when
-    return answer(503, problem(503, "DATABASE_UNAVAILABLE", "the database is not responding"));
+    return answer(503, ProblemJson.of(internal(e), List.of()));
   }
 
   @ExceptionHandler
@@ -86,6 +85,10 @@ public class ProblemHandler {
 
   /** Logs an unexpected failure, and returns what the client may see of it. */
   public static RequestRefused internal(Exception e) {
+    if (e instanceof StoreException || e instanceof DataAccessException) {
+      LOG.warn("a request failed: {}", e.getMessage()); // health says since when
+      return new RequestRefused(503, "DATABASE_UNAVAILABLE", "", "the database is not responding");
+    }
     LOG.error("a request failed", e);
     return new RequestRefused(
         500, "INTERNAL", "", "The coordinator failed. Its log has the cause.");

@@ -20,6 +20,8 @@ final class Errors {
 
   static final String OUTCOME_UNKNOWN = "OUTCOME_UNKNOWN";
 
+  private static final String DATABASE_UNAVAILABLE = "DATABASE_UNAVAILABLE";
+
   static final String WAKE_FAILED = "WAKE_FAILED";
 
   static final String NO_OFFER = "NO_OFFER";
@@ -29,7 +31,12 @@ final class Errors {
 
   /** After these, the request's maximum stays reserved until its receipt arrives. */
   static final Set<String> MAY_BE_CHARGED =
-      Set.of(COORDINATOR_UNREACHABLE, INVALID_RESPONSE, DEVICE_SILENT, OUTCOME_UNKNOWN);
+      Set.of(
+          COORDINATOR_UNREACHABLE,
+          DATABASE_UNAVAILABLE,
+          INVALID_RESPONSE,
+          DEVICE_SILENT,
+          OUTCOME_UNKNOWN);
 
   /** After these, another session with the same device can serve the request. */
   static final Set<String> SESSION_OVER =
@@ -41,6 +48,11 @@ final class Errors {
   static final Set<String> NO_MONEY = Set.of(INSUFFICIENT_QUOTA, INSUFFICIENT_FUNDS);
 
   private Errors() {}
+
+  /** Whether the coordinator, or its database, is restarting or failing over. */
+  static boolean isOutage(RequestRefused refused) {
+    return Set.of(COORDINATOR_UNREACHABLE, DATABASE_UNAVAILABLE).contains(refused.code());
+  }
 
   /** Whether the same call should succeed later. */
   static boolean isOverload(RequestRefused refused) {
@@ -81,7 +93,7 @@ final class Errors {
                     COORDINATOR_UNREACHABLE,
                     "STOPPING",
                     "CHAIN_UNAVAILABLE",
-                    "DATABASE_UNAVAILABLE",
+                    DATABASE_UNAVAILABLE,
                     "SESSION_OPENING",
                     "OVERLOADED",
                     "RATE_LIMITED")

@@ -11,8 +11,7 @@ import network.assay.oracle.inference.workload.RequestRefused;
 record LostResponse(
     Purchase.Context client, Purchase purchase, Exchange exchange, RequestRefused cause) {
   static boolean mayBeStored(RequestRefused refused) {
-    return refused.code().equals(Errors.COORDINATOR_UNREACHABLE)
-        || refused.code().equals(Errors.OUTCOME_UNKNOWN);
+    return Errors.isOutage(refused) || refused.code().equals(Errors.OUTCOME_UNKNOWN);
   }
 
   /** Throws the cause if no response is stored, or if the coordinator lacks the route. */

@@ -233,7 +233,7 @@ final class ReceiptStore {
           merged.add(withoutText(merge(theirs.id(), theirs)));
         }
       } catch (RequestRefused refused) {
-        if (refused.code().equals(Errors.COORDINATOR_UNREACHABLE)) {
+        if (Errors.isOutage(refused)) {
           break;
         }
       }

@@ -125,7 +125,7 @@ final class Retries {
   private Next afterSearch(RequestRefused refused) {
     if (lastFailure.equals(Optional.of(refused))) {
       return Next.FAIL;
-    } else if (refused.code().equals(Errors.COORDINATOR_UNREACHABLE)) {
+    } else if (Errors.isOutage(refused)) {
       return Next.RECONNECT;
     } else if (Errors.isOverload(refused)) {
       return Next.BACK_OFF;
@@ -236,7 +236,7 @@ final class Retries {
       client.offers().forget(model);
       attempt.slot().fail();
     } else {
-      return code.equals(Errors.COORDINATOR_UNREACHABLE) ? afterOutage(attempt) : Next.FAIL;
+      return Errors.isOutage(refused) ? afterOutage(attempt) : Next.FAIL;
     }
     return Next.RETRY;
   }

@@ -66,7 +66,7 @@ final class SignedRequests {
   /** Notes what a refusal means for repeating the request. */
   void refused(Address device, RequestRefused refused) {
     String code = refused.code();
-    if (code.equals(Errors.COORDINATOR_UNREACHABLE)) {
+    if (Errors.isOutage(refused)) {
       interrupted(device);
     }
     // A device could claim an expiry to collect signatures, so only this clock counts.

@@ -94,8 +94,7 @@ record Wake(Purchase.Context client, String model, ModelOffer offer, BigInteger 
 
   /** Whether a second wake could succeed. A device can fake these codes, so there is no third. */
   static boolean isWorthRepeating(RequestRefused refused) {
-    return Errors.SESSION_OVER.contains(refused.code())
-        || refused.code().equals(Errors.COORDINATOR_UNREACHABLE);
+    return Errors.SESSION_OVER.contains(refused.code()) || Errors.isOutage(refused);
   }
 
   private Duration waitLimit() {

@@ -25,6 +25,7 @@ class LostResponseTest {
 
   @AutoClose private final FakeCoordinator market = new FakeCoordinator();
   private final InferenceClient.Builder settings;
+  private volatile String outage = Errors.COORDINATOR_UNREACHABLE;
 
   LostResponseTest(@TempDir Path folder) throws IOException {
     settings = market.client(folder).restartWait(Duration.ofMinutes(3));
@@ -34,7 +35,7 @@ class LostResponseTest {
         _ -> {
           if (!market.requests.isEmpty()
               && market.now.isBefore(FakeCoordinator.START.plusSeconds(60))) {
-            throw new RequestRefused(502, Errors.COORDINATOR_UNREACHABLE, "", "It is down.");
+            throw new RequestRefused(502, outage, "", "It is down.");
           }
         };
   }
@@ -49,6 +50,13 @@ class LostResponseTest {
       assertThat(market.requests).hasSize(1);
       assertThat(client.spent()).isEqualTo(100);
     }
+  }
+
+  @Test
+  void anOutageOfItsDatabaseIsWaitedOutToo() throws IOException {
+    outage = "DATABASE_UNAVAILABLE";
+
+    aSignedAnswerIsCompletedAndChargedOnce(true);
   }
 
   /** After the coordinator's return, the device that has signed is away for this long. */
