@@ -4,12 +4,17 @@ import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Lets a service finish its answers before the JVM begins to shut down. */
 public final class StopSignals {
   /** The systemd units, the Compose files and the Helm chart allow one minute more. */
   public static final Duration DRAIN_MAX = Duration.ofMinutes(15);
+
+  /** After a second signal, the shutdown hooks get this long. The rest is as safe as a crash. */
+  private static final Duration HURRIED_STOP = Duration.ofSeconds(5);
 
   private static final int SIGINT_STATUS = 130;
   private static final int SIGTERM_STATUS = 143;
@@ -41,7 +46,10 @@ public final class StopSignals {
 
   private void stop(int status) {
     try {
-      if (!signalled.getAndSet(true)) {
+      if (signalled.getAndSet(true)) {
+        CompletableFuture.delayedExecutor(HURRIED_STOP.toMillis(), TimeUnit.MILLISECONDS)
+            .execute(() -> Runtime.getRuntime().halt(status));
+      } else {
         drain.run(DRAIN_MAX);
       }
     } catch (InterruptedException e) {
