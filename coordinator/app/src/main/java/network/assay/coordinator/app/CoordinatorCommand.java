@@ -194,7 +194,11 @@ public final class CoordinatorCommand {
         JsonNode health = JsonMapper.shared().readTree(body);
         return health.path("level").asString("").equals("UP") ? 0 : 1;
       } catch (java.net.ConnectException e) {
-        throw new IOException("no coordinator answers at " + url, e);
+        throw new IOException(
+            "no coordinator answers at "
+                + url
+                + "; a stopping replica closes its port before it exits",
+            e);
       }
     }
 

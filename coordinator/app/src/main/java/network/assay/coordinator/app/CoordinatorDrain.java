@@ -59,13 +59,13 @@ final class CoordinatorDrain {
     AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
     context
         .getBean(CoordinatorHealth.class)
-        .add("stopping", () -> HealthReading.degraded(requests.answers() + " answers are running"));
+        .add("stopping", () -> HealthReading.degraded("running answers: " + requests.answers()));
     attempt(leases::resign, Instant.now().plus(DATABASE_TIMEOUT));
     followSuccessor();
     boolean hadAnswers = requests.answers() > 0;
     if (hadAnswers) {
       LOG.info(
-          "Stopping after {} running answers, in {} minutes at most. A second signal stops at once.",
+          "Stopping after the running answers ({}), in {} minutes at most. A second signal stops at once.",
           requests.answers(),
           timeout.toMinutes());
     }
@@ -76,7 +76,7 @@ final class CoordinatorDrain {
           .getBeanProvider(InferenceModule.class)
           .ifAvailable(inference -> attempt(inference::settleSessions, graceEnd(deadline)));
     }
-    LOG.info("Stopping now, with {} unfinished answers.", requests.answers());
+    LOG.info("Stopping now. Answers that are still running: {}.", requests.answers());
   }
 
   private void awaitRequests(Instant deadline) throws InterruptedException {

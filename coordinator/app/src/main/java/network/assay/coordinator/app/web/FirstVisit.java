@@ -75,7 +75,7 @@ public final class FirstVisit implements AutoCloseable {
       }
       String _ = send(http, price(server));
     } catch (IOException | URISyntaxException e) {
-      LOG.info("the server's own pages were not opened: {}", e.getMessage());
+      LOG.info("the server's own pages were not opened: {}", e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -198,7 +198,7 @@ class UpdateUnderLoadTest {
       await("the hand-over", 1).until(() -> replica.log().contains("Stopping after"));
       assertRentalLives();
       await("the exit", 5).until(() -> !replica.process().isAlive());
-      assertThat(replica.log()).contains("Stopping now, with 0 unfinished answers.");
+      assertThat(replica.log()).contains("Answers that are still running: 0.");
       replica.process().restartWith(nextBuild);
       replica.awaitReady();
     }

@@ -78,7 +78,7 @@ public final class MachineOptions {
   @Option(
       names = "--fund-ahead",
       description =
-          "Keep two hours of rent in the escrow, so that the machine outlasts an outage of the coordinator.")
+          "Keep two to three hours of rent in the escrow, as far as --time reaches, and take only providers whose machines outlast an outage of the coordinator.")
   private boolean fundsAhead;
 
   /** A rental has no result, and always a writable root. Its defaults are in its description. */
