@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import network.assay.coordinator.app.uploads.Upload;
 import network.assay.oracle.inference.workload.RequestRefused;
@@ -25,7 +24,7 @@ public final class RunningRequests extends OncePerRequestFilter {
   /** An unpaid request that never ends must not keep a coordinator from restarting. */
   private static final Duration TIME_TO_PAY = Duration.ofSeconds(30);
 
-  private final Map<HttpServletRequest, Instant> answers = new IdentityHashMap<>();
+  private final IdentityHashMap<HttpServletRequest, Instant> answers = new IdentityHashMap<>();
   private final AtomicInteger all = new AtomicInteger();
   private final InstantSource clock;
   private volatile boolean refusesAnswers;
