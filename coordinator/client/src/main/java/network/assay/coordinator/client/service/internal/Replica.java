@@ -23,8 +23,13 @@ final class Replica {
 
   private static final long FORGIVEN_FOR_MS = 3_600_000;
 
-  /** After an outage of the coordinator, its agent and the health check need time to reconnect. */
-  private static final long RECONNECT_MS = 120_000;
+  /**
+   * After an outage of the coordinator, an agent gets as long again to reconnect, within these
+   * bounds. A short restart thus barely delays the replacement of a machine that has died.
+   */
+  private static final long RECONNECT_MIN_MS = 20_000;
+
+  private static final long RECONNECT_MAX_MS = 120_000;
 
   private static final long LEAD_MIN_S = 300;
   private static final long SNAPSHOT_MIN_S = 600;
@@ -55,6 +60,7 @@ final class Replica {
   private long savingMs;
   private boolean isReconnecting;
   private long reconnectingMs;
+  private long excuseMs = RECONNECT_MIN_MS;
   private long extendedS;
   private final Deque<Long> recoveriesMs = new ArrayDeque<>();
   private Optional<Departure> departure = Optional.empty();
@@ -74,7 +80,7 @@ final class Replica {
    * so a bad connection cannot keep a dead one.
    */
   void loseSight() {
-    isReconnecting = reconnectingMs < RECONNECT_MS;
+    isReconnecting = reconnectingMs < RECONNECT_MAX_MS;
   }
 
   /** It was extended since its last observation. */
@@ -88,15 +94,17 @@ final class Replica {
     if (hasRecovered && !isReconnecting && forgives(nowMs)) {
       unhealthyMs = 0;
     }
+    excuseMs = Math.clamp(nowMs - seenAtMs, excuseMs, RECONNECT_MAX_MS);
     seen = next;
     seenAtMs = nowMs;
     extendedS = 0;
     if (next.healthy()) {
       isReconnecting = false;
       reconnectingMs = 0;
+      excuseMs = RECONNECT_MIN_MS;
     } else if (isReconnecting) {
       reconnectingMs += stepMs;
-      isReconnecting = reconnectingMs < RECONNECT_MS;
+      isReconnecting = reconnectingMs < excuseMs;
       return;
     }
     silentMs = next.answers() ? 0 : silentMs + stepMs;

@@ -328,6 +328,18 @@ class ServiceKeeperTest {
   }
 
   @Test
+  void aShortRestartBarelyDelaysTheReplacementOfADeadMachine() throws IOException {
+    start("");
+    market.down = true;
+    run(STEP_S);
+    market.down = false;
+    market.providers.getFirst().dead = true;
+    run(100);
+
+    assertThat(market.rentals).hasSize(2);
+  }
+
+  @Test
   void aBadConnectionDoesNotKeepADeadMachine() throws IOException {
     start("");
     market.providers.getFirst().dead = true;
