@@ -66,6 +66,8 @@ class RollingUpgradeTest {
     Buyer.useLongWindows(devnet);
     Path agent = devnet.layout().agentConfig(Buyer.PROVIDER);
     JSON.writeValue(agent, ((ObjectNode) JSON.readTree(agent)).without("appealBudget"));
+    Path coordinator = devnet.layout().coordinatorConfig();
+    JSON.writeValue(coordinator, ((ObjectNode) JSON.readTree(coordinator)).without("gasAllowance"));
     for (int i = 0; i < devnet.oracleCount(); i++) {
       Path oracle = devnet.layout().oracleConfig(i);
       JSON.writeValue(oracle, ((ObjectNode) JSON.readTree(oracle)).without("telemetry"));
