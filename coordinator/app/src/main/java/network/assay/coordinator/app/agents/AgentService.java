@@ -63,6 +63,7 @@ import network.assay.coordinator.app.store.Notes;
 import network.assay.coordinator.app.store.Notes.Note;
 import network.assay.coordinator.app.store.Rentals;
 import network.assay.coordinator.app.store.StoreException;
+import network.assay.coordinator.app.store.Transaction;
 import network.assay.coordinator.app.store.Usage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -319,8 +320,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
                   printable(progress.getMessage()));
           database.run(tx -> Notes.add(tx, attempt.jobId(), note));
           if (progress.getPhase().equals("FAILED")) {
-            database.run(
-                tx -> Rentals.report(tx, attempt.jobId(), RentalStage.RENTAL_STAGE_DONE, ""));
+            database.run(tx -> endRental(tx, attempt.jobId(), note.text()));
           }
           if (progress.getPhase().equals("DECLINED") && attempt.device() != null) {
             asked.declined(attempt.jobId(), attempt.device(), note.text());
@@ -328,6 +328,17 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
           notifier.publish("job", Set.of(JobIds.text(attempt.jobId())));
           return Accepted.getDefaultInstance();
         });
+  }
+
+  /**
+   * A job that closes while its volume is being saved also counts as failed. Its rental keeps the
+   * note about that snapshot, and its device may still send it.
+   */
+  private static void endRental(Transaction tx, long jobId, String cause) {
+    boolean isSaving = Rentals.find(tx, jobId).filter(Rentals.Row::isGone).isPresent();
+    if (!isSaving || cause.startsWith("RENTAL_ENDED")) {
+      Rentals.report(tx, jobId, RentalStage.RENTAL_STAGE_DONE, "");
+    }
   }
 
   /** A rental that has freed its GPUs is billed no more. */
