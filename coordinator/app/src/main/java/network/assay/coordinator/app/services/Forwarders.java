@@ -38,11 +38,12 @@ public final class Forwarders {
     for (Replica machine : machines) {
       peers.others().forEach(peer -> wanted.add(new Route(machine, peer)));
     }
-    for (Route route : Set.copyOf(running.keySet())) {
+    running.forEach((route, forwarder) -> {
       if (!wanted.contains(route)) {
-        running.remove(route).close();
+        forwarder.close();
       }
-    }
+    });
+    running.keySet().retainAll(wanted);
     wanted.forEach(route -> running.computeIfAbsent(route, this::start));
   }
 

@@ -53,7 +53,7 @@ public final class RelayPeers {
             .jdbc()
             .sql("SELECT host, port FROM service_relays WHERE id <> ?")
             .param(id)
-            .query(Peer.class)
+            .query((row, _) -> new Peer(row.getString("host"), row.getInt("port")))
             .set();
     shared = Optional.of(own).filter(all::contains);
     others = all.stream().filter(peer -> !peer.equals(own)).collect(Collectors.toSet());
