@@ -11,6 +11,7 @@ import network.assay.coordinator.app.api.DrainingProtocol;
 import network.assay.coordinator.app.api.RunningRequests;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.monitoring.CoordinatorHealth;
+import network.assay.coordinator.app.services.ServiceHandOver;
 import network.assay.coordinator.app.store.LeaseManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,7 +77,17 @@ final class CoordinatorDrain {
           .getBeanProvider(InferenceModule.class)
           .ifAvailable(inference -> attempt(inference::settleSessions, graceEnd(deadline)));
     }
+    handOverServices(deadline.plus(GRACE));
     LOG.info("Stopping now. Answers that are still running: {}.", requests.answers());
+  }
+
+  /** It cannot be undone, so it comes last. */
+  private void handOverServices(Instant deadline) throws InterruptedException {
+    ServiceHandOver services = context.getBeanProvider(ServiceHandOver.class).getIfAvailable();
+    if (services != null && leases.hasSuccessor()) {
+      LOG.info("Stopping after the services' running requests, in 4 minutes at most.");
+      services.run(() -> leases.hasSuccessor() && Instant.now().isBefore(deadline));
+    }
   }
 
   private void awaitRequests(Instant deadline) throws InterruptedException {

@@ -22,6 +22,7 @@ import network.assay.coordinator.app.services.RelayPeers;
 import network.assay.coordinator.app.services.RelayServer;
 import network.assay.coordinator.app.services.ServiceDirectory;
 import network.assay.coordinator.app.services.ServiceFiles;
+import network.assay.coordinator.app.services.ServiceHandOver;
 import network.assay.coordinator.app.store.ChangeNotifier;
 import network.assay.coordinator.app.store.Database;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -104,6 +105,12 @@ class HostingConfiguration {
     var caddy = new CaddyProcess(config.services().orElseThrow(), files, gate);
     health.add("caddy", caddy::health);
     return caddy;
+  }
+
+  @Bean
+  ServiceHandOver serviceHandOver(
+      CaddyProcess caddy, ServiceDirectory directory, RelayServer relay) {
+    return new ServiceHandOver(caddy, directory, relay);
   }
 
   @Bean

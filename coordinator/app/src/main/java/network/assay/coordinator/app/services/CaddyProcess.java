@@ -21,8 +21,8 @@ public final class CaddyProcess implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CaddyProcess.class);
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
-  /** Longer than the grace period of the Caddyfile. */
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(8);
+  /** Without a {@link ServiceHandOver}, every service is down until the coordinator is back. */
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
   private static final String READY = "serving initial configuration";
 
@@ -100,10 +100,20 @@ public final class CaddyProcess implements AutoCloseable {
         : HealthReading.degraded("Caddy is not running; see the log");
   }
 
+  /** Caddy closes its ports, and ends after its running requests. */
+  synchronized void stop() {
+    closed = true;
+    // Process.destroy would close Caddy's output too, and its next log line would kill it.
+    boolean _ = process.toHandle().destroy();
+  }
+
+  boolean hasEnded() {
+    return !process.isAlive();
+  }
+
   @Override
   public synchronized void close() {
-    closed = true;
-    process.destroy();
+    stop();
     try {
       if (!process.waitFor(STOP_TIMEOUT)) {
         process.destroyForcibly();

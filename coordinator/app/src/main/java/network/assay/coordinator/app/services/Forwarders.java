@@ -47,6 +47,12 @@ public final class Forwarders {
     wanted.forEach(route -> running.computeIfAbsent(route, this::start));
   }
 
+  /** Forwards nothing from now on, and lets the others forget this coordinator. */
+  void leave() {
+    peers.leave();
+    keep(Set.of());
+  }
+
   private Forwarder start(Route route) {
     return new Forwarder(
         ServiceRelayClient.channel(route.peer().host(), route.peer().port(), pin),

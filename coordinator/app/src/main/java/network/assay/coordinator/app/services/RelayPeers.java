@@ -21,6 +21,7 @@ public final class RelayPeers {
   private final int port;
   private volatile Set<Peer> others = Set.of();
   private volatile Optional<Peer> shared = Optional.empty();
+  private volatile boolean hasLeft;
   private boolean isFirstRenewal = true;
 
   /**
@@ -36,6 +37,9 @@ public final class RelayPeers {
 
   /** Announces this relay, and reads the others. Call it every second. */
   public synchronized void renew() {
+    if (hasLeft) {
+      return;
+    }
     Peer own = announce();
     // At the start, a row with this address is that of the process before.
     database
@@ -73,8 +77,13 @@ public final class RelayPeers {
         .single();
   }
 
+  /** Stops the announcements, so that this relay's row expires. */
+  void leave() {
+    hasLeft = true;
+  }
+
   Set<Peer> others() {
-    return others;
+    return hasLeft ? Set.of() : others;
   }
 
   /** This relay's address, if another replica announces it too. */

@@ -19,7 +19,6 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.service.ConfigProblem;
@@ -118,8 +117,8 @@ public final class RelayServer implements AutoCloseable {
     server.shutdown();
   }
 
-  void awaitLastCall(Duration timeout) throws InterruptedException {
-    boolean _ = server.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
+  boolean hasEnded() {
+    return server.isTerminated();
   }
 
   private void stopThread() {

@@ -2,7 +2,6 @@ package network.assay.coordinator.app.services;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +23,6 @@ public final class ServiceDirectory implements AutoCloseable {
 
   /** Each replica may have a successor, and a predecessor that is still closing. */
   private static final int RENTALS_MAX = 3 * ServiceTerms.REPLICAS_MAX;
-
-  /** Time for the agent to open the connections that other coordinators have just asked for. */
-  private static final Duration LAST_OPENS = Duration.ofMillis(500);
-
-  private static final Duration LAST_REQUESTS = Duration.ofSeconds(10);
 
   private final ServicesConfig config;
   private final Forwarders forwarders;
@@ -214,24 +208,18 @@ public final class ServiceDirectory implements AutoCloseable {
     return blockFile.health();
   }
 
+  synchronized void leavePeers() {
+    forwarders.leave();
+  }
+
+  /** Each agent then attaches to another coordinator. Running connections go on. */
+  synchronized void dismissAgents() {
+    byJob.values().forEach(replica -> replica.link().close());
+  }
+
   @Override
   public synchronized void close() {
     forwarders.keep(List.of());
-    try {
-      if (forwarders.peerCount() > 0 && !byJob.isEmpty()) {
-        handOver();
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
     byJob.values().forEach(Replica::close);
-  }
-
-  /** Sends the agents to another coordinator, whose running requests still pass through here. */
-  private void handOver() throws InterruptedException {
-    Thread.sleep(LAST_OPENS);
-    relay.stopListening();
-    byJob.values().forEach(replica -> replica.link().close());
-    relay.awaitLastCall(LAST_REQUESTS);
   }
 }

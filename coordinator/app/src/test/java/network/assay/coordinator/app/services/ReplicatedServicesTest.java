@@ -21,8 +21,11 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Keccak;
@@ -50,8 +53,11 @@ class ReplicatedServicesTest {
           WALLET,
           new ServiceTerms("app", 80, "/health", Optional.empty(), List.of()));
 
+  private static final Executor THREADS = Thread::startVirtualThread;
+
   private final Database database = TestDatabase.empty();
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+  private final AtomicInteger slowRequests = new AtomicInteger();
 
   @TempDir private Path folder;
   private NodeCertificate certificate;
@@ -90,8 +96,21 @@ class ReplicatedServicesTest {
 
     /** Caddy repeats no request with a body, so a broken connection shows. */
     String post() {
+      return post("/");
+    }
+
+    String post(String path) {
       String address = config.addressOf(config.hostOf(WALLET, "app"));
-      return ServiceHostingTest.curl(files, "--data", "text", address);
+      return ServiceHostingTest.curl(files, "--data", "text", address + path);
+    }
+
+    void handOverAndClose() {
+      try {
+        new ServiceHandOver(caddy, directory, relay).run(() -> true);
+      } catch (InterruptedException e) {
+        throw new IllegalStateException(e);
+      }
+      close();
     }
 
     @Override
@@ -109,15 +128,21 @@ class ReplicatedServicesTest {
     certificate = NodeCertificate.loadOrGenerate(folder.resolve("tls.pem"));
     app = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     app.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-    app.createContext("/", ReplicatedServicesTest::answer);
+    app.createContext("/", call -> answer(call, Duration.ofMillis(500)));
+    app.createContext(
+        "/slow",
+        call -> {
+          slowRequests.incrementAndGet();
+          answer(call, Duration.ofSeconds(call.getRequestURI().getQuery() == null ? 7 : 20));
+        });
     app.start();
     opened.push(() -> app.stop(0));
   }
 
-  private static void answer(HttpExchange call) throws IOException {
+  private static void answer(HttpExchange call, Duration delay) throws IOException {
     try (call) {
       call.getRequestBody().transferTo(OutputStream.nullOutputStream());
-      Thread.sleep(500);
+      Thread.sleep(delay);
       call.sendResponseHeaders(200, 2);
       call.getResponseBody().write("ok".getBytes(StandardCharsets.UTF_8));
     } catch (InterruptedException e) {
@@ -159,11 +184,14 @@ class ReplicatedServicesTest {
           }
         };
     List<Thread> visitors =
-        Stream.generate(() -> Thread.startVirtualThread(visitor)).limit(4).toList();
-    await().until(() -> replies.size() > 12);
+        Stream.generate(() -> Thread.startVirtualThread(visitor)).limit(2).toList();
+    Future<String> own = CompletableFuture.supplyAsync(() -> first.post("/slow"), THREADS);
+    Future<String> forwarded =
+        CompletableFuture.supplyAsync(() -> second.post("/slow?very"), THREADS);
+    await().until(() -> slowRequests.get() == 2);
 
-    CompletableFuture<Void> stopping = CompletableFuture.runAsync(first::close);
-    await().until(() -> !replica(second).isConnected());
+    CompletableFuture<Void> stopping = CompletableFuture.runAsync(first::handOverAndClose);
+    await().atMost(Duration.ofSeconds(30)).until(() -> !replica(second).isConnected());
     Thread.sleep(1_000); // A released agent attaches again after its next report.
     second.attachAgent(bill("another"));
     stopping.get();
@@ -175,6 +203,7 @@ class ReplicatedServicesTest {
     }
 
     assertThat(replies).containsOnly("ok[200]");
+    assertThat(List.of(own.get(), forwarded.get())).containsOnly("ok[200]");
   }
 
   private static Replica replica(Coordinator at) {
