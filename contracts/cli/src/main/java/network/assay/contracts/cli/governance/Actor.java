@@ -77,7 +77,8 @@ final class Actor {
     } else if (safe.isPresent()) {
       Object id = result.getOrDefault("id", Keccak.hashUtf8(call.data()));
       String name = action + "-" + id.toString().substring(0, SHORT_ID_CHARACTERS);
-      Path file = safe.get().write(session, name, descriptions, call);
+      Path file =
+          safe.get().write(session.deployment().chainId(), name, descriptions, List.of(call));
       result.put("status", "written");
       result.put("file", file.toString());
       session.text("Wrote " + file + ". Import it in the Safe's Transaction Builder.");

@@ -13,6 +13,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.service.Json;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -22,25 +23,28 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param out the file that the user named
  */
-record SafeFile(Address safe, Optional<Path> out) {
+public record SafeFile(Address safe, Optional<Path> out) {
   /**
    * @param name such as "propose-0x12345678"; names the batch and the default file
    */
-  Path write(Session session, String name, List<String> descriptions, ContractCall call) {
+  public Path write(
+      long chainId, String name, List<String> descriptions, List<ContractCall> calls) {
     ObjectNode batch = Json.mapper().createObjectNode();
     batch.put("version", "1.0");
-    batch.put("chainId", Long.toString(session.deployment().chainId()));
+    batch.put("chainId", Long.toString(chainId));
     batch.put("createdAt", System.currentTimeMillis());
     ObjectNode meta = batch.putObject("meta");
     meta.put("name", "Assay " + name);
     meta.put("description", String.join(" ", descriptions).replaceAll("\\s+", " "));
     meta.put("createdFromSafeAddress", Units.checksummed(safe));
-    batch
-        .putArray("transactions")
-        .addObject()
-        .put("to", Units.checksummed(call.target()))
-        .put("value", "0")
-        .put("data", call.data());
+    ArrayNode transactions = batch.putArray("transactions");
+    for (ContractCall call : calls) {
+      transactions
+          .addObject()
+          .put("to", Units.checksummed(call.target()))
+          .put("value", "0")
+          .put("data", call.data());
+    }
     meta.put("checksum", checksum(batch));
     Path file = out.orElse(Path.of("safe-" + name + ".json"));
     DurableFile.write(file, Json.writePretty(batch).getBytes(UTF_8));

@@ -3,9 +3,9 @@ package network.assay.contracts.cli.governance;
 import java.nio.file.Path;
 import java.util.Optional;
 import network.assay.contracts.cli.config.SignerChoice;
-import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.sign.TxSigner;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that say who acts: a key, a Safe, or nobody yet. */
@@ -22,17 +22,7 @@ final class SignerOptions {
       description = "File with the keystore's password. Default: $ASSAY_KEY_PASSWORD.")
   private @Nullable Path password;
 
-  @Option(
-      names = "--safe",
-      paramLabel = "ADDRESS",
-      description = "Send nothing. Write the transaction for this Safe's Transaction Builder.")
-  private @Nullable String safe;
-
-  @Option(
-      names = "--out",
-      paramLabel = "FILE",
-      description = "File to write with --safe. Default: safe-ACTION-ID.json.")
-  private @Nullable Path out;
+  @Mixin private SafeOptions safe = new SafeOptions();
 
   @Option(names = "--plan", description = "Simulate and show the transaction without sending it.")
   private boolean plan;
@@ -47,14 +37,11 @@ final class SignerOptions {
 
   /** Empty for a Safe, and for a plan without a key. */
   Optional<TxSigner> signer(Session session) {
-    if (safe != null) {
+    if (safe.file().isPresent()) {
       if (key != null) {
         throw session.usage("Give either --key or --safe.");
       }
       return Optional.empty();
-    }
-    if (out != null) {
-      throw session.usage("--out names the file of --safe, which is missing.");
     }
     if (key != null) {
       return Optional.of(SignerChoice.openFile(key, password));
@@ -66,7 +53,6 @@ final class SignerOptions {
   }
 
   Optional<SafeFile> safe() {
-    return Optional.ofNullable(safe)
-        .map(address -> new SafeFile(Units.address(address), Optional.ofNullable(out)));
+    return safe.file();
   }
 }

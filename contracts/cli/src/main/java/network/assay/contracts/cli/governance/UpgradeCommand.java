@@ -74,7 +74,12 @@ final class UpgradeCommand implements Callable<Integer> {
       if (proposal.state() == Upgrade.State.UNPROPOSED) {
         ContractCall call = new ContractCall(proposal.timelock(), proposal.data().orElseThrow());
         session.governor().simulate(safe.safe(), call);
-        Path written = safe.write(session, "upgrade-" + proposal.name(), proposal.calls(), call);
+        Path written =
+            safe.write(
+                session.deployment().chainId(),
+                "upgrade-" + proposal.name(),
+                proposal.calls(),
+                List.of(call));
         session.progress("Wrote " + written + ". Import it in the Safe's Transaction Builder.");
       }
     }

@@ -1,0 +1,32 @@
+package network.assay.contracts.cli.network;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import network.assay.contracts.cli.config.NetworkFile;
+import network.assay.contracts.cli.config.SignerChoice;
+import network.assay.contracts.client.sign.TxSigner;
+import network.assay.contracts.service.ConfigProblem;
+import picocli.CommandLine.Option;
+
+/** The options that name the team's key. */
+final class TeamKey {
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description = "The team's key. Default: the one that 'network init' was given.")
+  private Optional<Path> key = Optional.empty();
+
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description = "File with the password of --key. Default: $ASSAY_KEY_PASSWORD.")
+  private Optional<Path> password = Optional.empty();
+
+  TxSigner open(NetworkFile file) {
+    if (password.isPresent() && key.isEmpty()) {
+      throw new ConfigProblem("--password-file needs --key.");
+    }
+    return key.map(given -> SignerChoice.openFile(given, password.orElse(null)))
+        .orElseGet(() -> file.signer().open(System.getenv()));
+  }
+}
