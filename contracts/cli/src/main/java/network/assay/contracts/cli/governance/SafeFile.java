@@ -25,6 +25,8 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record SafeFile(Address safe, Optional<Path> out) {
   /**
+   * Writes calls that the Safe executes together, and returns the file.
+   *
    * @param name such as "propose-0x12345678"; names the batch and the default file
    */
   public Path write(
