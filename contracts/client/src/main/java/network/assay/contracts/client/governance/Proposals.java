@@ -60,6 +60,30 @@ public final class Proposals {
         .toList();
   }
 
+  /**
+   * The timelock's pending proposals that were scheduled with less than this delay, oldest first.
+   * They never expire, so they would escape a delay that was raised later. A role's operations in
+   * the access manager have their own delay and expire, so they are left out.
+   */
+  public List<Proposal> pendingWithDelayBelow(GovernanceHistory history, long delayS) {
+    // A cancelled proposal can be scheduled again, so only its latest event counts.
+    Map<Bytes32, ChainLog> latest = new LinkedHashMap<>();
+    history
+        .logsOf(timelock)
+        .filter(log -> log.is(TimelockControllerAbi.CallScheduled.TYPE))
+        .forEach(log -> latest.put(Bytes32.fromHex(log.topics().get(1)), log));
+    return latest.entrySet().stream()
+        .filter(each -> delayOf(each.getValue()).compareTo(BigInteger.valueOf(delayS)) < 0)
+        .map(each -> decoded(each.getKey(), () -> timelocked(history, each.getValue())))
+        .filter(Proposal::isPending)
+        .toList();
+  }
+
+  /** Reads the event's fifth word, because an oversized call cannot be decoded. */
+  private static BigInteger delayOf(ChainLog scheduled) {
+    return new BigInteger(scheduled.data().substring(2 + 4 * 64, 2 + 5 * 64), 16);
+  }
+
   /** An oversized proposal must not hide the others, or escape being cancelled. */
   private Proposal decoded(Bytes32 id, Supplier<Proposal> decoder) {
     try {
