@@ -14,6 +14,7 @@ import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.compose.ComposeProject;
 import network.assay.contracts.service.network.HostPort;
+import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.wallet.Chain;
 import network.assay.contracts.support.AtomicWriter;
@@ -76,7 +77,8 @@ record NetworkSetup(
         "--model=" + modelName);
     Optional<String> publicHost =
         Optional.of(coordinator).filter(at -> !at.isLoopback()).map(HostPort::host);
-    new ComposeProject(folder.root(), services(), publicHost).write();
+    String id = NetworkAddress.parse(folder.description().toString()).load().id();
+    new ComposeProject(folder.root(), services(), publicHost).write("assay-%.8s".formatted(id));
   }
 
   private void step(String text) {
@@ -143,7 +145,7 @@ record NetworkSetup(
     folder.assay(role + " init", options.toArray());
   }
 
-  private static List<ComposeProject.Service> services() {
+  static List<ComposeProject.Service> services() {
     Map<String, String> roles = new LinkedHashMap<>();
     Seat.all().forEach(seat -> roles.put(seat.name(), "oracle"));
     roles.put(TeamFolder.COORDINATOR, "coordinator");

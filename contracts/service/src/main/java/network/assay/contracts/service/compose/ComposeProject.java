@@ -42,22 +42,49 @@ public record ComposeProject(Path folder, List<Service> services, Optional<Strin
    * stay.
    */
   public void write() {
+    write("");
+  }
+
+  /**
+   * Like {@link #write()}, with a project name, so that a folder of the same name elsewhere does
+   * not control these containers. An existing file gets none, because that would orphan its
+   * containers.
+   */
+  public void write(String name) {
     try {
-      Files.createDirectories(folder.resolve(MODELS));
       ContainerUser user = ContainerUser.of(folder);
       writeMonitoring();
       create("config/passwd", user.passwd());
       if (publicHost.isPresent()) {
         create("config/Caddyfile", template("Caddyfile").replace("HOST", publicHost.get()));
       }
-      user.ownTree(folder.resolve(MODELS));
-      for (Service service : services) {
-        user.ownRole(folder.resolve(service.folder()));
-      }
-      create(FILE, composeFile(user));
+      own(user);
+      create(FILE, (name.isEmpty() ? "" : "name: " + name + "\n") + composeFile(user));
     } catch (IOException e) {
       throw new ConfigProblem(
           "Cannot write the Compose file in " + folder + ": " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Gives the roles' folders and the models to the containers' user.
+   *
+   * @param ids {@code UID:GID} from the Compose file
+   * @return the ids that it must name, which differ after another user has unpacked the folder
+   */
+  public String own(String ids) throws IOException {
+    ContainerUser user = ContainerUser.of(folder, ids);
+    own(user);
+    if (!user.ids().equals(ids)) {
+      replace("config/passwd", user.passwd());
+    }
+    return user.ids();
+  }
+
+  private void own(ContainerUser user) throws IOException {
+    user.ownTree(Files.createDirectories(folder.resolve(MODELS)));
+    for (Service service : services) {
+      user.ownRole(folder.resolve(service.folder()));
     }
   }
 
@@ -107,12 +134,15 @@ public record ComposeProject(Path folder, List<Service> services, Optional<Strin
     create(target + "/" + file.getFileName(), Files.readString(file));
   }
 
-  /** Prometheus and Grafana run as users of their own, whatever this user's umask is. */
   private void create(String name, String content) throws IOException {
-    Path file = folder.resolve(name);
-    if (Files.exists(file)) {
-      return;
+    if (!Files.exists(folder.resolve(name))) {
+      replace(name, content);
     }
+  }
+
+  /** Prometheus and Grafana run as users of their own, whatever this user's umask is. */
+  private void replace(String name, String content) throws IOException {
+    Path file = folder.resolve(name);
     AtomicWriter.DURABLE.write(file, content);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     for (Path above = Path.of(name).getParent(); above != null; above = above.getParent()) {

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /**
  * The user of the roles' containers. It is the owner of their folders, because a key must be
@@ -22,6 +22,15 @@ record ContainerUser(int uid, int gid, boolean replacesRoot) {
     return uid == 0
         ? new ContainerUser(IMAGE_USER, IMAGE_USER, true)
         : new ContainerUser(uid, (Integer) Files.getAttribute(folder, "unix:gid"), false);
+  }
+
+  /** Root can give files to the user that a Compose file names. Anyone else must be that user. */
+  static ContainerUser of(Path folder, String ids) throws IOException {
+    if (!"root".equals(System.getProperty("user.name"))) {
+      return of(folder);
+    }
+    String[] parts = ids.split(":", 2);
+    return new ContainerUser(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), true);
   }
 
   String ids() {
@@ -44,11 +53,18 @@ record ContainerUser(int uid, int gid, boolean replacesRoot) {
     ownTree(Files.createDirectories(folder.resolve("data")));
   }
 
-  void ownTree(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.toList()) {
-        own(file);
+  void ownTree(Path file) throws IOException {
+    try {
+      own(file);
+      if (replacesRoot && Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(file)) {
+          for (Path child : children) {
+            ownTree(child);
+          }
+        }
       }
+    } catch (NoSuchFileException _) {
+      // A running role has deleted it.
     }
   }
 

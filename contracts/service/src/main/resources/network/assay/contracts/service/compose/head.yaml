@@ -1,6 +1,6 @@
 # Start with: docker compose up --detach --wait
 # Never run a role from its folder while its container runs. Two processes with one key can lose its stake.
-# When a role moves or retires, delete its block. Otherwise the next "up" starts it again.
+# "assay network move" and "retire" remove a service. If you move a role by hand, delete its block, or "up" starts it again.
 x-defaults: &defaults
   network_mode: host
   restart: unless-stopped

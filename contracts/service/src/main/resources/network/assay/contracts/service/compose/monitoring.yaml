@@ -9,7 +9,7 @@
 
   grafana:
     <<: *defaults
-    image: grafana/grafana:12.1.0
+    image: grafana/grafana:13.2.0
     environment:
       # It listens on loopback, and shows the dashboards without a login.
       GF_SERVER_HTTP_ADDR: 127.0.0.1

@@ -217,10 +217,15 @@ public final class InitCommand implements Callable<Integer> {
               folder,
               List.of(new ComposeProject.Service("oracle", "oracle", ".", COMPOSE_MANAGEMENT_PORT)),
               Optional.empty())
-          .write();
+          .write(projectName(checked.orElseThrow(), key));
     }
     print(key, pin, operator, member, checked.map(CheckedNetwork::description), next);
     return 0;
+  }
+
+  /** One machine can run the team's project, and several oracles of its network. */
+  private static String projectName(CheckedNetwork checked, Address key) {
+    return "assay-%.8s-oracle-%.8s".formatted(checked.description().id(), key.hex().substring(2));
   }
 
   /** In the wrong folder, the stake would be locked for a new key that gets no seat. */
