@@ -16,11 +16,12 @@ contract TeamDollar is TestDollar {
 
     bytes32 private constant REDEMPTION_TYPEHASH = keccak256("Redemption(address recipient)");
 
-    /// @notice The account that may mint and create invitations.
-    address public immutable minter;
     /// @notice An invitation's amount and expiry. Both are zero if the invitation is unknown or used.
     mapping(address invitation => Invitation) public invitationOf;
+    /// @notice The account that may mint, create invitations and name its successor.
+    address public minter;
 
+    event MinterChanged(address indexed previous, address indexed minter);
     event Invited(address indexed invitation, uint96 amount, uint40 expiresAt);
     event InvitationRedeemed(address indexed invitation, address indexed recipient, uint96 amount);
 
@@ -35,8 +36,12 @@ contract TeamDollar is TestDollar {
     }
 
     constructor(address minter_) {
-        if (minter_ == address(0)) revert ERC20InvalidSender(minter_);
-        minter = minter_;
+        _setMinter(minter_);
+    }
+
+    /// @notice Makes `successor` the minter at once. Open invitations stay valid. Only the minter may call it.
+    function setMinter(address successor) external onlyMinter {
+        _setMinter(successor);
     }
 
     /// @notice Mints `amount` for `to`. Only the minter may call it. Reverts above FAUCET_MAX.
@@ -67,5 +72,11 @@ contract TeamDollar is TestDollar {
         delete invitationOf[invitation];
         emit InvitationRedeemed(invitation, recipient, found.amount);
         _mint(recipient, found.amount);
+    }
+
+    function _setMinter(address successor) private {
+        if (successor == address(0)) revert ERC20InvalidSender(successor);
+        emit MinterChanged(minter, successor);
+        minter = successor;
     }
 }

@@ -7,7 +7,10 @@ import {Test} from "../Test.sol";
 interface ITeamDollar is ITestDollar {
     error NotMinter(address got, address want);
     error InvitationNotValid(address invitation);
+    error ERC20InvalidSender(address sender);
 
+    function minter() external view returns (address);
+    function setMinter(address successor) external;
     function invite(address[] calldata invitations, uint96 amount, uint40 expiresAt) external;
     function redeem(address recipient, bytes calldata signature) external;
 }
@@ -39,6 +42,28 @@ contract TeamDollarTest is Test {
         _token.faucet(THIEF, 1);
         vm.expectPartialRevert(ITeamDollar.NotMinter.selector);
         _token.invite(codes, 1, _expiresAt);
+    }
+
+    function test_theSuccessorReplacesTheMinter() public {
+        address[] memory codes = _codes();
+        _token.setMinter(GUEST);
+        assertEq(_token.minter(), GUEST);
+        vm.expectPartialRevert(ITeamDollar.NotMinter.selector);
+        _token.faucet(THIEF, 1);
+        vm.expectPartialRevert(ITeamDollar.NotMinter.selector);
+        _token.invite(codes, 1, _expiresAt);
+        vm.expectPartialRevert(ITeamDollar.NotMinter.selector);
+        _token.setMinter(address(this));
+
+        _token.redeem(GUEST, _sign(GUEST));
+        vm.prank(GUEST);
+        _token.faucet(GUEST, 7);
+        assertEq(_token.balanceOf(GUEST), 57);
+    }
+
+    function test_theSuccessorIsNotTheZeroAddress() public {
+        vm.expectPartialRevert(ITeamDollar.ERC20InvalidSender.selector);
+        _token.setMinter(address(0));
     }
 
     function test_anyoneRelaysAnInvitationOnce() public {

@@ -12,7 +12,6 @@ import network.assay.contracts.cli.config.DurableFile;
 import network.assay.contracts.cli.explorer.ContractSource;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.deploy.ReportsArguments;
-import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.service.ConfigProblem;
@@ -56,6 +55,10 @@ final class VerificationInputs {
     Map<String, Path> written = new LinkedHashMap<>();
     for (Map.Entry<String, Deployment.Contract> each : deployment.contracts().entrySet()) {
       String name = each.getKey();
+      // A network keeps the token of an older release, whose source this checkout lacks.
+      if (name.equals("TeamDollar") && !isSameCode(artifact(name), each.getValue())) {
+        continue;
+      }
       Path file = folder.resolve(name + ".standard.json");
       DurableFile.write(file, input(name, each.getValue()).getBytes(StandardCharsets.UTF_8));
       written.put(name, file);
@@ -71,8 +74,12 @@ final class VerificationInputs {
   /** Everything that an explorer asks for. A replaced contract's name has the prefix "Previous". */
   ContractSource source(String name, Deployment.Contract deployed) {
     String own = Deployment.sourceName(name);
-    JsonNode artifact = read(contracts.resolve("out").resolve(own + ".sol").resolve(own + ".json"));
-    requireSameCode(own, artifact, deployed);
+    JsonNode artifact = artifact(own);
+    if (!isSameCode(artifact, deployed)) {
+      throw new ConfigProblem(
+          own
+              + " in contracts/out differs from the deployed contract. Build the sources that it was deployed from.");
+    }
     JsonNode metadata = artifact.path("metadata");
     String path = metadata.at("/settings/compilationTarget").propertyNames().iterator().next();
     return new ContractSource(
@@ -105,17 +112,15 @@ final class VerificationInputs {
     return Json.write(input);
   }
 
+  private JsonNode artifact(String name) {
+    return read(contracts.resolve("out").resolve(name + ".sol").resolve(name + ".json"));
+  }
+
   /** The artifact on disk must be what was deployed, or the sources beside it prove nothing. */
-  private static void requireSameCode(
-      String name, JsonNode artifact, Deployment.Contract deployed) {
+  private static boolean isSameCode(JsonNode artifact, Deployment.Contract deployed) {
     String code = artifact.path("bytecode").path("object").asString();
     String arguments = ReportsArguments.of(deployed).substring(2);
-    Bytes32 hash = Keccak.hash(Hex.decode(code + arguments, 1 << 17));
-    if (!hash.equals(deployed.initCodeHash())) {
-      throw new ConfigProblem(
-          name
-              + " in contracts/out differs from the deployed contract. Build the sources that it was deployed from.");
-    }
+    return Keccak.hash(Hex.decode(code + arguments, 1 << 17)).equals(deployed.initCodeHash());
   }
 
   private String content(String path, JsonNode recorded) {

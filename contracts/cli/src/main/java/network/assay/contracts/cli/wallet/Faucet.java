@@ -7,6 +7,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import network.assay.contracts.bindings.abi.Call;
+import network.assay.contracts.bindings.abi.TeamDollarAbi;
+import network.assay.contracts.cli.wallet.MinterOptions.Change;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.Address;
@@ -18,6 +21,7 @@ import network.assay.contracts.service.wallet.Chain;
 import network.assay.contracts.service.wallet.Invitations;
 import network.assay.contracts.service.wallet.Operation;
 import network.assay.contracts.service.wallet.Operation.Step;
+import network.assay.contracts.service.wallet.WalletOptions.Result;
 
 /** Tops accounts up with test dollars, and with ETH from the wallet. A repeat adds nothing. */
 public record Faucet(Operation operation) {
@@ -29,19 +33,38 @@ public record Faucet(Operation operation) {
 
   public void topUp(List<Address> accounts, BigInteger dollars, BigInteger wei) {
     Chain chain = operation.chain();
+    requireMinter(chain, operation.account(), dollars);
+    if (gas(operation.account()).signum() == 0) {
+      chain.coordinator().ifPresent(this::askCoordinator);
+    }
+    operation.sendAll(
+        accounts.stream().flatMap(account -> steps(account, dollars, wei).stream()).toList());
+  }
+
+  /** The top-up of dollars as a Safe's batch. Without accounts, it is for the Safe itself. */
+  static Change forSafe(Chain chain, Address safe, List<Address> accounts, BigInteger dollars) {
+    requireMinter(chain, safe, dollars);
+    List<Address> recipients = accounts.isEmpty() ? List.of(safe) : accounts;
+    List<Call<?>> calls = new ArrayList<>();
+    for (Address to : recipients) {
+      BigInteger mint = dollars.subtract(chain.money().tokenBalance(to));
+      if (mint.signum() > 0) {
+        calls.add(TeamDollarAbi.faucet(to, mint));
+      }
+    }
+    String text = "Each of %s has at least %s.".formatted(recipients, Amounts.dollars(dollars));
+    return new Change(text, calls, new Result(Map.of("topUps", calls.size()), text));
+  }
+
+  private static void requireMinter(Chain chain, Address account, BigInteger dollars) {
     if (!chain.deployment().hasTestToken()) {
       throw new ConfigProblem(
           "This network uses the token at %s, which has no faucet here. Get it from its issuer."
               .formatted(chain.deployment().token()));
     }
     if (dollars.signum() > 0 && !chain.hasFreeDollar()) {
-      new Invitations(chain).requireMinter(operation.account());
+      new Invitations(chain).requireMinter(account);
     }
-    if (gas(operation.account()).signum() == 0) {
-      chain.coordinator().ifPresent(this::askCoordinator);
-    }
-    operation.sendAll(
-        accounts.stream().flatMap(account -> steps(account, dollars, wei).stream()).toList());
   }
 
   private List<Step> steps(Address to, BigInteger dollars, BigInteger wei) {

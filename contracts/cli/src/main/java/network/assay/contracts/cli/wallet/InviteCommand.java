@@ -5,13 +5,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import network.assay.contracts.bindings.abi.TeamDollarAbi;
+import network.assay.contracts.cli.wallet.MinterOptions.Change;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.wallet.Chain;
 import network.assay.contracts.service.wallet.Invitations;
-import network.assay.contracts.service.wallet.Operation;
-import network.assay.contracts.service.wallet.WalletOptions;
 import network.assay.contracts.service.wallet.WalletOptions.Result;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,7 +29,7 @@ final class InviteCommand implements Runnable {
   /** So many fit into one transaction on every supported chain. */
   private static final int COUNT_MAX = 100;
 
-  @Mixin private WalletOptions options = new WalletOptions();
+  @Mixin private MinterOptions options = new MinterOptions();
 
   @Option(
       names = "--dollars",
@@ -66,7 +67,7 @@ final class InviteCommand implements Runnable {
     if (!cancelled.isEmpty()) {
       List<Address> addresses =
           cancelled.stream().map(code -> InvitationCode.parse(code).address()).toList();
-      options.run("cancel invitations", operation -> cancel(operation, addresses));
+      options.run("cancel-invitations", (chain, account) -> cancel(chain, account, addresses));
       return;
     }
     BigInteger amount = Amounts.parseDollars(dollars);
@@ -78,38 +79,33 @@ final class InviteCommand implements Runnable {
     if (count < 1 || count > COUNT_MAX || validS == 0) {
       throw new ConfigProblem("--count must be from 1 to " + COUNT_MAX + ", and --valid above 0.");
     }
-    options.run("invite", operation -> invite(operation, amount, validS));
+    options.run("invite", (chain, account) -> invite(chain, account, amount, validS));
   }
 
-  private Result invite(Operation operation, BigInteger amount, long validS) {
-    Invitations invitations = new Invitations(operation.chain());
-    invitations.requireMinter(operation.account());
+  private Change invite(Chain chain, Address account, BigInteger amount, long validS) {
+    new Invitations(chain).requireMinter(account);
     List<InvitationCode> codes = Stream.generate(InvitationCode::random).limit(count).toList();
     List<Address> addresses = codes.stream().map(InvitationCode::address).toList();
-    long expiresAtS = operation.chain().nowS() + validS;
-    operation.send(
-        "invite",
+    long expiresAtS = chain.nowS() + validS;
+    List<String> texts = codes.stream().map(InvitationCode::text).toList();
+    return new Change(
         "Each code gives %s until %s, with: assay wallet redeem CODE"
             .formatted(Amounts.dollars(amount), Instant.ofEpochSecond(expiresAtS)),
-        id -> invitations.invite(id, addresses, amount, expiresAtS));
-    List<String> texts = codes.stream().map(InvitationCode::text).toList();
-    return new Result(new Invited(texts, amount, expiresAtS), String.join("\n", texts));
+        List.of(TeamDollarAbi.invite(addresses, amount, expiresAtS)),
+        new Result(new Invited(texts, amount, expiresAtS), String.join("\n", texts)));
   }
 
-  private static Result cancel(Operation operation, List<Address> addresses) {
-    Invitations invitations = new Invitations(operation.chain());
-    invitations.requireMinter(operation.account());
+  private static Change cancel(Chain chain, Address account, List<Address> addresses) {
+    Invitations invitations = new Invitations(chain);
+    invitations.requireMinter(account);
     List<Address> valid =
         addresses.stream().distinct().filter(each -> invitations.worth(each).signum() > 0).toList();
-    if (!valid.isEmpty()) {
-      operation.send(
-          "cancel",
-          "Cancelling the invitations.",
-          id -> invitations.invite(id, valid, BigInteger.ZERO, 0));
-    }
-    return new Result(
-        Map.of("cancelled", valid.size()),
-        "Cancelled %d of %d codes. The others were used, expired or unknown."
-            .formatted(valid.size(), addresses.size()));
+    return new Change(
+        "Cancelling the invitations.",
+        valid.isEmpty() ? List.of() : List.of(TeamDollarAbi.invite(valid, BigInteger.ZERO, 0)),
+        new Result(
+            Map.of("cancelled", valid.size()),
+            "Cancelled %d of %d codes. The others were used, expired or unknown."
+                .formatted(valid.size(), addresses.size())));
   }
 }

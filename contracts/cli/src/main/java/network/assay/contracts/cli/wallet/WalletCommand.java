@@ -23,6 +23,7 @@ import network.assay.contracts.service.wallet.Chain;
 import network.assay.contracts.service.wallet.GasPrepayment;
 import network.assay.contracts.service.wallet.KeyOptions;
 import network.assay.contracts.service.wallet.MaxGasOption;
+import network.assay.contracts.service.wallet.Operation;
 import network.assay.contracts.service.wallet.RecipientOption;
 import network.assay.contracts.service.wallet.Recipients;
 import network.assay.contracts.service.wallet.RelayClient;
@@ -41,7 +42,12 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "wallet",
     description = "Create a wallet, show its balance, and get, send or recover dollars.",
-    subcommands = {InviteCommand.class, RedeemCommand.class, PrepayGasCommand.class},
+    subcommands = {
+      InviteCommand.class,
+      MinterCommand.class,
+      RedeemCommand.class,
+      PrepayGasCommand.class
+    },
     footer =
         "%nAfter an interruption, run the same command again in the same folder. Nothing is sent twice.")
 public final class WalletCommand {
@@ -167,11 +173,11 @@ public final class WalletCommand {
   @Command(
       name = "faucet",
       description = {
-        "Top up accounts with test dollars. If only the team mints them, it needs the team's key.",
+        "Top up accounts with test dollars. If only the team mints them, it needs the minter's key or --safe.",
         "Your wallet pays the gas. A development network's coordinator gives an empty wallet some."
       })
   void faucet(
-      @Mixin WalletOptions options,
+      @Mixin MinterOptions options,
       @Option(
               names = "--dollars",
               paramLabel = "TOTAL",
@@ -196,16 +202,23 @@ public final class WalletCommand {
     if (named.isEmpty() && wei.signum() > 0) {
       throw new ConfigProblem("--eth sends ETH from your wallet to others. Name their addresses.");
     }
-    options.run(
-        "faucet",
-        operation -> {
-          List<Address> accounts = named.isEmpty() ? List.of(operation.account()) : named;
-          new Faucet(operation).topUp(accounts, units, wei);
-          List<Funded> funded =
-              accounts.stream().map(account -> funded(operation.chain(), account)).toList();
-          String text = funded.stream().map(Funded::line).collect(Collectors.joining("\n"));
-          return new Result(Map.of("accounts", funded), text);
-        });
+    if (options.safe.file().isEmpty()) {
+      options.wallet.run("faucet", operation -> topUp(operation, named, units, wei));
+    } else if (wei.signum() == 0) {
+      options.run("faucet", (chain, safe) -> Faucet.forSafe(chain, safe, named, units));
+    } else {
+      throw new ConfigProblem("--safe only mints. Send ETH from a wallet with --dollars 0 --eth.");
+    }
+  }
+
+  private static Result topUp(
+      Operation operation, List<Address> named, BigInteger units, BigInteger wei) {
+    List<Address> accounts = named.isEmpty() ? List.of(operation.account()) : named;
+    new Faucet(operation).topUp(accounts, units, wei);
+    List<Funded> funded =
+        accounts.stream().map(account -> funded(operation.chain(), account)).toList();
+    String text = funded.stream().map(Funded::line).collect(Collectors.joining("\n"));
+    return new Result(Map.of("accounts", funded), text);
   }
 
   private static Funded funded(Chain chain, Address account) {

@@ -40,14 +40,18 @@ import network.assay.contracts.bindings.TestDollar;
 import network.assay.contracts.bindings.TimelockController;
 import network.assay.contracts.bindings.TokenVault;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.Keccak;
 
 /** Init code of every contract of a deployment, without its arguments. */
 public final class Bytecode {
-  private static final Map<String, String> ALL = all();
+  static final Map<String, String> ALL = all();
 
-  /** The hash of all init code together. */
-  static final Bytes32 HASH = Keccak.hashUtf8(ALL.toString());
+  /**
+   * The hash of all init code together, as of release 0.6.0. Every address depends on it. Only
+   * TeamDollar has changed since, which must not move a network to other addresses. BytecodeTest
+   * fails if another contract changes.
+   */
+  static final Bytes32 HASH =
+      Bytes32.fromHex("0x64c0a43df3d5b20a04797428d849aed00cc9610876f78c66d6940df1c2ba9bb0");
 
   private Bytecode() {}
 

@@ -97,8 +97,9 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
     return contracts.stream().map(steps::at).toList();
   }
 
+  /** The address book names no view for the minter, because a successor is no fault. */
   String teamDollar() {
-    return TeamDollarAbi.constructor(a.add("minter", plan.minter().orElseThrow()));
+    return TeamDollarAbi.constructor(a.withoutViews().add("minter", plan.minter().orElseThrow()));
   }
 
   String deviceRegistry() {

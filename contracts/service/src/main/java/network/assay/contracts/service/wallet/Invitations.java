@@ -45,8 +45,24 @@ public record Invitations(Chain chain) {
     return at.find(CONTRACT).isPresent();
   }
 
+  public Address minter() {
+    return read(TeamDollarAbi.minter());
+  }
+
+  /** The call that names a successor. The token of an older release has no such function. */
+  public Call<?> setMinter(Address successor) {
+    Call<?> call = TeamDollarAbi.setMinter(successor);
+    String token = chain.deployment().token().hex();
+    String selector = call.data().substring(2, 10);
+    if (!chain.rpc().read("the token's code", node -> node.code(token)).contains(selector)) {
+      throw new ConfigProblem(
+          "This network's token is from release 0.6.0 or older, so its minter cannot change. Only a new network has one that can.");
+    }
+    return call;
+  }
+
   public void requireMinter(Address account) {
-    Address minter = read(TeamDollarAbi.minter());
+    Address minter = minter();
     if (!minter.equals(account)) {
       throw new ConfigProblem(
           "Only the team's account %s mints this network's dollars. Ask it for an invitation, and run assay wallet redeem CODE."
