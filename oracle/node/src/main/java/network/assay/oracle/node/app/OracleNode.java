@@ -1,8 +1,11 @@
 package network.assay.oracle.node.app;
 
+import java.math.BigInteger;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import network.assay.contracts.client.send.TransactionSender;
+import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.spring.ServiceApplication;
@@ -85,6 +88,19 @@ public final class OracleNode implements AutoCloseable {
         .listen(at.host(), at.port())
         .management(config.managementListen().map(OracleConfig.Listen::toString))
         .singleton(config);
+  }
+
+  /**
+   * Makes the key's first transaction, an empty one to itself. It shows on chain that the key has
+   * run, also if no quorum ever includes its signature. The chain outlasts the node's folder.
+   */
+  public void markKeyUsed() {
+    NodeResources resources = bean(NodeResources.class);
+    TransactionSender sender = resources.sender();
+    if (sender.address().equals(address())
+        && resources.rpc().read("the nonce", node -> node.nonceLatest(address().hex())) == 0) {
+      sender.enqueue(TxIntent.pay("key-used", address(), BigInteger.ZERO));
+    }
   }
 
   OracleEngine engine() {

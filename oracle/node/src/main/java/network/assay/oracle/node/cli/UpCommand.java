@@ -71,6 +71,7 @@ public final class UpCommand implements Callable<Integer> {
                     await(closed);
                   }));
       SigningHistory.markUsed(settings, node.address());
+      node.markKeyUsed();
       print(node, settings);
       while (!told.await(1, TimeUnit.SECONDS)) {
         node.exitReason().ifPresent(reason -> exit(reason, closed));

@@ -79,7 +79,7 @@ final class PeerChecks {
 
   private static Finding published(HostPort address, Bytes32 pin) {
     return OracleProbe.dial(address, pin)
-        ? Finding.good("published address", "this node answers at " + address)
+        ? Finding.good("published address", "this node's key answers at " + address)
         : Finding.look(
             "published address",
             "this node does not answer at " + address,

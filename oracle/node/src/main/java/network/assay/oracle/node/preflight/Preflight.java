@@ -65,6 +65,9 @@ public final class Preflight {
         onChain(deployment.get(), key.get(), tls.get(), everything);
       }
     }
+    if (key.isPresent() && tls.isPresent()) {
+      new SecondProcess(config, key.get(), tls.get().pin()).find().ifPresent(found::add);
+    }
     config
         .attestation()
         .ifPresent(section -> {

@@ -160,7 +160,7 @@ public final class SigningHistory {
         FILE,
         "%s has no signing history, but the key %s".formatted(place, use),
         "mount or move the node's data here. If it is lost, create a new key, because this one could"
-            + " lose its stake. If no node has run with this key, see assay oracle up --help");
+            + " lose its stake. In a team's folder, assay network recover does that. If no node has run with this key, see assay oracle up --help");
   }
 
   private static Finding compared(long known, long onChain) {

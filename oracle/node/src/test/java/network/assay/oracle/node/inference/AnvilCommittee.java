@@ -106,19 +106,39 @@ public final class AnvilCommittee {
   public final AnvilProcess anvil;
   public final InferenceCalls calls;
   private final Path folder;
+  private final List<Address> lost;
   private final AnvilJobs jobs;
   private final AssayContracts contracts;
   private final TransactionSender provider;
   private int intents;
 
   public AnvilCommittee(Path folder) throws Exception {
+    this(folder, List.of());
+  }
+
+  /** The committee of epoch 2. The keys of epoch 1 have the same addresses, and never answer. */
+  public static AnvilCommittee replacingALostOne(Path folder) throws Exception {
+    return new AnvilCommittee(
+        folder,
+        IntStream.range(0, 4).mapToObj(n -> TestDevice.key("lost " + n).address()).toList());
+  }
+
+  private AnvilCommittee(Path folder, List<Address> lost) throws Exception {
     this.folder = folder;
+    this.lost = lost;
     anvil = closing(AnvilProcess.start("--block-time", "0.4"));
     List<Address> oracles = keys.stream().map(Secp256k1.PrivateKey::address).toList();
     List<Bytes32> pins = tls.stream().map(NodeCertificate::pin).toList();
     MarketParams longHold = MarketParams.development().challengedFor(600);
+    List<Address> first = lost.isEmpty() ? oracles : lost;
+    List<Bytes32> firstPins =
+        lost.isEmpty() ? pins : lost.stream().map(_ -> NodeCertificate.generate().pin()).toList();
     jobs =
-        closing(new AnvilJobs(anvil, folder, oracles, pins, longHold, CourtParams.development()));
+        closing(
+            new AnvilJobs(anvil, folder, first, firstPins, longHold, CourtParams.development()));
+    if (!lost.isEmpty()) {
+      jobs.rotate(oracles, pins);
+    }
     contracts = jobs.contracts();
     calls = contracts.inference();
     provider =
@@ -196,6 +216,8 @@ public final class AnvilCommittee {
     Map<Address, PeerLinks.Endpoint> peers = new HashMap<>();
     AuditCommittee.ALL.forEach(n ->
         peers.put(keys.get(n).address(), new PeerLinks.Endpoint("127.0.0.1", peerPorts.get(n))));
+    lost.forEach(key ->
+        peers.put(key, new PeerLinks.Endpoint("127.0.0.1", peerPorts.get(lost.indexOf(key)))));
     OracleParts parts =
         new OracleParts(
             KeySigner.of(keys.get(oracle)),

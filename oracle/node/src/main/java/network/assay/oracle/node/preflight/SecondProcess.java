@@ -1,0 +1,98 @@
+package network.assay.oracle.node.preflight;
+
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.network.DescribedOracles;
+import network.assay.contracts.service.network.HostPort;
+import network.assay.contracts.service.network.NetworkAddress;
+import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.service.network.OracleProbe;
+import network.assay.contracts.service.preflight.Finding;
+import network.assay.oracle.node.config.OracleConfig;
+import network.assay.oracle.node.peer.PublishedAddress;
+
+/** Finds another process that proves this node's TLS key at one of its published addresses. */
+record SecondProcess(OracleConfig config, Address key, Bytes32 pin) {
+  /** The nodes of a failover pair share their keys, and their database admits one at a time. */
+  Optional<Finding> find() {
+    if (config.pair().isPresent()) {
+      return Optional.empty();
+    }
+    Predicate<HostPort> isOther =
+        isRunningHere() ? unlikeOwnProcess() : at -> OracleProbe.dial(at, pin);
+    return addresses().stream().filter(isOther).findFirst().map(SecondProcess::refusal);
+  }
+
+  private static Finding refusal(HostPort at) {
+    return Finding.stop(
+        "second process",
+        "another process answers with this node's TLS key at " + at,
+        "two nodes with one key can lose its stake. Keep only the one with the newest data");
+  }
+
+  /** An old copy has not saved the new address, and a moved node may be described there already. */
+  private List<HostPort> addresses() {
+    Stream<Optional<NetworkDescription>> descriptions =
+        Stream.of(
+            config.network().flatMap(SecondProcess::current),
+            DescribedOracles.read(config.dataFolder().resolve(DescribedOracles.COPY)),
+            DescribedOracles.read(
+                config.deploymentFile().resolveSibling(NetworkDescription.FILE_NAME)));
+    return descriptions
+        .flatMap(Optional::stream)
+        .flatMap(description -> description.oracles().stream())
+        .filter(oracle -> oracle.key().equals(key))
+        .map(NetworkDescription.Oracle::ingress)
+        .distinct()
+        .toList();
+  }
+
+  /** The description's server must not be able to prevent a start. */
+  private static Optional<NetworkDescription> current(String network) {
+    return CompletableFuture.supplyAsync(
+            () -> Optional.of(NetworkAddress.parse(network).load()), Thread::startVirtualThread)
+        .orTimeout(OracleProbe.TIMEOUT_S, TimeUnit.SECONDS)
+        .exceptionally(_ -> Optional.empty())
+        .join();
+  }
+
+  /** Only the store's lock tells a running node's folder from a copy of it. */
+  private boolean isRunningHere() {
+    try (FileChannel lock = FileChannel.open(config.dataFolder().resolve("oracle.db.lock"))) {
+      return lock.tryLock(0, Long.MAX_VALUE, true) == null;
+    } catch (OverlappingFileLockException _) {
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /** Any address may lead back to the node that runs in this folder, through a relay or NAT. */
+  private Predicate<HostPort> unlikeOwnProcess() {
+    OracleConfig.Listen listen = config.ingressListen();
+    Optional<String> own =
+        listen.port() == 0
+            ? Optional.empty()
+            : processAt(new HostPort(listen.host(), listen.port()));
+    return at -> own.isPresent() && processAt(at).filter(id -> !id.equals(own.get())).isPresent();
+  }
+
+  private Optional<String> processAt(HostPort at) {
+    AtomicReference<Metadata> headers = new AtomicReference<>();
+    var capture = MetadataUtils.newCaptureMetadataInterceptor(headers, new AtomicReference<>());
+    boolean _ = OracleProbe.dial(at, pin, List.of(capture));
+    return Optional.ofNullable(headers.get()).map(found -> found.get(PublishedAddress.PROCESS));
+  }
+}
