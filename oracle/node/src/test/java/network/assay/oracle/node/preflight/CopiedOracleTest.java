@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,7 +71,13 @@ class CopiedOracleTest {
 
     void publish(int published) throws IOException {
       Deployment deployment = committee.jobs().contracts().deployment();
-      List<Oracle> oracles = List.of(new Oracle(key, at(published)));
+      List<Oracle> oracles = new ArrayList<>(List.of(new Oracle(key, at(published))));
+      for (int seat : WholeCommittee.ALL) {
+        Address member = committee.keys().get(seat);
+        if (!member.equals(key)) {
+          oracles.add(new Oracle(member, at(committee.ingressPorts().get(seat))));
+        }
+      }
       Files.write(
           folder.resolve("team.json"),
           NetworkDescription.of(
