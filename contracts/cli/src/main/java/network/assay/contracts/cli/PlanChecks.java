@@ -67,6 +67,9 @@ final class PlanChecks {
       measured.flatMap(each -> DrawDelay.mismatch(chain, each)).ifPresent(warnings::add);
       randomnessWarning(chain, measured).ifPresent(warnings::add);
     });
+    if (preset.isEmpty() && plan.court().draw().randao()) {
+      DrawDelay.opStackProblem(rpc, plan.court().draw().delayBlocks()).ifPresent(warnings::add);
+    }
     return warnings;
   }
 

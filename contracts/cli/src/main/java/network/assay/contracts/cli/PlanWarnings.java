@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import network.assay.contracts.client.assay.DeploymentPlan;
 import network.assay.contracts.client.assay.Governors;
 import network.assay.contracts.client.assay.MarketParams;
+import network.assay.contracts.client.chains.ChainPreset;
 
 /** Values that the contracts accept, but that put honest parties at risk on a public chain. */
 final class PlanWarnings {
@@ -17,6 +18,10 @@ final class PlanWarnings {
     long safeS = MarketParams.safeWindowS(chainId);
     if (safeS == 0) {
       return warnings;
+    }
+    if (ChainPreset.of(chainId).isEmpty()) {
+      warnings.add(
+          "This chain has no preset, so its finality is not checked. Every window must outlast it.");
     }
     windowsOf(plan)
         .forEach((key, seconds) -> {

@@ -14,9 +14,11 @@ import network.assay.contracts.cli.config.DescriptionFile;
 import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.cli.config.PresetTemplate;
 import network.assay.contracts.client.chains.ChainPreset;
+import network.assay.contracts.client.chains.internal.DrawDelay;
 import network.assay.contracts.client.rpc.RawHeader;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.GasLimits;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.network.HostPort;
@@ -35,6 +37,12 @@ record FirstNetworkFile(
     String model,
     Map<String, String> signer,
     boolean hasFreeDollars) {
+  private static final String SHORT_TIMELOCK =
+      "\"timelockDelayS\": 3600, // delay of proposals; the first hand-over raises it to a week";
+
+  /** The hash of the file as it was written, which shows whether the team has edited it. */
+  private static final String HASH_FILE = ".assay/network-hash";
+
   FirstNetworkFile {
     // The published endpoints are part of the network's id, so a later correction changes it.
     List<URI> published = publicRpc.isEmpty() ? DescriptionFile.withoutApiKeys(rpc) : publicRpc;
@@ -56,8 +64,24 @@ record FirstNetworkFile(
         coordinator.isLoopback() ? "http://" + coordinator : "https://" + coordinator.host());
   }
 
-  /** Creates the nodes' keys, which the file names. */
-  String text(TeamFolder folder, RpcEndpoints chain) {
+  /** Whether the file may be replaced: it has no edit, and nothing was sent for it. */
+  static boolean isReplaceable(TeamFolder folder) throws IOException {
+    Path hash = folder.root().resolve(HASH_FILE);
+    return !Files.exists(folder.networkFile())
+        || (!folder.hasStarted()
+            && Files.exists(hash)
+            && Files.readString(hash)
+                .equals(Keccak.hashUtf8(Files.readString(folder.networkFile())).hex()));
+  }
+
+  /** Also creates the nodes' keys, which the file names. */
+  void write(TeamFolder folder, RpcEndpoints chain) throws IOException {
+    String text = text(folder, chain);
+    AtomicWriter.DURABLE.write(folder.root().resolve(HASH_FILE), Keccak.hashUtf8(text).hex());
+    AtomicWriter.PRIVATE.write(folder.networkFile(), text);
+  }
+
+  private String text(TeamFolder folder, RpcEndpoints chain) {
     Map<String, String> edits = new LinkedHashMap<>();
     edits.put("\"chainId\": \\d+", "\"chainId\": " + chain.chainId());
     edits.put("\"rpc\": .*", setting("rpc", rpc));
@@ -70,6 +94,9 @@ record FirstNetworkFile(
     edits.put("(?s)\"committee\": \\[.*?\\],", members("committee", folder, false));
     edits.put("\"panel\": .*", members("panel", folder, true));
     edits.put("\"models\": .*", setting("models", List.of(model)));
+    edits.put("\"timelockDelayS\": .*", SHORT_TIMELOCK);
+    DrawDelay.onOpStack(chain)
+        .ifPresent(blocks -> edits.put("\"delayBlocks\": \\d+", "\"delayBlocks\": " + blocks));
     if (!publicRpc.isEmpty()) {
       edits.put("// \"publicRpc\": .*", setting("publicRpc", publicRpc));
     }
@@ -105,26 +132,26 @@ record FirstNetworkFile(
         .collect(Collectors.joining("\n", "\"" + key + "\": [\n", "\n  ],"));
   }
 
-  /** Sets aside a file that has other options, unless a transaction may have been sent for it. */
-  void reconcile(TeamFolder folder) throws IOException {
+  /** Neither an option nor an edit may silently win over the other. */
+  void requireSameOptions(TeamFolder folder) {
     Path file = folder.networkFile();
     Optional<String> option = differingOption(NetworkFile.read(file));
-    if (option.isEmpty()) {
-      return;
+    if (option.isPresent()) {
+      String problem =
+          folder.hasStarted()
+              ? "%s was set up with another %s. Repeat the first command, or choose a new --folder. To change the endpoints, run assay network rpc URL."
+              : "%s has edits, and differs from %s. Make the two agree, or delete the file to start again.";
+      throw new ConfigProblem(problem.formatted(file, option.get()));
     }
-    if (Files.exists(folder.startMarker()) || Files.exists(folder.book())) {
-      throw new ConfigProblem(
-          "%s was set up with another %s. Repeat the first command, or choose a new --folder. To change only --rpc, edit \"rpc\" in that file too."
-              .formatted(file, option.get()));
-    }
-    AtomicWriter.STATE.publish(file, file.resolveSibling(file.getFileName() + ".old"));
   }
 
   private Optional<String> differingOption(NetworkFile earlier) {
     Map<String, Boolean> isSame = new LinkedHashMap<>();
     isSame.put("--address", earlier.coordinator().equals(Optional.of(coordinatorUrl())));
     isSame.put("--rpc", earlier.rpc().equals(rpc));
-    isSame.put("--public-rpc", earlier.publicRpc().orElse(List.of()).equals(publicRpc));
+    isSame.put(
+        "--public-rpc",
+        publicRpc.isEmpty() || DescriptionFile.publicRpc(earlier).equals(publicRpc));
     isSame.put("--model", earlier.models().orElse(List.of()).contains(model));
     isSame.put("--free-dollars", earlier.minter().isEmpty() == hasFreeDollars);
     return isSame.entrySet().stream()

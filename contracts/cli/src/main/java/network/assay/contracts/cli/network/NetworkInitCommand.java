@@ -1,7 +1,5 @@
 package network.assay.contracts.cli.network;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -18,6 +16,7 @@ import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.client.chains.internal.RpcNeeds;
 import network.assay.contracts.client.check.DeploymentCheck;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
@@ -25,7 +24,6 @@ import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
-import network.assay.contracts.service.NewFiles;
 import network.assay.contracts.service.compose.ComposeProject;
 import network.assay.contracts.service.network.DeploymentFile;
 import network.assay.contracts.service.network.HostPort;
@@ -54,6 +52,7 @@ import tools.jackson.databind.JsonNode;
         "%nExample:%n  assay network init --rpc https://rpc.example --address assay.example --model HuggingFaceTB/SmolLM2-135M-Instruct --key team.key --yes")
 final class NetworkInitCommand implements Callable<Integer> {
   private static final int COORDINATOR_PORT = 8480;
+  private static final long WEEK_S = 604_800;
   private static final String ONE_PARTY =
       "You hold every seat of the committee and the panel, so no verdict is independent of you. See assay network hand-over.";
 
@@ -101,7 +100,7 @@ final class NetworkInitCommand implements Callable<Integer> {
       names = "--eth",
       paramLabel = "AMOUNT",
       description =
-          "The ETH for each node's gas. The provider gets three times that, and the coordinator six. Repeating the command with this option refills them. Default: by the gas price.")
+          "The ETH for each node's gas. The provider gets three times that, and the coordinator six. Repeating the command with this option refills them, and the coordinator's dollars. Default: by the gas price.")
   private Optional<String> eth = Optional.empty();
 
   @Option(
@@ -110,7 +109,9 @@ final class NetworkInitCommand implements Callable<Integer> {
           "Let anyone mint the test dollar, which makes every bond free. Default: only your key.")
   private boolean hasFreeDollars;
 
-  @Option(names = "--plan", description = "Only show the cost.")
+  @Option(
+      names = "--plan",
+      description = "Check the model, show the cost, and write FOLDER/network.jsonc for editing.")
   private boolean planOnly;
 
   @Option(names = "--yes", description = "Show the cost, and set the network up.")
@@ -122,7 +123,11 @@ final class NetworkInitCommand implements Callable<Integer> {
   private boolean json;
 
   private record Cost(
-      BigInteger contractsWei, BigInteger rolesWei, BigInteger balanceWei, long rpcCallsPerDay) {
+      BigInteger contractsWei,
+      BigInteger rolesWei,
+      BigInteger balanceWei,
+      long rpcCallsPerDay,
+      String networkFile) {
     BigInteger totalWei() {
       return contractsWei.add(rolesWei);
     }
@@ -152,11 +157,7 @@ final class NetworkInitCommand implements Callable<Integer> {
     long chainId = RpcEndpoints.askChainId(rpc.getFirst());
     publicRpc.forEach(url -> requireSameChain(url, chainId));
     try (RpcEndpoints chain = RpcEndpoints.open(RpcConfig.of(rpc, chainId))) {
-      if (planOnly) {
-        plan(wanted, chain);
-      } else {
-        setUp(wanted, chain);
-      }
+      run(new TeamFolder(root, chainId), wanted, chain);
     }
     return 0;
   }
@@ -183,6 +184,7 @@ final class NetworkInitCommand implements Callable<Integer> {
       throw new ConfigProblem(
           "Give --address as a host's name or IP address, such as assay.example or [::1]. The roles use fixed ports.");
     }
+    Optional<BigInteger> _ = eth.map(Amounts::parseEth); // fails before a file is written
     HostPort coordinator = HostPort.parse(host, COORDINATOR_PORT);
     Path local = Path.of(model);
     String source = Files.exists(local) ? local.toAbsolutePath().normalize().toString() : model;
@@ -190,51 +192,49 @@ final class NetworkInitCommand implements Callable<Integer> {
         rpc, publicRpc, coordinator, source, key.asSigner(), hasFreeDollars);
   }
 
-  private void plan(FirstNetworkFile wanted, RpcEndpoints chain) throws IOException {
-    TeamFolder folder = new TeamFolder(root, chain.chainId());
-    Cost cost;
-    if (Files.exists(folder.startMarker())) {
-      requireSameNetwork(folder, wanted, chain);
-      cost = cost(prepare(folder, wanted, chain), chain);
-    } else {
-      cost = costOfNewNetwork(wanted, chain);
-    }
-    print(
-        cost,
-        "%s\n%s\n%s\nNothing was sent. To go on, use --yes in place of --plan."
-            .formatted(cost.text(), callsText(cost.rpcCallsPerDay()), ONE_PARTY));
-  }
-
-  /** Uses keys of its own, so that it leaves no file. */
-  private Cost costOfNewNetwork(FirstNetworkFile wanted, RpcEndpoints chain) throws IOException {
-    Path scratch = Files.createTempDirectory("assay-plan");
-    try {
-      return cost(prepare(new TeamFolder(scratch, chain.chainId()), wanted, chain), chain);
-    } finally {
-      CacheFiles.deleteTree(scratch);
-    }
-  }
-
-  private void setUp(FirstNetworkFile wanted, RpcEndpoints chain) throws IOException {
-    TeamFolder folder = new TeamFolder(root, chain.chainId());
+  private void run(TeamFolder folder, FirstNetworkFile wanted, RpcEndpoints chain)
+      throws IOException {
     folder.awaitEarlierStep(this::progress);
     requireSameNetwork(folder, wanted, chain);
-    if (!Files.exists(root.resolve(ComposeProject.FILE))) {
-      create(folder, wanted, chain);
-    } else {
-      NetworkSetup setup = prepare(folder, wanted, chain);
-      if (eth.isPresent()) {
-        progress("The refill takes about " + Cost.about(setup.rolesWei()) + ".");
-        setup.giveGas();
-      }
+    String modelName = isSetUp() ? model : checkModel(folder, wanted.model());
+    NetworkSetup setup = prepare(folder, wanted, chain);
+    if (!isSetUp()) {
+      setup.requireSupported();
     }
-    report(folder, wanted, callsPerDay(chain));
+    if (planOnly) {
+      plan(setup);
+      return;
+    }
+    if (!isSetUp()) {
+      create(setup, modelName);
+    } else if (eth.isPresent()) {
+      progress("The refill takes about " + Cost.about(setup.rolesWei()) + ".");
+      setup.refill();
+    }
+    report(setup, wanted);
+  }
+
+  private boolean isSetUp() {
+    return Files.exists(root.resolve(ComposeProject.FILE));
+  }
+
+  private void plan(NetworkSetup setup) throws IOException {
+    Cost cost = cost(setup);
+    String next =
+        setup.folder().hasStarted()
+            ? ""
+            : " The parameters are in %s, which you can edit. The keys that it names are beside it."
+                .formatted(cost.networkFile());
+    print(
+        cost,
+        "%s\n%s\n%sNothing was sent.%s To go on, use --yes in place of --plan."
+            .formatted(cost.text(), callsText(cost.rpcCallsPerDay()), notes(setup), next));
   }
 
   private void requireSameNetwork(TeamFolder folder, FirstNetworkFile wanted, RpcEndpoints chain)
       throws IOException {
-    if (Files.exists(folder.networkFile())) {
-      wanted.reconcile(folder);
+    if (!FirstNetworkFile.isReplaceable(folder)) {
+      wanted.requireSameOptions(folder);
     }
     if (Files.exists(folder.book())) {
       requireDeployed(folder, chain);
@@ -250,32 +250,43 @@ final class NetworkInitCommand implements Callable<Integer> {
     }
   }
 
-  private void create(TeamFolder folder, FirstNetworkFile wanted, RpcEndpoints chain)
-      throws IOException {
-    Files.createDirectories(root);
-    // A mistyped model fails here, before the network file names it.
-    JsonNode prepared = folder.assay("models prepare", "--", wanted.model());
-    JsonNode manifest = Json.mapper().readTree(prepared.path("manifest").asString());
-    if (manifest.required("kind").asString().endsWith("checkpoint")) {
-      throw new ConfigProblem(
-          "%s needs vLLM, which these containers do not have. Start with a model that llama.cpp runs, and list this one later: docs/operate/protocol-team.md."
-              .formatted(model));
-    }
-    NetworkSetup setup = prepare(folder, wanted, chain);
+  private void create(NetworkSetup setup, String modelName) throws IOException {
     setup.funds().requireEnoughToStake(setup.weiEach());
-    Cost cost = cost(setup, chain);
+    Cost cost = cost(setup);
     if (cost.totalWei().compareTo(cost.balanceWei()) > 0) {
       throw new ConfigProblem(
           "%s Send ETH to %s, or lower --eth, and run the command again."
               .formatted(cost.text(), setup.funds().team().address()));
     }
     progress(cost.text());
-    setup.run(prepared.path("name").asString());
+    setup.run(modelName);
   }
 
-  private NetworkSetup prepare(TeamFolder folder, FirstNetworkFile wanted, RpcEndpoints chain) {
-    if (!Files.exists(folder.networkFile())) {
-      NewFiles.create(folder.networkFile(), wanted.text(folder, chain).getBytes(UTF_8));
+  /** Returns the model's name. A model that fails leaves no new folder. */
+  private String checkModel(TeamFolder folder, String source) throws IOException {
+    boolean isNew = !Files.exists(root);
+    Files.createDirectories(root);
+    try {
+      JsonNode prepared = folder.assay("models prepare", "--", source);
+      JsonNode manifest = Json.mapper().readTree(prepared.path("manifest").asString());
+      if (manifest.required("kind").asString().endsWith("checkpoint")) {
+        throw new ConfigProblem(
+            "%s needs vLLM, which these containers do not have. Start with a model that llama.cpp runs, and list this one later: docs/operate/protocol-team.md."
+                .formatted(model));
+      }
+      return prepared.path("name").asString();
+    } catch (IOException | RuntimeException e) {
+      if (isNew) {
+        CacheFiles.deleteTree(root);
+      }
+      throw e;
+    }
+  }
+
+  private NetworkSetup prepare(TeamFolder folder, FirstNetworkFile wanted, RpcEndpoints chain)
+      throws IOException {
+    if (FirstNetworkFile.isReplaceable(folder)) {
+      wanted.write(folder, chain);
     }
     NetworkFile file = NetworkFile.read(folder.networkFile());
     TeamFunds funds =
@@ -285,16 +296,33 @@ final class NetworkInitCommand implements Callable<Integer> {
           "%s names the key of %s. Use that key, or choose a new --folder."
               .formatted(folder.networkFile(), funds.team().address()));
     }
-    return new NetworkSetup(folder, file, wanted.coordinator(), funds, funds.weiEach(eth));
+    var setup = new NetworkSetup(folder, file, wanted.coordinator(), funds, funds.weiEach(eth));
+    setup.requireSameEndpoints();
+    return setup;
   }
 
-  private static Cost cost(NetworkSetup setup, RpcEndpoints chain) throws IOException {
+  private Cost cost(NetworkSetup setup) throws IOException {
     JsonNode plan = setup.folder().assay("deploy --plan --network " + TeamFolder.NETWORK_FILE);
     return new Cost(
-        plan.path("costWei").asBigInteger(),
+        // After a hand-over, the file describes other contracts than the deployed ones.
+        isSetUp() ? BigInteger.ZERO : plan.path("costWei").asBigInteger(),
         setup.rolesWei(),
         plan.path("balanceWei").asBigInteger(),
-        callsPerDay(chain));
+        callsPerDay(setup.funds().rpc()),
+        setup.folder().networkFile().toString());
+  }
+
+  /** The lines that hold only until the first hand-over. */
+  private String notes(NetworkSetup setup) {
+    if (!setup.holdsEverySeat()) {
+      return "";
+    }
+    long delayS =
+        isSetUp()
+            ? setup.funds().chain().contracts().governance().timelockDelayS()
+            : setup.file().governance().timelockDelayS();
+    String timelock = "Proposals wait %s. The first hand-over raises that to a week.\n";
+    return ONE_PARTY + "\n" + (delayS < WEEK_S ? timelock.formatted(Units.duration(delayS)) : "");
   }
 
   private static long callsPerDay(RpcEndpoints chain) {
@@ -311,23 +339,25 @@ final class NetworkInitCommand implements Callable<Integer> {
         callsPerDay);
   }
 
-  private void report(TeamFolder folder, FirstNetworkFile wanted, long callsPerDay) {
-    NetworkDescription description = NetworkAddress.parse(folder.description().toString()).load();
+  private void report(NetworkSetup setup, FirstNetworkFile wanted) {
+    long callsPerDay = callsPerDay(setup.funds().rpc());
+    String notes = notes(setup);
+    NetworkDescription description =
+        NetworkAddress.parse(setup.folder().description().toString()).load();
     String address = wanted.coordinatorUrl() + "#" + description.id();
     Path compose = root.resolve(ComposeProject.FILE);
     print(
-        new Ready(address, compose.toString(), ONE_PARTY, callsPerDay),
+        new Ready(address, compose.toString(), notes.strip(), callsPerDay),
         """
         The network is set up in %s. Back it up: it has every role's keys. Also back up your own key, which mints and governs.
         %s
-        %s
-        Start it with:  docker compose --project-directory %s up --detach --wait
+        %sStart it with:  docker compose --project-directory %s up --detach --wait
         Users join it:  export ASSAY_NETWORK=%s\
         """
             .formatted(
                 root,
                 callsText(callsPerDay),
-                ONE_PARTY,
+                notes,
                 ShellWords.quote(root),
                 ShellWords.quote(address)));
   }

@@ -1,6 +1,7 @@
 package network.assay.contracts.cli.network;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,15 +10,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import network.assay.contracts.cli.config.NetworkFile;
+import network.assay.contracts.client.assay.DeploymentPlan;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.Json;
 import network.assay.contracts.service.compose.ComposeProject;
 import network.assay.contracts.service.network.HostPort;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.wallet.Chain;
 import network.assay.contracts.support.AtomicWriter;
+import tools.jackson.databind.JsonNode;
 
 /** The steps from a network file to folders that are ready to start. Each can be repeated. */
 record NetworkSetup(
@@ -31,11 +37,67 @@ record NetworkSetup(
 
   private static final int COORDINATOR_SHARES = 6;
 
-  private static final BigInteger PROVIDER_DOLLARS = BigInteger.valueOf(1_000_000_000);
+  /** In addition to its bond. */
+  private static final BigInteger PROVIDER_DOLLARS = BigInteger.valueOf(900_000_000);
+
+  /** A dollar for probes, and the default of {@code complaintBondsMax}. */
+  private static final BigInteger COORDINATOR_DOLLARS = BigInteger.valueOf(21_000_000);
+
+  /** Each $10,000 takes a transaction, which the cost does not include. */
+  private static final BigInteger BOND_MAX = BigInteger.valueOf(100_000_000_000L);
+
   private static final BigInteger BUYER_DOLLARS = BigInteger.valueOf(100_000_000);
   private static final int FIRST_MANAGEMENT_PORT = 7600;
 
   private record GasTarget(List<Address> accounts, BigInteger wei) {}
+
+  /** Refuses an edit of the file that would stop these steps after the deployment. */
+  void requireSupported() {
+    require(
+        file.token().isEmpty() && plan().minter().stream().allMatch(funds.team().address()::equals),
+        "a test dollar that your key mints. Restore \"token\" and \"minter\"");
+    require(holdsEverySeat(), "your own eight nodes. Restore \"committee\" and \"panel\"");
+    require(
+        Stream.of(file.oracles().bondMin(), plan().inference().bond(), file.court().panelDeposit())
+            .allMatch(bond -> bond.compareTo(BOND_MAX) <= 0),
+        "bonds and deposits of at most " + Units.dollars(BOND_MAX) + ". Lower them");
+  }
+
+  private void require(boolean isMet, String need) {
+    if (!isMet) {
+      throw new ConfigProblem(
+          "network init needs %s in %s, or follow docs/operate/independent.md."
+              .formatted(need, folder.networkFile()));
+    }
+  }
+
+  private DeploymentPlan plan() {
+    return file.plan(funds.team().address());
+  }
+
+  private List<Address> seated() {
+    return Stream.concat(plan().keys().stream(), plan().panel().stream()).toList();
+  }
+
+  boolean holdsEverySeat() {
+    return seated().equals(Seat.all().stream().map(this::node).toList());
+  }
+
+  /** A role keeps the endpoints that it was set up with, whatever the network file says now. */
+  void requireSameEndpoints() throws IOException {
+    for (ComposeProject.Service role : services()) {
+      Path config = folder.root().resolve(role.folder()).resolve(role.role() + ".json");
+      if (Files.exists(config) && !endpoints(config).equals(Json.write(file.rpc()))) {
+        throw new ConfigProblem(
+            config + " has other endpoints than --rpc. Run assay network rpc URL first.");
+      }
+    }
+  }
+
+  private static String endpoints(Path config) throws IOException {
+    JsonNode settings = Json.forPeople().readTree(Files.readString(config));
+    return settings.path(settings.has("rpc") ? "rpc" : "rpcUrls").toString();
+  }
 
   /** The ETH that the roles' accounts still lack. */
   BigInteger rolesWei() {
@@ -85,8 +147,25 @@ record NetworkSetup(
     funds.progress().accept(text);
   }
 
+  /** A node that has lost its seat needs gas until its service is removed. */
   private List<Address> nodes() {
-    return Seat.all().stream().map(seat -> folder.account(seat.name() + "/oracle.key")).toList();
+    return Seat.all().stream()
+        .filter(seat -> seated().contains(node(seat)) || isService(seat))
+        .map(this::node)
+        .toList();
+  }
+
+  private boolean isService(Seat seat) {
+    try {
+      return Files.readAllLines(folder.root().resolve(ComposeProject.FILE))
+          .contains("  " + seat.name() + ":");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Address node(Seat seat) {
+    return folder.account(seat.name() + "/oracle.key");
   }
 
   private Address coordinatorAccount() {
@@ -113,19 +192,35 @@ record NetworkSetup(
             .map(member -> chain.contracts().oracleStake().bond(member.key()).active())
             .map(staked -> file.oracles().bondMin().subtract(staked).max(BigInteger.ZERO))
             .reduce(BigInteger.ZERO, BigInteger::add);
-    giveGas();
+    refill();
     funds.topUp(List.of(operator()), unstaked, BigInteger.ZERO);
-    funds.topUp(List.of(provider()), PROVIDER_DOLLARS, BigInteger.ZERO);
+    funds.topUp(
+        List.of(provider()), PROVIDER_DOLLARS.add(plan().inference().bond()), BigInteger.ZERO);
     funds.topUp(List.of(folder.account(TeamFolder.BUYER_KEY)), BUYER_DOLLARS, BigInteger.ZERO);
   }
 
-  void giveGas() {
+  void refill() {
     gasTargets().forEach(target -> funds.topUp(target.accounts(), BigInteger.ZERO, target.wei()));
+    if (funds.canMint()) {
+      funds.topUp(List.of(coordinatorAccount()), COORDINATOR_DOLLARS, BigInteger.ZERO);
+    } else {
+      step(
+          "Your key no longer mints. The coordinator %s needs %s for probes and complaints."
+              .formatted(coordinatorAccount(), Units.dollars(COORDINATOR_DOLLARS)));
+    }
   }
 
   private void setUp(Seat seat) throws IOException {
     init("oracle", seat.name(), folder.description().toAbsolutePath());
-    if (!seat.isPanel()) {
+    if (seat.isPanel() && file.court().panelDeposit().signum() > 0) {
+      BigInteger paid = funds.chain().contracts().seats().deposit(node(seat));
+      funds.topUp(List.of(node(seat)), file.court().panelDeposit().subtract(paid), BigInteger.ZERO);
+      folder.assay(
+          "seat take",
+          "--deployment=" + folder.book().toAbsolutePath(),
+          "--rpc=" + file.rpc().getFirst(),
+          "--key=" + seat.name() + "/oracle.key");
+    } else if (!seat.isPanel() && file.oracles().bondMin().signum() > 0) {
       folder.assay(
           "oracle bond stake",
           Units.inDollars(file.oracles().bondMin()).toPlainString(),

@@ -60,6 +60,10 @@ record TeamFolder(Path root, Path book) {
     return root.resolve(".assay/started");
   }
 
+  boolean hasStarted() {
+    return Files.exists(startMarker()) || Files.exists(book);
+  }
+
   Path description() {
     return DescriptionFile.beside(book());
   }

@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import network.assay.contracts.bindings.abi.TeamDollarAbi;
 import network.assay.contracts.cli.wallet.Faucet;
+import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.client.send.GasEstimator;
@@ -57,6 +59,15 @@ record TeamFunds(TeamFolder folder, RpcEndpoints rpc, TxSigner team, Consumer<St
 
   Chain chain() {
     return new Chain(rpc, DeploymentFile.read(folder.book()), Optional.empty());
+  }
+
+  /** The minter may have named a successor. */
+  boolean canMint() {
+    Chain chain = chain();
+    return chain.hasFreeDollar()
+        || new ContractReader(rpc)
+            .read(chain.deployment().token(), TeamDollarAbi.minter())
+            .equals(team.address());
   }
 
   void topUp(List<Address> accounts, BigInteger dollars, BigInteger wei) {

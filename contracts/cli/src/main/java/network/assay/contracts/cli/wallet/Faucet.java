@@ -70,10 +70,12 @@ public record Faucet(Operation operation) {
   private List<Step> steps(Address to, BigInteger dollars, BigInteger wei) {
     MoneyCalls money = operation.chain().money();
     List<Step> steps = new ArrayList<>();
-    BigInteger mint = dollars.subtract(money.tokenBalance(to));
-    if (mint.signum() > 0) {
+    BigInteger missing = dollars.subtract(money.tokenBalance(to));
+    for (; missing.signum() > 0; missing = missing.subtract(DOLLARS_MAX)) {
+      BigInteger mint = missing.min(DOLLARS_MAX);
       String text = "Minting %s for %s.".formatted(Amounts.dollars(mint), to);
-      steps.add(new Step("mint " + to, text, id -> money.faucet(id, to, mint)));
+      steps.add(
+          new Step("mint " + to + " " + steps.size(), text, id -> money.faucet(id, to, mint)));
     }
     BigInteger pay = wei.subtract(gas(to));
     if (pay.signum() > 0 && !to.equals(operation.account())) {

@@ -2,6 +2,7 @@ package network.assay.contracts.client.chains.internal;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 import network.assay.contracts.client.chains.ChainPreset;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.RpcEndpoints;
@@ -16,7 +17,31 @@ public final class DrawDelay {
 
   private static final long SPAN_BLOCKS = 256;
 
+  /** Every OP Stack chain has its L1Block contract at this address. */
+  private static final String L1_BLOCK = "0x4200000000000000000000000000000000000015";
+
   private DrawDelay() {}
+
+  /** The blocks that a draw must wait, at the measured pace or a faster preset's. */
+  public static Optional<Long> onOpStack(RpcEndpoints rpc) {
+    if (rpc.read("the code of L1Block", node -> node.code(L1_BLOCK)).length() <= 2) {
+      return Optional.empty();
+    }
+    ChainPreset fastest = ChainPreset.BASE_SEPOLIA;
+    Optional<Duration> listed = ChainPreset.of(rpc.chainId()).map(ChainPreset::blockTime);
+    Optional<Duration> blockTime =
+        Stream.concat(measureBlockTime(rpc).stream(), listed.stream()).min(Duration::compareTo);
+    return Optional.of(fastest.finality().dividedBy(blockTime.orElse(fastest.blockTime())));
+  }
+
+  /** Like {@link #problem}, for a chain without a preset. */
+  public static Optional<String> opStackProblem(RpcEndpoints rpc, long delayBlocks) {
+    String problem =
+        "An OP Stack chain repeats an earlier RANDAO, which a challenger may know. Set \"court.draw.delayBlocks\" to at least %d.";
+    return onOpStack(rpc)
+        .filter(safeBlocks -> delayBlocks < safeBlocks * TOLERANCE_PERCENT / 100)
+        .map(problem::formatted);
+  }
 
   /**
    * The mean time between the latest 256 blocks. Empty on a younger chain, and where blocks share
