@@ -22,6 +22,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.network.HostPort;
+import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.support.AtomicWriter;
 
 /**
@@ -135,7 +136,7 @@ record FirstNetworkFile(
   /** Neither an option nor an edit may silently win over the other. */
   void requireSameOptions(TeamFolder folder) {
     Path file = folder.networkFile();
-    Optional<String> option = differingOption(NetworkFile.read(file));
+    Optional<String> option = differingOption(folder);
     if (option.isPresent()) {
       String problem =
           folder.hasStarted()
@@ -145,13 +146,16 @@ record FirstNetworkFile(
     }
   }
 
-  private Optional<String> differingOption(NetworkFile earlier) {
+  private Optional<String> differingOption(TeamFolder folder) {
+    NetworkFile earlier = NetworkFile.read(folder.networkFile());
+    List<URI> published =
+        Files.exists(folder.description())
+            ? NetworkAddress.parse(folder.description().toString()).load().rpc()
+            : DescriptionFile.publicRpc(earlier);
     Map<String, Boolean> isSame = new LinkedHashMap<>();
     isSame.put("--address", earlier.coordinator().equals(Optional.of(coordinatorUrl())));
     isSame.put("--rpc", earlier.rpc().equals(rpc));
-    isSame.put(
-        "--public-rpc",
-        publicRpc.isEmpty() || DescriptionFile.publicRpc(earlier).equals(publicRpc));
+    isSame.put("--public-rpc", publicRpc.isEmpty() || published.equals(publicRpc));
     isSame.put("--model", earlier.models().orElse(List.of()).contains(model));
     isSame.put("--free-dollars", earlier.minter().isEmpty() == hasFreeDollars);
     return isSame.entrySet().stream()

@@ -1,7 +1,6 @@
 package network.assay.contracts.cli.network;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,18 +84,15 @@ record NetworkSetup(
 
   /** A role keeps the endpoints that it was set up with, whatever the network file says now. */
   void requireSameEndpoints() throws IOException {
-    for (ComposeProject.Service role : services()) {
-      Path config = folder.root().resolve(role.folder()).resolve(role.role() + ".json");
-      if (Files.exists(config) && !endpoints(config).equals(Json.write(file.rpc()))) {
+    TeamServices services = new TeamServices(folder);
+    for (Path config : services.roles().stream().map(services::config).toList()) {
+      JsonNode settings = Json.forPeople().readTree(Files.readString(config));
+      JsonNode endpoints = settings.path(settings.has("rpc") ? "rpc" : "rpcUrls");
+      if (!endpoints.toString().equals(Json.write(file.rpc()))) {
         throw new ConfigProblem(
             config + " has other endpoints than --rpc. Run assay network rpc URL first.");
       }
     }
-  }
-
-  private static String endpoints(Path config) throws IOException {
-    JsonNode settings = Json.forPeople().readTree(Files.readString(config));
-    return settings.path(settings.has("rpc") ? "rpc" : "rpcUrls").toString();
   }
 
   /** The ETH that the roles' accounts still lack. */
@@ -150,18 +146,9 @@ record NetworkSetup(
   /** A node that has lost its seat needs gas until its service is removed. */
   private List<Address> nodes() {
     return Seat.all().stream()
-        .filter(seat -> seated().contains(node(seat)) || isService(seat))
+        .filter(seat -> seated().contains(node(seat)) || new TeamServices(folder).has(seat.name()))
         .map(this::node)
         .toList();
-  }
-
-  private boolean isService(Seat seat) {
-    try {
-      return Files.readAllLines(folder.root().resolve(ComposeProject.FILE))
-          .contains("  " + seat.name() + ":");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private Address node(Seat seat) {

@@ -13,6 +13,7 @@ import java.security.MessageDigest;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import network.assay.contracts.bindings.abi.TeamDollarAbi;
 import network.assay.contracts.cli.ContractsCommand;
 import network.assay.contracts.cli.config.FirstModel;
 import network.assay.contracts.cli.config.NetworkFile;
@@ -177,6 +178,7 @@ class NetworkInitTest {
         .isEqualTo(24_000_000_000L);
     assertThat(contracts.money().tokenBalance(coordinator())).isEqualTo(21_000_000);
     aRefillSkipsARetiredNode(contracts);
+    aKeyThatNoLongerMintsStillRefillsEth(contracts.deployment().token());
     anEndpointThatOnlyTheFileNamesIsRefused();
   }
 
@@ -198,6 +200,14 @@ class NetworkInitTest {
     assertThat(init("--plan")).contains(" 0 ETH for the contracts");
   }
 
+  private void aKeyThatNoLongerMintsStillRefillsEth(Address token) {
+    chain.as(AnvilProcess.FUNDED_KEY.address(), token, TeamDollarAbi.setMinter(OUTSIDER).data());
+
+    assertThat(init("--yes", "--eth=2")).contains("no longer mints").endsWith("exit 0");
+    assertThat(chain.rpc().compareBalance(key("oracle-1").hex()))
+        .isEqualTo(2_000_000_000_000_000_000L);
+  }
+
   private static String transferOfADollar() {
     return "0xa9059cbb%064x%064x".formatted(1, 1_000_000);
   }
@@ -206,7 +216,7 @@ class NetworkInitTest {
     String second = "--rpc=" + chain.url() + "/";
     assertThat(init("--yes", second)).contains("another --rpc", "assay network rpc URL");
     edit("\"" + chain.url() + "\"", "\"%1$s\", \"%1$s/\"".formatted(chain.url()));
-    assertThat(init("--yes", second))
+    assertThat(init("--yes", second, "--public-rpc=" + chain.url()))
         .contains("oracle.json has other endpoints", "assay network rpc URL")
         .endsWith("exit 3");
   }
