@@ -261,7 +261,7 @@ final class SaleCheck {
             + " Otherwise a provider must start vLLM with --enable-scale-out, and run assay agent init --model --vllm; assay agent status says what a running agent waits for"
         : "no device offers it yet. "
             + causes
-            + " A running agent may also still be loading it, which assay agent status shows. Otherwise a provider must run assay agent init --model and assay agent up";
+            + " A running agent may also still be loading it, which assay agent status shows. Otherwise a provider must add it to inference.models in its agent.json and restart, or a new one run assay agent init --model. In a team's folder, run assay network sell MODEL";
   }
 
   private static List<Address> others(Committee committee, List<Bytes32> pins) {

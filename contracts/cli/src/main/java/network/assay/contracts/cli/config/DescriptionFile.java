@@ -69,7 +69,7 @@ public record DescriptionFile(Path file, NetworkDescription description) {
     return book.resolveSibling(name + "-network.json");
   }
 
-  private static List<Oracle> oracles(NetworkFile network) {
+  public static List<Oracle> oracles(NetworkFile network) {
     Stream<Oracle> committee =
         network.committee().stream()
             .flatMap(member -> member.address().map(at -> new Oracle(member.key(), at)).stream());

@@ -5,6 +5,14 @@ import picocli.CommandLine.Command;
 /** {@code assay network}. */
 @Command(
     name = "network",
-    description = "Set up a network that you run yourself, and hand its seats to others.",
-    subcommands = {NetworkInitCommand.class, HandOverCommand.class})
+    description =
+        "Set up a network that you run yourself, change it, and hand its seats to others.",
+    subcommands = {
+      NetworkInitCommand.class,
+      RpcCommand.class,
+      MoveCommand.class,
+      SellCommand.class,
+      UpdateCommand.class,
+      HandOverCommand.class
+    })
 public final class NetworkCommand {}

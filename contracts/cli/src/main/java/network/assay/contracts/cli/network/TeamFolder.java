@@ -26,6 +26,8 @@ import network.assay.contracts.service.Json;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.NodeCertificate;
 import network.assay.contracts.service.compose.ComposeProject;
+import network.assay.contracts.service.network.DescribedOracles;
+import network.assay.contracts.service.network.HostPort;
 import network.assay.contracts.support.AtomicWriter;
 import tools.jackson.databind.JsonNode;
 
@@ -74,13 +76,27 @@ record TeamFolder(Path root, Path book) {
         publicPart(file, key -> KeyFiles.loadOrGenerate(key, Optional.empty()).address().hex()));
   }
 
-  /** The team's own node for a seat. */
+  /**
+   * The team's own node for a seat, at the port in its configuration.
+   *
+   * @param host applies unless another is published for the node's key
+   */
   NetworkFile.Oracle node(Seat seat, String host) {
+    Address key = account(seat.name() + "/oracle.key");
+    HostPort at =
+        DescribedOracles.read(description()).stream()
+            .flatMap(published -> published.oracles().stream())
+            .filter(oracle -> oracle.key().equals(key))
+            .map(oracle -> oracle.ingress())
+            .findFirst()
+            .orElse(new HostPort(host, seat.port()));
+    Path config = root.resolve(seat.name()).resolve("oracle.json");
+    if (Files.exists(config)) {
+      String listen = Json.forPeople().readTree(config).path("ingressListen").asString();
+      at = new HostPort(at.host(), HostPort.parse(listen, seat.port()).port());
+    }
     return new NetworkFile.Oracle(
-        Optional.of(seat.name()),
-        account(seat.name() + "/oracle.key"),
-        pin(seat),
-        Optional.of(host + ":" + seat.port()));
+        Optional.of(seat.name()), key, pin(seat), Optional.of(at.toString()));
   }
 
   Bytes32 pin(Seat seat) {

@@ -1,7 +1,9 @@
 package network.assay.contracts.cli.network;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.cli.config.SignerChoice;
 import network.assay.contracts.client.sign.TxSigner;
@@ -21,6 +23,14 @@ final class TeamKey {
       paramLabel = "FILE",
       description = "File with the password of --key. Default: $ASSAY_KEY_PASSWORD.")
   private Optional<Path> password = Optional.empty();
+
+  /** The same options for a step, which runs in the team's folder. */
+  List<String> options() {
+    return Stream.concat(
+            key.stream().map(file -> "--key=" + file.toAbsolutePath()),
+            password.stream().map(file -> "--password-file=" + file.toAbsolutePath()))
+        .toList();
+  }
 
   TxSigner open(NetworkFile file) {
     if (password.isPresent() && key.isEmpty()) {

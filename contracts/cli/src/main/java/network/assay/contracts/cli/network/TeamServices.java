@@ -6,12 +6,14 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.compose.ComposeProject;
 import network.assay.contracts.service.compose.ComposeProject.Service;
 import network.assay.contracts.support.ShellWords;
@@ -33,7 +35,7 @@ record TeamServices(TeamFolder folder) {
   /** Whether {@code up} starts this service. */
   boolean has(String name) {
     try {
-      return block(Files.readString(file()), name).isPresent();
+      return service(Files.readString(file()), name).isPresent();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -48,7 +50,8 @@ record TeamServices(TeamFolder folder) {
     }
     edits.save();
     String text = Files.readString(file());
-    refresh(block(text, name).map(old -> text.replace(old, REMOVED.formatted(name))).orElse(text));
+    refresh(
+        service(text, name).map(old -> text.replace(old, REMOVED.formatted(name))).orElse(text));
   }
 
   /**
@@ -62,7 +65,7 @@ record TeamServices(TeamFolder folder) {
   /** Like {@link #refresh()}, with a new text for the Compose file. */
   void refresh(String compose) throws IOException {
     List<Service> running =
-        roles().stream().filter(role -> block(compose, role.name()).isPresent()).toList();
+        roles().stream().filter(role -> service(compose, role.name()).isPresent()).toList();
     String text = withHash(compose, "prometheus", "config/prometheus");
     for (Service role : running) {
       text = withHash(text, role.name(), role.folder());
@@ -80,13 +83,28 @@ record TeamServices(TeamFolder folder) {
         .formatted(ShellWords.quote(folder.root()));
   }
 
+  /** Prints a command's result, and the command that applies it. */
+  void report(FolderOptions options, String status, String next) {
+    options.print(
+        Map.of("status", status, "next", next, "up", upCommand()),
+        status.equals("done") ? next + "\nApply it with:  " + upCommand() : next);
+  }
+
   Path file() {
     return folder.root().resolve(ComposeProject.FILE);
   }
 
   /** The roles whose folders are here, also those that run without Compose. */
   List<Service> roles() {
-    return NetworkSetup.services().stream().filter(role -> Files.exists(config(role))).toList();
+    List<Service> roles =
+        NetworkSetup.services().stream().filter(role -> !Files.notExists(config(role))).toList();
+    for (Service role : roles) {
+      if (!Files.isWritable(config(role))) {
+        throw new ConfigProblem(
+            "Cannot change " + config(role) + ". Run this as its owner or root.");
+      }
+    }
+    return roles;
   }
 
   Path config(Service role) {
@@ -94,7 +112,7 @@ record TeamServices(TeamFolder folder) {
   }
 
   /** A service's lines. A removed service has only one, which does not match. */
-  static Optional<String> block(String compose, String name) {
+  static Optional<String> service(String compose, String name) {
     String pattern = "(?m)^  " + name + ": *(#.*)?\n((   .*| *#.*| *)\n)*?(?= {0,2}[^ #\n]|\\z)";
     Matcher block = Pattern.compile(pattern).matcher(compose);
     return block.find() ? Optional.of(block.group()) : Optional.empty();
@@ -105,7 +123,7 @@ record TeamServices(TeamFolder folder) {
    * when one of its files is newer than the Compose file, so that the others keep running.
    */
   private String withHash(String compose, String name, String subfolder) throws IOException {
-    String block = block(compose, name).orElse("");
+    String block = service(compose, name).orElse("");
     if (block.isEmpty()) {
       return compose;
     }

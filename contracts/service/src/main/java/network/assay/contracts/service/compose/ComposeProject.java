@@ -109,8 +109,13 @@ public record ComposeProject(Path folder, List<Service> services, Optional<Strin
     return text.append(template("monitoring.yaml")).toString();
   }
 
+  /** The package's alert rules and dashboards. */
+  public static Path shippedMonitoring() {
+    return Path.of(System.getProperty("assay.home", "."), "docs", "monitoring");
+  }
+
   private void writeMonitoring() throws IOException {
-    Path shipped = Path.of(System.getProperty("assay.home", "."), "docs", "monitoring");
+    Path shipped = shippedMonitoring();
     StringBuilder prometheus = new StringBuilder(template("prometheus.yml"));
     for (String role : services.stream().map(Service::role).distinct().toList()) {
       copy(shipped.resolve(role + "-alerts.yml"), "config/prometheus");
