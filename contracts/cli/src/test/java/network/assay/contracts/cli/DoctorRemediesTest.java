@@ -5,27 +5,18 @@ import static network.assay.contracts.cli.DeployedNetwork.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import network.assay.contracts.client.assay.AssayContracts;
-import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.DeviceRegistration;
-import network.assay.contracts.protocol.Eip712Domain;
-import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Secp256k1;
-import network.assay.contracts.protocol.inference.InferenceWindow;
-import network.assay.contracts.protocol.inference.SignedMessage;
-import network.assay.contracts.protocol.inference.WindowAck;
 import network.assay.contracts.service.network.NetworkDescription;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,8 +31,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DoctorRemediesTest {
   private static final Address PROVIDER = AnvilProcess.FUNDED_KEY.address();
   private static final Secp256k1.PrivateKey DEVICE = DeployedNetwork.oracleKey(99);
-  private static final Bytes32 SEED = Keccak.hashUtf8("seed");
-  private static final Bytes32 SEED_HASH = Keccak.hash(SEED.toArray());
   private static final long DELAY_S = 1_000;
 
   @TempDir static Path folder;
@@ -93,55 +82,19 @@ class DoctorRemediesTest {
     chain.as(from, intent.to().orElseThrow(), intent.data());
   }
 
-  private static void join() {
-    BigInteger bond = contracts.inference().params().bond();
-    MoneyCalls money = contracts.money();
-    var device =
-        new DeviceRegistration(
-            PROVIDER,
-            DEVICE.address(),
-            Keccak.hashUtf8("cpu"),
-            Keccak.hashUtf8("d"),
-            4_000_000_000L);
-    send(PROVIDER, money.faucet("-", PROVIDER, bond));
-    send(PROVIDER, money.approve("-", network.at().vault(), bond));
-    send(PROVIDER, money.deposit("-", bond));
-    send(PROVIDER, money.addStake("-", bond));
-    send(
-        PROVIDER,
-        contracts
-            .devices()
-            .register("-", device, device.sign(network.at().devicesDomain(), DEVICE)));
-    send(PROVIDER, contracts.inference().join("-"));
+  private static WindowMaker provider() {
+    return new WindowMaker(chain, contracts, PROVIDER, DEVICE);
   }
 
   private static Bytes32 commitWindow(long responses) {
-    Eip712Domain domain = contracts.inference().domain();
-    var window =
-        new InferenceWindow(
-            DEVICE.address(),
-            Bytes32.ZERO,
-            1,
-            Bytes32.ZERO,
-            responses,
-            Keccak.hashUtf8(""),
-            BigInteger.ZERO,
-            BigInteger.ZERO,
-            Bytes32.ZERO);
-    var ack = new WindowAck(window.digest(domain), SEED_HASH);
-    var certificate = new TreeMap<Address, SignedMessage<WindowAck>>();
-    for (int i = 0; i < 3; i++) {
-      certificate.put(
-          oracle(i), new SignedMessage<>(ack, ack.sign(domain, DeployedNetwork.oracleKey(i))));
-    }
-    send(PROVIDER, contracts.inference().commit("-", window, List.of(), certificate));
-    return ack.window();
+    return provider()
+        .commit(responses, Stream.of(0, 1, 2).map(DeployedNetwork::oracleKey).toList());
   }
 
   @Test
   void anOverdueWindowIsNamedAndItsProposalWaitsOnlyOnce() {
     enact("propose set governance.timelockDelayS=" + DELAY_S);
-    join();
+    provider().join(PROVIDER);
     Bytes32 first = commitWindow(1);
     String propose = "propose resolve-windows " + PROVIDER + " --count ";
     assertThat(doctor("-v")).contains("ok    inference pay");
@@ -151,7 +104,9 @@ class DoctorRemediesTest {
     Bytes32 second = commitWindow(2);
     send(
         PROVIDER,
-        contracts.inference().demand("-", second, Collections.nCopies(3, SEED_HASH), SEED));
+        contracts
+            .inference()
+            .demand("-", second, Collections.nCopies(3, WindowMaker.SEED_HASH), WindowMaker.SEED));
     assertThat(doctor("-v"))
         .contains("BAD   inference pay of " + PROVIDER, first.hex(), propose + 1);
     assertThat(governance(propose + 2)).contains("Propose it from");

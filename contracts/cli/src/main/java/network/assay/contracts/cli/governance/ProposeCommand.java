@@ -130,8 +130,9 @@ public final class ProposeCommand implements Runnable {
       throws InterruptedException {
     proposing.run(
         subcommand(),
+        false,
+        session -> rotation(session, members == null ? List.of() : members),
         session -> {
-          Draft draft = rotation(session, members == null ? List.of() : members);
           if (members == null && !proposing.planOnly()) {
             Path file =
                 DescriptionFile.update(
@@ -142,7 +143,6 @@ public final class ProposeCommand implements Runnable {
             session.progress(
                 file + " names the new members. Send it to the coordinators' operators.");
           }
-          return draft;
         });
   }
 

@@ -2,6 +2,7 @@ package network.assay.contracts.cli.governance;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import network.assay.contracts.client.assay.ContractCall;
 import network.assay.contracts.client.governance.CallText;
@@ -35,6 +36,18 @@ final class Proposing {
    */
   void run(CommandSpec command, boolean now, Function<Session, Draft> drafting)
       throws InterruptedException {
+    run(command, now, drafting, _ -> {});
+  }
+
+  /**
+   * @param proposed runs once nothing can refuse the proposal any more, and before its delay
+   */
+  void run(
+      CommandSpec command,
+      boolean now,
+      Function<Session, Draft> drafting,
+      Consumer<Session> proposed)
+      throws InterruptedException {
     try (Session session = network.open(command)) {
       Actor actor = new Actor(session, signer);
       if (wait && !actor.sends()) {
@@ -46,10 +59,11 @@ final class Proposing {
       actor.result().put("warnings", draft.warnings());
       if (draft.calls().isEmpty()) {
         session.text("The network is in this state already. There is nothing to propose.");
+        proposed.accept(session);
       } else if (now) {
         actNow(session, actor, draft);
       } else {
-        propose(session, actor, draft);
+        propose(session, actor, draft, proposed);
       }
       session.json(actor.result());
     }
@@ -66,7 +80,8 @@ final class Proposing {
     actor.submit("execute", "executed", descriptions, call);
   }
 
-  private void propose(Session session, Actor actor, Draft draft) throws InterruptedException {
+  private void propose(Session session, Actor actor, Draft draft, Consumer<Session> proposed)
+      throws InterruptedException {
     Governor.Route route = session.governor().route(draft, actor.account());
     Proposal proposal = route.proposal().get();
     show(
@@ -82,6 +97,7 @@ final class Proposing {
       proposal = route.proposal().get();
       actor.result().putAll(ProposalText.json(proposal));
     }
+    proposed.accept(session);
     if (wait && proposal.isPending()) {
       actor.execute(proposal, true);
     } else if (!signer.planOnly()) {

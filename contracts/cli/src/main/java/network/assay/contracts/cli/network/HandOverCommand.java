@@ -1,14 +1,10 @@
 package network.assay.contracts.cli.network;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import network.assay.contracts.cli.config.NetworkFile;
-import network.assay.contracts.cli.config.SignerChoice;
+import network.assay.contracts.cli.governance.SafeOptions;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
@@ -16,10 +12,9 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code assay network hand-over}. */
 @Command(
@@ -30,8 +25,6 @@ import picocli.CommandLine.Spec;
       "After the delay, the same command checks the node and completes the change."
     })
 final class HandOverCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   @Parameters(
       index = "0",
       paramLabel = "SEAT",
@@ -57,89 +50,28 @@ final class HandOverCommand implements Callable<Integer> {
       description = "The ETH for each of its accounts. Default: by the gas price.")
   private Optional<String> eth = Optional.empty();
 
-  @Option(
-      names = "--folder",
-      description = "The folder of 'network init'. Default: assay-network, or else this folder.")
-  private Path root =
-      Path.of(Files.isDirectory(Path.of(TeamFolder.DEFAULT)) ? TeamFolder.DEFAULT : ".");
-
-  @Option(
-      names = "--deployment",
-      paramLabel = "FILE",
-      description = "The address book in use. It is needed after an upgrade of the contracts.")
-  private Optional<Path> book = Optional.empty();
-
-  @Option(
-      names = "--key",
-      paramLabel = "FILE",
-      description = "The team's key. Default: the one that 'network init' was given.")
-  private Optional<Path> key = Optional.empty();
-
-  @Option(
-      names = "--password-file",
-      paramLabel = "FILE",
-      description = "File with the password of --key. Default: $ASSAY_KEY_PASSWORD.")
-  private Optional<Path> password = Optional.empty();
-
-  @Option(names = "--json", description = "Print the result as JSON.")
-  private boolean json;
+  @Mixin private FolderOptions options = new FolderOptions();
+  @Mixin private TeamKey key = new TeamKey();
+  @Mixin private SafeOptions safe = new SafeOptions();
 
   @Override
   public Integer call() throws IOException {
     Seat seat = Seat.named(seatName);
     Optional<Address> wallet = operator.map(Units::address);
-    if (!Files.exists(root.resolve(TeamFolder.NETWORK_FILE))) {
-      throw new ConfigProblem(
-          "There is no %s. Name the folder of 'network init' with --folder."
-              .formatted(root.resolve(TeamFolder.NETWORK_FILE)));
-    }
-    NetworkFile file = NetworkFile.read(root.resolve(TeamFolder.NETWORK_FILE));
-    TeamFolder folder = folder(file.chainId());
+    TeamFolder folder = options.open();
+    NetworkFile file = NetworkFile.read(folder.networkFile());
     NetworkFile.Oracle node =
         entry.equals("own")
             ? folder.node(seat, file.coordinator().orElseThrow().getHost())
             : newcomer();
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(file.rpc(), file.chainId()))) {
-      TeamFunds funds =
-          new TeamFunds(
-              folder,
-              rpc,
-              key.map(given -> SignerChoice.openFile(given, password.orElse(null)))
-                  .orElseGet(() -> file.signer().open(System.getenv())),
-              line -> spec.commandLine().getErr().println("  " + line));
-      HandOver.Outcome outcome =
-          new HandOver(funds, seat, node, governanceOptions(folder))
+      TeamFunds funds = new TeamFunds(folder, rpc, key.open(file), options::progress);
+      Outcome outcome =
+          new HandOver(funds, new Governing(funds, safe.file()), seat, node)
               .advance(wallet, funds.weiEach(eth));
-      spec.commandLine().getOut().println(json ? Json.write(outcome) : outcome.next());
+      options.print(outcome, outcome.next());
     }
     return 0;
-  }
-
-  /**
-   * An upgrade's address book is written before its timelock ends, so only the team knows which is
-   * in use.
-   */
-  private TeamFolder folder(long chainId) {
-    TeamFolder first = new TeamFolder(root, chainId);
-    Path upgraded = first.book().resolveSibling(chainId + "-upgraded.json");
-    if (book.isEmpty() && Files.exists(upgraded)) {
-      throw new ConfigProblem(
-          upgraded + " exists. Name the address book in use with --deployment.");
-    }
-    return book.map(given -> new TeamFolder(root, given)).orElse(first);
-  }
-
-  /** The governance commands run in the team's folder, so their paths are absolute. */
-  private List<String> governanceOptions(TeamFolder folder) {
-    if (password.isPresent() && key.isEmpty()) {
-      throw new ConfigProblem("--password-file needs --key.");
-    }
-    List<String> options = new ArrayList<>();
-    options.add("--network=" + TeamFolder.NETWORK_FILE);
-    options.add("--deployment=" + folder.book().toAbsolutePath());
-    key.ifPresent(file -> options.add("--key=" + file.toAbsolutePath()));
-    password.ifPresent(file -> options.add("--password-file=" + file.toAbsolutePath()));
-    return options;
   }
 
   private NetworkFile.Oracle newcomer() {

@@ -13,6 +13,8 @@ import picocli.CommandLine.Command;
       MoveCommand.class,
       SellCommand.class,
       UpdateCommand.class,
-      HandOverCommand.class
+      HandOverCommand.class,
+      RetireCommand.class,
+      RecoverCommand.class
     })
 public final class NetworkCommand {}

@@ -41,6 +41,10 @@ record Seat(String name, boolean isPanel, int port) {
             new ConfigProblem("A seat is one of oracle-1 to oracle-4, or panel-1 to panel-4."));
   }
 
+  String body() {
+    return isPanel ? "panel" : "committee";
+  }
+
   /** The line of the network file that gives this seat to a node. Its comment names the seat. */
   String line(NetworkFile.Oracle node) {
     String address = node.address().orElseThrow();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -20,6 +21,7 @@ import network.assay.contracts.cli.config.DurableFile;
 import network.assay.contracts.cli.config.Launcher;
 import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.client.assay.DeploymentException;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.Json;
@@ -133,6 +135,15 @@ record TeamFolder(Path root, Path book) {
 
   private RunningStep runningStep() {
     return new RunningStep(root.resolve(".assay/step"));
+  }
+
+  /** Brings the stake of the team's node up to this amount, from the operator's wallet. */
+  void stake(Seat seat, BigInteger amount) throws IOException {
+    assay(
+        "oracle bond stake",
+        Units.inDollars(amount).toPlainString(),
+        "--config=" + seat.name() + "/oracle.json",
+        "--operator-key=" + OPERATOR_KEY);
   }
 
   /** Gives the coordinator the current description. Its container may run as another user. */

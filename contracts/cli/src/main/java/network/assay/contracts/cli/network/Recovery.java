@@ -1,0 +1,154 @@
+package network.assay.contracts.cli.network;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import network.assay.contracts.cli.config.NetworkFile;
+import network.assay.contracts.cli.network.Governing.Change;
+import network.assay.contracts.cli.network.Outcome.Wait;
+import network.assay.contracts.client.governance.Proposal;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.ConfigProblem;
+
+/** Replaces the team's lost nodes. Each run takes the steps that are due. */
+record Recovery(TeamFunds funds, Governing governing) {
+  private LostKeys keys() {
+    return new LostKeys(funds.folder());
+  }
+
+  private TeamServices services() {
+    return new TeamServices(funds.folder());
+  }
+
+  /**
+   * The team's seated nodes that do not answer.
+   *
+   * @param named empty for the whole machine, which is not lost while one of its nodes answers
+   */
+  List<Seat> lost(List<Seat> named) throws IOException {
+    Seating seating = new Seating(funds, Map.of());
+    requireCurrent(seating);
+    List<Address> seated = seating.seated();
+    List<Seat> lost = new ArrayList<>();
+    for (Seat seat : named.isEmpty() ? Seat.all() : named) {
+      if (seating.isOwn(seat)
+          && services().has(seat.name())
+          && seated.contains(seating.key(seat))) {
+        if (seating.silence(seat).isPresent()) {
+          lost.add(seat);
+        } else if (named.isEmpty()) {
+          return List.of();
+        }
+      }
+    }
+    return lost;
+  }
+
+  /** A proposal names all members, so an older folder would take a seat from its new holder. */
+  private static void requireCurrent(Seating seating) {
+    List<Address> unknown = new ArrayList<>(seating.seated());
+    seating.description().oracles().forEach(each -> unknown.remove(each.key()));
+    if (!unknown.isEmpty()) {
+      throw new ConfigProblem(
+          "%s got its seat after this folder's backup. Repeat its assay network hand-over first."
+              .formatted(unknown.getFirst()));
+    }
+  }
+
+  void createKeys(List<Seat> lost, boolean isWholeMachine) throws IOException {
+    Seating seating = new Seating(funds, Map.of());
+    governing.requireProposer();
+    if (isWholeMachine && services().has(TeamFolder.PROVIDER)) {
+      keys().createDevice();
+    }
+    for (Seat seat : lost) {
+      keys().create(seat, seating.published(seating.key(seat)));
+    }
+  }
+
+  Outcome advance(BigInteger weiEach) throws IOException {
+    Seating seating = new Seating(funds, keys().created());
+    Change committee = governing.check("committee", seating.draft(false));
+    Change panel = governing.check("panel", seating.draft(true));
+    List<Seat> unstaked = unstaked(seating);
+    Address operator = funds.folder().account(TeamFolder.OPERATOR_KEY);
+    BigInteger bond = funds.chain().contracts().oracleStake().params().bondMin();
+    governing.mint(operator, bond.multiply(BigInteger.valueOf(unstaked.size())));
+    governing.propose(committee);
+    governing.propose(panel);
+    Optional<Outcome> written = governing.written("recover");
+    if (written.isPresent()) {
+      return written.get();
+    }
+    install(seating, weiEach);
+    for (Seat seat : unstaked) {
+      funds.topUp(List.of(operator), BigInteger.ZERO, weiEach);
+      funds.folder().stake(seat, bond);
+    }
+    return complete(seating, committee, panel);
+  }
+
+  private static List<Seat> unstaked(Seating seating) throws IOException {
+    List<Seat> unstaked = new ArrayList<>();
+    for (Seat seat : seating.changing(false)) {
+      if ((seating.assigned().containsKey(seat) || seating.isOwn(seat))
+          && !seating.hasStaked(seating.key(seat))) {
+        unstaked.add(seat);
+      }
+    }
+    return unstaked;
+  }
+
+  private void install(Seating seating, BigInteger weiEach) throws IOException {
+    if (!seating.assigned().isEmpty()) {
+      seating.save();
+      funds.topUp(
+          seating.assigned().values().stream().map(NetworkFile.Oracle::key).toList(),
+          BigInteger.ZERO,
+          weiEach);
+      removeFormerNodes(seating);
+      keys().install();
+    }
+    services().refresh();
+  }
+
+  /** A node whose seat was handed over gets no new key, and cannot start without its data. */
+  private void removeFormerNodes(Seating seating) throws IOException {
+    for (Seat seat : Seat.all()) {
+      boolean isFormer = !seating.assigned().containsKey(seat) && !seating.isOwn(seat);
+      if (isFormer && keys().hasNewDevice() && services().has(seat.name())) {
+        services().remove(seat.name());
+      }
+    }
+  }
+
+  private Outcome complete(Seating seating, Change committee, Change panel) throws IOException {
+    List<Wait> waits = new ArrayList<>();
+    seat(seating, committee, false).ifPresent(waits::add);
+    List<Address> lost = keys().replaced();
+    List<Address> seated = seating.seated();
+    waits.addAll(
+        new OldStakes(funds).takeBack(lost.stream().filter(key -> !seated.contains(key)).toList()));
+    LostWindows windows = new LostWindows(funds, governing, lost);
+    waits.addAll(windows.resolve());
+    windows.releaseOwnPay();
+    seat(seating, panel, true).ifPresent(waits::add);
+    return governing
+        .written("recover")
+        .orElse(Outcome.of(waits, "The new nodes must run: " + services().upCommand()));
+  }
+
+  private Optional<Wait> seat(Seating seating, Change change, boolean isPanel) throws IOException {
+    Optional<Proposal> pending = change.pending();
+    if (pending.filter(each -> each.state() == Proposal.State.READY).isPresent()) {
+      seating.requireReady(isPanel);
+      governing.execute(pending.get());
+      return Optional.empty();
+    }
+    String what = isPanel ? "to seat the new panel" : "to seat the new committee, within a week";
+    return pending.map(each -> new Wait(each.readyAtS(), what));
+  }
+}
