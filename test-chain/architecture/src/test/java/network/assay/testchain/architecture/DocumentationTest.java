@@ -29,6 +29,7 @@ class DocumentationTest {
           "docs/buy/handbook",
           "docs/provide/handbook",
           "docs/operate/testnet",
+          "docs/operate/first-year",
           "docs/operate/independent",
           "docs/devices/README",
           "docs/operate/oracle",

@@ -208,11 +208,7 @@ record NetworkSetup(
           "--rpc=" + file.rpc().getFirst(),
           "--key=" + seat.name() + "/oracle.key");
     } else if (!seat.isPanel() && file.oracles().bondMin().signum() > 0) {
-      folder.assay(
-          "oracle bond stake",
-          Units.inDollars(file.oracles().bondMin()).toPlainString(),
-          "--config=" + seat.name() + "/oracle.json",
-          "--operator-key=" + TeamFolder.OPERATOR_KEY);
+      folder.stake(seat, file.oracles().bondMin());
     }
   }
 
