@@ -25,7 +25,7 @@ import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.peer.PeerAddresses;
 
 /**
- * Looks at all that a node needs, in the order in which it is mended: what fails first is named
+ * Looks at all that a node needs, in the order in which it is fixed: what fails first is named
  * first, and what cannot be looked at without it is left out. Sends and writes nothing.
  */
 public final class Preflight {
