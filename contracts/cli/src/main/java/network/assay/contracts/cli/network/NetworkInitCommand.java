@@ -321,8 +321,11 @@ final class NetworkInitCommand implements Callable<Integer> {
         isSetUp()
             ? setup.funds().chain().contracts().governance().timelockDelayS()
             : setup.file().governance().timelockDelayS();
-    String timelock = "Proposals wait %s. The first hand-over raises that to a week.\n";
-    return ONE_PARTY + "\n" + (delayS < WEEK_S ? timelock.formatted(Units.duration(delayS)) : "");
+    String timelock =
+        "Proposals wait "
+            + Units.duration(delayS)
+            + ". The first hand-over raises that to a week.\n";
+    return ONE_PARTY + "\n" + (delayS < WEEK_S ? timelock : "");
   }
 
   private static long callsPerDay(RpcEndpoints chain) {

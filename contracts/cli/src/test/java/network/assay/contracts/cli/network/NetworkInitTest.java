@@ -38,18 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("integration")
 class NetworkInitTest {
-  private static final String LAUNCHER =
-      """
-      #!/bin/sh
-      case "$1 $2" in
-        "models prepare") exec cat "$0.$5" ;;
-        "deploy --plan") echo '{"costWei": 1, "balanceWei": 9000000000000000000}' ;;
-        deploy*|seat*) exec '%s' -XX:TieredStopAtLevel=1 -Dassay.launcher="$0" '@%s' %s "$@" ;;
-        "agent init") echo "{\\"rpc\\": [\\"${6#*=}\\"]}" | tee "${4#*=}/$1.json" ;;
-        *init) echo "{\\"rpcUrls\\": [\\"${6#*=}\\"]}" | tee "${4#*=}/$1.json" ;;
-        *) echo '{}' ;;
-      esac
-      """;
   private static final String L1_BLOCK = "0x4200000000000000000000000000000000000015";
   private static final Address OUTSIDER = Address.fromHex("0x" + "12".repeat(20));
 
@@ -64,10 +52,20 @@ class NetworkInitTest {
         Files.writeString(
             temp.resolve("java.args"), "-cp \"" + System.getProperty("java.class.path") + "\"");
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-    Path launcher =
-        Files.writeString(
-            temp.resolve("assay"),
-            LAUNCHER.formatted(java, classPath, ContractsCommand.class.getName()));
+    String script =
+        """
+        #!/bin/sh
+        case "$1 $2" in
+          "models prepare") exec cat "$0.$5" ;;
+          "deploy --plan") echo '{"costWei": 1, "balanceWei": 9000000000000000000}' ;;
+          deploy*|seat*) exec '%s' -XX:TieredStopAtLevel=1 -Dassay.launcher="$0" '@%s' %s "$@" ;;
+          "agent init") echo "{\\"rpc\\": [\\"${6#*=}\\"]}" | tee "${4#*=}/$1.json" ;;
+          *init) echo "{\\"rpcUrls\\": [\\"${6#*=}\\"]}" | tee "${4#*=}/$1.json" ;;
+          *) echo '{}' ;;
+        esac
+        """
+            .formatted(java, classPath, ContractsCommand.class.getName());
+    Path launcher = Files.writeString(temp.resolve("assay"), script);
     assertThat(launcher.toFile().setExecutable(true)).isTrue();
     System.setProperty("assay.launcher", launcher.toString());
     System.setProperty("assay.home", checkout().toString());
