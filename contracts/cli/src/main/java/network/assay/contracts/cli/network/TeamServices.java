@@ -23,9 +23,6 @@ import network.assay.contracts.support.ShellWords;
  * single lines, and never adds a service.
  */
 record TeamServices(TeamFolder folder) {
-  /** A plain {@code up} stops a service without replicas, but not one whose block is gone. */
-  private static final String REMOVED = "  %s: {<<: *assay, scale: 0} # removed\n\n";
-
   private static final String HASH = "      CONFIG_HASH: ";
   private static final String ENVIRONMENT = "    environment:\n";
   private static final String READ_AT_START =
@@ -50,8 +47,7 @@ record TeamServices(TeamFolder folder) {
     }
     edits.save();
     String text = Files.readString(file());
-    refresh(
-        service(text, name).map(old -> text.replace(old, REMOVED.formatted(name))).orElse(text));
+    refresh(service(text, name).map(old -> text.replace(old, removed)).orElse(text));
   }
 
   /**
