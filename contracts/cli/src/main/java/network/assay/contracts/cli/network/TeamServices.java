@@ -47,6 +47,8 @@ record TeamServices(TeamFolder folder) {
     }
     edits.save();
     String text = Files.readString(file());
+    // A plain "up" stops a service without replicas, but not one whose block is gone.
+    String removed = "  " + name + ": {<<: *assay, scale: 0} # removed\n\n";
     refresh(service(text, name).map(old -> text.replace(old, removed)).orElse(text));
   }
 
