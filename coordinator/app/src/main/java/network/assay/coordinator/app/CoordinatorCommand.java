@@ -6,6 +6,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -16,7 +17,9 @@ import network.assay.contracts.service.StopSignals;
 import network.assay.contracts.service.cli.CommandLines;
 import network.assay.contracts.service.spring.ServiceStartException;
 import network.assay.coordinator.app.chain.Chain.ChainUnavailable;
+import network.assay.coordinator.app.postgres.PostgresException;
 import network.assay.coordinator.app.store.StoreException;
+import org.flywaydb.core.api.FlywayException;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingInitializationContext;
 import org.springframework.boot.logging.LoggingSystem;
@@ -61,6 +64,9 @@ public final class CoordinatorCommand {
             || problem instanceof StoreException
             || problem instanceof ChainUnavailable
             || problem instanceof ProtocolException
+            || problem instanceof PostgresException
+            || problem instanceof SQLException
+            || problem instanceof FlywayException
             || problem instanceof IOException
             || problem instanceof java.io.UncheckedIOException;
     if (!expected) {
@@ -73,7 +79,13 @@ public final class CoordinatorCommand {
   @Command(
       name = "coordinator",
       mixinStandardHelpOptions = true,
-      subcommands = {InitCommand.class, Up.class, Status.class},
+      subcommands = {
+        InitCommand.class,
+        Up.class,
+        Status.class,
+        BackupCommand.class,
+        RestoreCommand.class
+      },
       description =
           "Run a coordinator, which matches orders with offers and serves results and receipts.")
   public static final class Coordinator implements Runnable {

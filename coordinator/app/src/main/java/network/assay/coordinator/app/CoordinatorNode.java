@@ -88,6 +88,9 @@ public final class CoordinatorNode implements AutoCloseable {
    * @throws ConfigProblem if a setting or file is unusable
    */
   public static CoordinatorNode start(CoordinatorConfig config) {
+    if (Files.exists(config.dataFolder().resolve(CoordinatorFolder.RESTORING))) {
+      throw new ConfigProblem("A restore has not finished. Repeat 'assay coordinator restore'.");
+    }
     try {
       Deployment at = Deployment.parse(Files.readAllBytes(config.deploymentFile()));
       Path keyFile = config.keyFile().orElse(config.dataFolder().resolve("coordinator.key"));

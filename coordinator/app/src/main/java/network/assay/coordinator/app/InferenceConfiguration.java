@@ -20,6 +20,7 @@ import network.assay.coordinator.app.inference.ContractsInferenceChain;
 import network.assay.coordinator.app.inference.InferenceChain;
 import network.assay.coordinator.app.inference.InferenceMetrics;
 import network.assay.coordinator.app.inference.InferenceModule;
+import network.assay.coordinator.app.inference.LostSessions;
 import network.assay.coordinator.app.inference.http.InferenceHttpConfiguration;
 import network.assay.coordinator.app.monitoring.CoordinatorHealth;
 import network.assay.coordinator.app.scheduling.PeriodicTask;
@@ -145,6 +146,13 @@ class InferenceConfiguration {
   PeriodicTask inferenceSessionTask(PeriodicTasks tasks, Lease leader, InferenceModule inference) {
     return tasks.background(
         "inference sessions", Duration.ofSeconds(1), leader.whileHeld(inference::sweepSessions));
+  }
+
+  @Bean
+  PeriodicTask lostSessionTask(
+      PeriodicTasks tasks, Lease leader, Database database, ContractsChain chain) {
+    var lost = new LostSessions(database.jdbc(), chain::hasSent);
+    return tasks.background("lost sessions", Duration.ofSeconds(1), leader.whileHeld(lost::sweep));
   }
 
   @Bean

@@ -365,15 +365,24 @@ public final class ContractsChain implements Chain, PaymentCalls {
   }
 
   private Optional<String> inputText(String txHash) {
-    return ask(() ->
-            rpc.read(
-                "a transaction's input",
-                node ->
-                    node.callOptional(
-                        "eth_getTransactionByHash",
-                        List.of(txHash),
-                        tx -> tx.path("input").asString(""))))
+    return transactionField(txHash, "input")
         .filter(text -> text.length() <= 2 * TX_INPUT_BYTES_MAX);
+  }
+
+  /** Whether this coordinator's key sent a transaction. */
+  public boolean hasSent(String txHash) {
+    return transactionField(txHash, "from").filter(self().hex()::equalsIgnoreCase).isPresent();
+  }
+
+  private Optional<String> transactionField(String txHash, String name) {
+    return ask(() ->
+        rpc.read(
+            "a transaction's " + name,
+            node ->
+                node.callOptional(
+                    "eth_getTransactionByHash",
+                    List.of(txHash),
+                    tx -> tx.path(name).asString(""))));
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.locks.LockSupport;
@@ -62,10 +63,26 @@ final class PostgresLaunch {
     if (Files.exists(lock) && Files.size(lock) == 0) {
       Files.delete(lock);
     }
-    List<String> command = installed.command("postgres");
+    List<String> command = command(installed, data);
     command.addAll(List.of("-D", data.toString(), "-p", String.valueOf(port)));
     SETTINGS.forEach(setting -> command.addAll(List.of("-c", setting)));
     return PostgresProcess.redirected(command, root.resolve("postgres.log")).start();
+  }
+
+  /** Root runs another user's database as that user, who may be unable to enter root's folders. */
+  private static List<String> command(InstalledPostgres installed, Path data) throws IOException {
+    Object uid = Files.getAttribute(data, "unix:uid");
+    if (uid.equals(0) || !System.getProperty("user.name").equals("root")) {
+      return installed.command("postgres");
+    }
+    String asOwner =
+        "setpriv --reuid=%s --regid=%s --clear-groups --securebits=+no_setuid_fixup"
+            + " --inh-caps=+dac_read_search --ambient-caps=+dac_read_search";
+    List<String> command =
+        new ArrayList<>(
+            List.of(asOwner.formatted(uid, Files.getAttribute(data, "unix:gid")).split(" ")));
+    command.add(installed.programs().resolve("postgres").toString());
+    return command;
   }
 
   private static void awaitReady(ProcessHandle process, int port, String password, Path root) {

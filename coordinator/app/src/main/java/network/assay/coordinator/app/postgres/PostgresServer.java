@@ -7,6 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -77,6 +80,26 @@ public final class PostgresServer implements AutoCloseable {
     } catch (IOException e) {
       throw new PostgresException("cannot start the database in " + home.getFileName(), e);
     }
+  }
+
+  /** Whether another process, perhaps in a container, runs the server of this folder. */
+  public static boolean isOwned(Path home) throws IOException {
+    try (FileChannel _ = lock(home)) {
+      return false;
+    } catch (PostgresException inUse) {
+      return true;
+    }
+  }
+
+  /** Connects to the running server of a folder. */
+  public static Connection connect(Path home) throws IOException, SQLException {
+    PostmasterPid running =
+        PostmasterPid.read(home.resolve("data"))
+            .orElseThrow(() -> new PostgresException("The database is starting. Try again."));
+    return DriverManager.getConnection(
+        PostgresLaunch.url(running.port()),
+        PostgresLaunch.USER,
+        password(home.resolve("password")));
   }
 
   private static PostgresServer start(Path root, FileChannel lock) throws IOException {
@@ -157,6 +180,12 @@ public final class PostgresServer implements AutoCloseable {
     Optional<PostmasterPid> pid = PostmasterPid.read(data);
     Optional<ProcessHandle> process = pid.flatMap(found -> found.process(data));
     if (pid.isEmpty() || process.isEmpty()) {
+      // A killed backup on the host leaves a server that a container cannot see.
+      if (pid.isPresent() && PostgresLaunch.answers(pid.get().port(), password)) {
+        throw new PostgresException(
+            "Process %d outside this container runs the database. Stop it."
+                .formatted(pid.get().pid()));
+      }
       if (pid.flatMap(found -> ProcessHandle.of(found.pid())).isPresent()) {
         // The number was given out again: PostgreSQL would take the stranger for a server of its
         // own.

@@ -90,6 +90,8 @@ public final class RentalBilling implements InitializingBean {
     long jobId = rental.jobId();
     long fundedLeftS = rental.endS(rental.funded()) - chain.nowS();
     database.run(tx -> {
+      Rentals.catchUp(
+          tx, jobId, rental.attempt().paid().divide(rental.paidPerSecond()).longValue());
       Rentals.seen(tx, jobId, hostKey, clockMs.getAsLong());
       RentalEndings.running(tx, jobId, rental.provider(), rental.kind(), fundedLeftS);
       release(tx, rental);

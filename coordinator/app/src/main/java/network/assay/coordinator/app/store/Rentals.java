@@ -160,6 +160,13 @@ public final class Rentals {
         .update();
   }
 
+  /** An older database has billed less than the chain has paid. A minute is paid as it begins. */
+  public static void catchUp(Transaction tx, long jobId, long paidS) {
+    long ms = (Math.min(paidS, RentalTerms.TIME_MAX_S) - RentalTerms.VOUCHER_S) * 1_000;
+    tx.sql("UPDATE rentals SET reachable_ms=? WHERE job_id=? AND reachable_ms<?", ms, jobId, ms)
+        .update();
+  }
+
   public static void lock(Transaction tx, long jobId) {
     var _ =
         tx.sql("SELECT 1 FROM rentals WHERE job_id=? FOR UPDATE", jobId)

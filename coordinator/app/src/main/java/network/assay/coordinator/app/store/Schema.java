@@ -76,6 +76,25 @@ final class Schema {
     flyway.validate();
   }
 
+  /** Creates the schema as a backup has it. The coordinator's next start migrates it. */
+  void create(int version) {
+    String target = Integer.toString(version);
+    if (Arrays.stream(flyway.info().all())
+        .noneMatch(m -> target.equals(String.valueOf(m.getVersion())))) {
+      throw new StoreException("A newer release made this backup. Restore it with that release.");
+    }
+    if (exists("served") && (isTrue("EXISTS (SELECT FROM served)") || version(sql) > version)) {
+      throw new StoreException("The database of databaseUrl is in use. Name a new, empty one.");
+    }
+    Flyway.configure().configuration(flyway.getConfiguration()).target(target).load().migrate();
+  }
+
+  static int version(JdbcClient sql) {
+    return sql.sql("SELECT max(version::int) FROM coordinator_schema WHERE success")
+        .query(Integer.class)
+        .single();
+  }
+
   private void migrate() {
     // It polls, because a concurrent index build would wait for a blocked statement's snapshot.
     await("Another coordinator is migrating the database.", WAIT_MAX, () -> tryLock(MIGRATING));

@@ -78,7 +78,7 @@ class BackupTest {
     List<Path> folders = new ArrayList<>(List.of(layout.coordinator(), agent()));
     oracles().mapToObj(layout::oracle).forEach(folders::add);
     for (Path folder : folders) {
-      run(folder, "Back up a service");
+      run(folder, "Back up a " + kind(folder));
       restore(folder);
     }
     devnet.startRoles(true);
@@ -124,19 +124,17 @@ class BackupTest {
     }
   }
 
-  /** A dump of the running coordinator, with a job in flight, goes to an external PostgreSQL. */
+  /** A backup of the running coordinator, with a job in flight, goes to an external PostgreSQL. */
   private void restoreIntoAnotherServer(Buyer buyer, Bytes32 finished) throws Exception {
     Path folder = layout.coordinator();
     Bytes32 inFlight = buyer.startJob();
-    shell = shell.with("DATA", folder);
-    run(folder, "Reach the built-in PostgreSQL", "Back up a running coordinator");
+    run(folder, "Back up a coordinator");
     devnet.stopRoles();
-    restore(folder);
-    assertThat(folder.resolve("postgres")).doesNotExist();
+    FileSystemUtils.deleteRecursively(folder.resolve("postgres"));
+    FileSystemUtils.deleteRecursively(folder.resolve("objects"));
     try (ExternalDatabase server = ExternalDatabase.start(shell.folder().resolve("external"))) {
-      shell = server.connect(shell).with("DATABASE", "restored");
-      run(folder, "Restore a coordinator's database");
-      server.configure(layout.coordinatorConfig(), "restored");
+      server.configure(layout.coordinatorConfig(), "postgres");
+      run(folder, "Restore a coordinator");
       devnet.startRoles(true);
       buyer.awaitResult(finished);
       until("the receipt", () -> buyer.client().receipt(inFlight.hex()).isPresent());
@@ -154,14 +152,17 @@ class BackupTest {
 
   private void restore(Path folder) throws Exception {
     FileSystemUtils.deleteRecursively(folder);
-    run(folder, "Restore a service");
+    run(folder, "Restore a " + kind(folder));
   }
 
-  private void run(Path folder, String... headings) throws Exception {
-    List<String> lines = new ArrayList<>();
-    for (String heading : headings) {
-      lines.addAll(guide.take(heading));
-    }
+  private String kind(Path folder) {
+    return folder.equals(layout.coordinator()) ? "coordinator" : "service";
+  }
+
+  private void run(Path folder, String heading) throws Exception {
+    String program = String.join("' '", TestJvm.assay("coordinator"));
+    List<String> lines = new ArrayList<>(List.of("assay() { shift; '" + program + "' \"$@\"; }"));
+    lines.addAll(guide.take(heading));
     Path backups = Files.createDirectories(shell.folder().resolve("backups"));
     shell
         .with("FOLDER", folder)

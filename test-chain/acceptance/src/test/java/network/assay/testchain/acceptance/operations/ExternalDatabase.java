@@ -16,15 +16,6 @@ public record ExternalDatabase(PostgresServer server, Path passwordFile) impleme
     return "jdbc:postgresql://127.0.0.1:" + port() + "/" + database;
   }
 
-  /** Sets the variables of PostgreSQL's client programs. */
-  Shell connect(Shell shell) {
-    return shell
-        .with("PGHOST", "127.0.0.1")
-        .with("PGPORT", port())
-        .with("PGUSER", server.user())
-        .with("PGPASSWORD", server.password());
-  }
-
   public void configure(Path coordinatorConfig, String database) {
     RoleSettings.set(
         coordinatorConfig,
