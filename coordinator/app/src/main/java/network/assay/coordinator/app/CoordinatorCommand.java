@@ -5,6 +5,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -72,7 +73,8 @@ public final class CoordinatorCommand {
     if (!expected) {
       problem.printStackTrace();
     }
-    return String.valueOf(problem.getMessage());
+    return (problem instanceof AccessDeniedException ? "Permission denied: " : "")
+        + problem.getMessage();
   }
 
   /** The group. */

@@ -75,14 +75,16 @@ final class PostgresLaunch {
     if (uid.equals(0) || !System.getProperty("user.name").equals("root")) {
       return installed.command("postgres");
     }
-    String asOwner =
-        "setpriv --reuid=%s --regid=%s --clear-groups --securebits=+no_setuid_fixup"
-            + " --inh-caps=+dac_read_search --ambient-caps=+dac_read_search";
-    List<String> command =
-        new ArrayList<>(
-            List.of(asOwner.formatted(uid, Files.getAttribute(data, "unix:gid")).split(" ")));
-    command.add(installed.programs().resolve("postgres").toString());
-    return command;
+    return new ArrayList<>(
+        List.of(
+            "setpriv",
+            "--reuid=" + uid,
+            "--regid=" + Files.getAttribute(data, "unix:gid"),
+            "--clear-groups",
+            "--securebits=+no_setuid_fixup",
+            "--inh-caps=+dac_read_search",
+            "--ambient-caps=+dac_read_search",
+            installed.programs().resolve("postgres").toString()));
   }
 
   private static void awaitReady(ProcessHandle process, int port, String password, Path root) {
