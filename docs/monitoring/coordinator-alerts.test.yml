@@ -41,7 +41,17 @@ tests:
       - {series: 'assay_coordinator_component_health{job="good", component="chain"}', values: '2x60'}
       - {series: 'assay_coordinator_component_health{job="bad", component="disk"}', values: '1x60'}
       - {series: 'assay_coordinator_component_health{job="good", component="disk"}', values: '2x60'}
+      - {series: 'assay_coordinator_component_health{job="bad", component="pause"}', values: '1x60'}
+      - {series: 'assay_coordinator_paused_until_seconds{job="bad"}', values: '604800x60'}
+      - {series: 'assay_coordinator_paused_until_seconds{job="good"}', values: '0x60'}
     alert_rule_test:
+      - eval_time: 50m
+        alertname: CoordinatorNetworkPaused
+        exp_alerts:
+          - exp_labels: {severity: page, job: bad}
+            exp_annotations:
+              summary: "Governance has paused new sales until 1970-01-08 00:00:00 +0000 UTC"
+              runbook_url: docs/operate/protocol-team.md#respond-to-an-emergency
       - eval_time: 70m
         alertname: CoordinatorGone
         exp_alerts:

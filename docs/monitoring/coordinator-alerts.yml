@@ -18,12 +18,18 @@ groups:
           summary: "The component {{ $labels.component }} is DOWN; /v1/health gives the reason"
           runbook_url: docs/operate/coordinator.md#a-component-is-not-up
       - alert: CoordinatorDegraded
-        expr: assay_coordinator_component_health{component!~"chain|disk|gas|sales"} == 1
+        expr: assay_coordinator_component_health{component!~"chain|disk|gas|pause|sales"} == 1
         for: 15m
         labels: {severity: ticket}
         annotations:
           summary: "The component {{ $labels.component }} is DEGRADED; /v1/health gives the reason"
           runbook_url: docs/operate/coordinator.md#a-component-is-not-up
+      - alert: CoordinatorNetworkPaused
+        expr: max by (job) (assay_coordinator_paused_until_seconds) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "Governance has paused new sales until {{ $value | humanizeTimestamp }}"
+          runbook_url: docs/operate/protocol-team.md#respond-to-an-emergency
       - alert: CoordinatorNoLeader
         expr: max by (job) (assay_coordinator_leader) == 0
         for: 2m

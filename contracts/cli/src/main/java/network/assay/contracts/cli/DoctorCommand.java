@@ -17,6 +17,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.client.check.DeploymentCheck;
 import network.assay.contracts.client.check.LivenessCheck;
+import network.assay.contracts.client.governance.internal.Pauses;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.rpc.RpcNode;
@@ -156,12 +157,15 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private List<CheckResult> sales(RpcEndpoints rpc, Deployment at, URI coordinator) {
-    CommitteeCalls calls = new AssayContracts(rpc, at).committee();
+    AssayContracts contracts = new AssayContracts(rpc, at);
+    CommitteeCalls calls = contracts.committee();
+    long nowS = rpc.read("the head", RpcNode::head).timestampS();
     return SaleCheck.run(
         coordinator,
         calls.committee(calls.currentEpoch()),
         Optional.ofNullable(model),
-        rpc.read("the head", RpcNode::head).timestampS());
+        nowS,
+        Pauses.read(contracts).at(nowS).notice(Pauses.Market.SESSIONS));
   }
 
   private static Map<String, Path> anvil() {
@@ -257,10 +261,11 @@ final class DoctorCommand implements Callable<Integer> {
     return bad == 0 ? 0 : 1;
   }
 
-  /** The summary leaves out passed checks, but --model and --account ask for their result. */
+  /** The summary leaves out passed checks, except the timelock, --model and --account. */
   private boolean isRequestedAnswer(CheckResult result) {
     return result instanceof CheckResult.Accepted
         && (result.check().startsWith("account ")
+            || result.check().equals("timelock delay")
             || (result.check().startsWith("model ") && model != null));
   }
 }

@@ -32,7 +32,11 @@ final class SaleCheck {
 
   /** Without a name, a model that is not on sale is only noted, because anyone can list one. */
   static List<CheckResult> run(
-      URI coordinator, Committee committee, Optional<String> name, long chainS) {
+      URI coordinator,
+      Committee committee,
+      Optional<String> name,
+      long chainS,
+      Optional<String> pause) {
     SaleStatus status;
     try {
       status = ask(coordinator, name);
@@ -60,8 +64,10 @@ final class SaleCheck {
     for (SaleStatus.ModelStatus model : status.models()) {
       String check = "model " + NetworkDescription.printable(model.name());
       results.add(
-          obstacle(model, status.answering(), committee)
-              .filter(_ -> model.wakeS().isEmpty())
+          pause
+              .or(() ->
+                  obstacle(model, status.answering(), committee)
+                      .filter(_ -> model.wakeS().isEmpty()))
               .map(cause -> missing(check, name.isPresent(), cause))
               .orElseGet(() -> new CheckResult.Accepted(check, onSale(model))));
       missingSpare(model, committee).ifPresent(results::add);

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -304,6 +305,34 @@ class GovernanceCommandTest {
     assertThat(governance("propose pause --now")).endsWith("exit 0");
     assertThat(contracts.market().newJobsPaused()).isTrue();
     assertThat(governance("propose pause --now")).contains("cannot pause again");
+    assertThat(doctor())
+        .contains(
+            "New jobs, rentals and inference sessions are paused until "
+                + Instant.ofEpochSecond(contracts.metered().pausedUntil()));
+    chain.pass(7 * 86_400 + 1);
+    assertThat(doctor()).contains("new jobs: open");
+  }
+
+  @Test
+  void doctorFailsForAProposalThatIsLeftFromAShorterDelay() {
+    String early = propose(SPLIT);
+    String members =
+        IntStream.range(1, 5)
+            .mapToObj(i -> oracle(i) + ":" + pin(i))
+            .collect(Collectors.joining(" "));
+    String rotation = propose("rotate " + members);
+    assertThat(doctor()).contains("note  timelock delay", "That is short").doesNotContain(early);
+
+    enact("set governance.timelockDelayS=2d");
+    String late = propose("pause");
+    assertThat(doctor())
+        .contains("BAD   pending proposal " + early, "assay governance cancel " + early)
+        .contains("ok    timelock delay: Governance proposals wait 2d")
+        .doesNotContain(rotation, late, "That is short")
+        .endsWith("exit 1");
+
+    assertThat(governance("cancel " + early)).endsWith("exit 0");
+    assertThat(doctor()).doesNotContain("pending proposal");
   }
 
   @Test

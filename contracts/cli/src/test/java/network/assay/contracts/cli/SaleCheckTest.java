@@ -34,7 +34,9 @@ class SaleCheckTest {
               .toList(),
           PINS);
 
-  private static CheckResult modelCheck(Optional<Integer> wakeS) throws IOException {
+  private Optional<String> pause = Optional.empty();
+
+  private CheckResult modelCheck(Optional<Integer> wakeS) throws IOException {
     var model =
         new SaleStatus.ModelStatus(
             Bytes32.ZERO,
@@ -50,7 +52,7 @@ class SaleCheckTest {
     return lastCheck(model);
   }
 
-  private static CheckResult precisionCheck(Optional<List<Bytes32>> drawing) throws IOException {
+  private CheckResult precisionCheck(Optional<List<Bytes32>> drawing) throws IOException {
     return lastCheck(
         new SaleStatus.ModelStatus(
             Bytes32.ZERO,
@@ -65,7 +67,7 @@ class SaleCheckTest {
             Optional.empty()));
   }
 
-  private static CheckResult lastCheck(SaleStatus.ModelStatus model) throws IOException {
+  private CheckResult lastCheck(SaleStatus.ModelStatus model) throws IOException {
     String status =
         "{\"clockS\":1,\"answering\":%s,\"models\":[%s]}"
             .formatted(Json.write(PINS), Json.write(model));
@@ -78,7 +80,7 @@ class SaleCheckTest {
     coordinator.start();
     try {
       URI url = URI.create("http://127.0.0.1:" + coordinator.getAddress().getPort());
-      return SaleCheck.run(url, COMMITTEE, Optional.of("tiny"), 1).getLast();
+      return SaleCheck.run(url, COMMITTEE, Optional.of("tiny"), 1, pause).getLast();
     } finally {
       coordinator.stop(0);
     }
@@ -91,6 +93,17 @@ class SaleCheckTest {
     assertThat(asleep).isInstanceOf(CheckResult.Accepted.class);
     assertThat(asleep.toString()).contains("asleep", "assay proxy", "42 s");
     assertThat(modelCheck(Optional.empty())).isInstanceOf(CheckResult.Rejected.class);
+  }
+
+  @Test
+  void noModelIsOnSaleDuringAPause() throws IOException {
+    pause = Optional.of("New inference sessions are paused until Monday.");
+
+    assertThat(modelCheck(Optional.of(42)))
+        .isInstanceOf(CheckResult.Rejected.class)
+        .asString()
+        .contains("paused until Monday")
+        .doesNotContain("on sale");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package network.assay.coordinator.app;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -10,6 +12,7 @@ import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayErrors;
 import network.assay.contracts.client.assay.CommitteeCalls;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.governance.internal.Pauses;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.JournalHome;
@@ -35,6 +38,7 @@ import network.assay.coordinator.app.gas.Allowances;
 import network.assay.coordinator.app.gas.GasBound;
 import network.assay.coordinator.app.gas.GasPrices;
 import network.assay.coordinator.app.monitoring.CoordinatorHealth;
+import network.assay.coordinator.app.monitoring.GovernanceStatus;
 import network.assay.coordinator.app.scheduling.PeriodicTask;
 import network.assay.coordinator.app.scheduling.PeriodicTasks;
 import network.assay.coordinator.app.store.Database;
@@ -124,6 +128,23 @@ class ChainConfiguration {
         SmartWallets.of(contracts, sender, config.walletFactories(), bound, allowances, clockMs);
     return new ContractsChain(
         rpc, contracts, reasons, key.address(), wallets, allowances, sender::gas);
+  }
+
+  @Bean
+  GovernanceStatus governanceStatus(
+      Chain chain, AssayContracts contracts, CoordinatorHealth health, MeterRegistry meters) {
+    var status = new GovernanceStatus(chain, contracts);
+    health.add("pause", status::health);
+    Gauge.builder(
+            "assay.coordinator.paused.until.seconds",
+            () -> status.pauses().map(Pauses::endS).orElse(0L))
+        .register(meters);
+    return status;
+  }
+
+  @Bean
+  PeriodicTask governanceTask(PeriodicTasks tasks, GovernanceStatus status) {
+    return tasks.background("governance", Duration.ofSeconds(5), status::refresh);
   }
 
   @Bean

@@ -16,6 +16,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +27,8 @@ import java.util.concurrent.FutureTask;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import network.assay.contracts.bindings.abi.JobMarketAbi;
+import network.assay.contracts.client.governance.internal.Pauses;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.coordinator.app.postgres.PostgresServer;
 import org.junit.jupiter.api.AfterAll;
@@ -118,6 +121,49 @@ class OperationsTest {
       assertThat(get(port, "/v1/network").statusCode()).isEqualTo(404);
       assertThat(get(node.httpPort(), "/actuator/prometheus").statusCode()).isEqualTo(404);
     }
+  }
+
+  @Test
+  void aPauseShowsInHealthMetricsPagesAndRefusalsButKeepsReadiness() throws Exception {
+    try (CoordinatorNode node = start(config().with("MANAGEMENT_LISTEN", "127.0.0.1:0"));
+        Http http = new Http(node.httpPort())) {
+      int port = node.managementPort();
+      awaitPauseHealth(http, "UP");
+      assertThat(get(node.httpPort(), "/market").body())
+          .contains("in the timelock")
+          .doesNotContain("paused until");
+
+      governMarket(JobMarketAbi.pauseNewJobs().data());
+      long endS = Pauses.read(network.contracts).endS();
+      String notice = "New jobs are paused until " + Instant.ofEpochSecond(endS);
+      try {
+        awaitPauseHealth(http, "DEGRADED: " + notice);
+        assertThat(get(port, "/actuator/health/readiness").statusCode()).isEqualTo(200);
+        assertThat(get(port, "/actuator/prometheus").body())
+            .contains("assay_coordinator_paused_until_seconds " + (double) endS);
+        assertThat(get(node.httpPort(), "/market").body()).contains(notice);
+        assertThat(
+                http.post("/v1/jobs", network.body(network.order(TestNetwork.DOLLAR, 9, 600)))
+                    .json())
+            .asString()
+            .contains("NEW_JOBS_PAUSED", notice);
+      } finally {
+        governMarket(JobMarketAbi.resumeNewJobs().data());
+      }
+      awaitPauseHealth(http, "UP");
+    }
+  }
+
+  private static void governMarket(String data) {
+    network.anvil.as(network.at.place("AccessManager"), network.at.market(), data);
+  }
+
+  private static void awaitPauseHealth(Http http, String start) {
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() ->
+            assertThat(http.get("/v1/health").json().findValue("pause").asString())
+                .startsWith(start));
   }
 
   private static Set<String> namesInUse() throws IOException {

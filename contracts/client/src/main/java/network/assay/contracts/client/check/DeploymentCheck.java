@@ -18,8 +18,11 @@ import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.client.governance.GovernanceHistory;
+import network.assay.contracts.client.governance.internal.Pauses;
+import network.assay.contracts.client.governance.internal.TimelockDelay;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Hex;
@@ -68,7 +71,7 @@ public final class DeploymentCheck {
       check.bounds();
       new CommitteeChecks(check.contracts, check.reader, check.findings).able();
       new AppealChecks(check.contracts, rpc, check.findings).run();
-      check.newJobs();
+      check.findings.ask("new jobs", check::newJobs);
       new KnownFaults(check.contracts, check.reader, check.findings).run();
     }
     return check.findings.all();
@@ -94,6 +97,7 @@ public final class DeploymentCheck {
       new ParameterChecks(reader, Optional.empty(), findings).run(at);
       return;
     }
+    findings.ask("timelock delay", this::timelockDelay);
     Optional<GovernanceHistory> history = history(allEvents);
     Optional<EnactedChanges> enacted = history.map(all -> new EnactedChanges(all.executedCalls()));
     new ParameterChecks(reader, enacted, findings).run(at);
@@ -263,13 +267,18 @@ public final class DeploymentCheck {
         .orElse(0L);
   }
 
-  private void newJobs() {
-    findings.ask(
-        "new jobs",
-        () ->
-            contracts.market().newJobsPaused()
-                ? new CheckResult.Noted(
-                    "new jobs", "paused by governance or the guardian; running jobs continue")
-                : new CheckResult.Accepted("new jobs", "open"));
+  private CheckResult newJobs() {
+    return Pauses.read(contracts)
+        .at(rpc.read("the head", RpcNode::head).timestampS())
+        .notice()
+        .<CheckResult>map(notice -> new CheckResult.Noted("new jobs", notice))
+        .orElseGet(() -> new CheckResult.Accepted("new jobs", "open"));
+  }
+
+  private CheckResult timelockDelay() {
+    TimelockDelay delay = new TimelockDelay(contracts.governance().timelockDelayS());
+    return delay.isShort()
+        ? new CheckResult.Noted("timelock delay", delay.text())
+        : new CheckResult.Accepted("timelock delay", delay.text());
   }
 }

@@ -28,6 +28,9 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.GovernanceRole;
 import network.assay.contracts.client.deploy.UpgradeProposals;
 import network.assay.contracts.client.governance.GovernanceHistory;
+import network.assay.contracts.client.governance.Proposal;
+import network.assay.contracts.client.governance.Proposals;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
@@ -46,6 +49,7 @@ final class RoleChecks {
           new Check("roles of the access manager", RoleChecks::manager),
           new Check("what roles may call", RoleChecks::functions),
           new Check("roles of the timelock", RoleChecks::timelock),
+          new Check("pending proposals", RoleChecks::pendingProposals),
           new Check("modules of the vault", RoleChecks::vaultModules),
           new Check("modules of the stake manager", RoleChecks::stakeModules),
           new Check("markets of the guardian", RoleChecks::guardian));
@@ -198,6 +202,19 @@ final class RoleChecks {
       findings.add(
           new CheckResult.Accepted(
               check, text(got) + (changed ? ", set through the timelock" : "")));
+    }
+  }
+
+  /** Proposals never expire, so one from before a longer delay would bypass that delay. */
+  private void pendingProposals() {
+    long delayS = contracts.governance().timelockDelayS();
+    for (Proposal each :
+        new Proposals(contracts.rpc(), at).pendingWithDelayBelow(history, delayS)) {
+      findings.add(
+          new CheckResult.Rejected(
+              "pending proposal " + each.id(),
+              "a shorter delay than today's " + Units.duration(delayS),
+              "its cancellation with assay governance cancel " + each.id()));
     }
   }
 

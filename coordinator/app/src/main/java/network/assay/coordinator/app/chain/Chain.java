@@ -6,6 +6,7 @@ import network.assay.contracts.client.assay.CallbackCalls;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.client.assay.SettlementCalls.Settled;
+import network.assay.contracts.client.governance.internal.Pauses;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.BlockPace;
 import network.assay.contracts.protocol.Bytes32;
@@ -17,6 +18,7 @@ import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Signature;
+import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Call;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +76,16 @@ public interface Chain extends DeviceUse, TokenLedger {
     return Optional.empty();
   }
 
-  boolean newJobsPaused();
+  /** The pauses that are in force. */
+  Pauses pauses();
+
+  /** Refuses a new job or rental with NEW_JOBS_PAUSED while its market is paused. */
+  default void requireUnpaused(Pauses.Market market) {
+    Optional<String> notice = pauses().notice(market);
+    if (notice.isPresent()) {
+      throw RefusedException.unavailable("NEW_JOBS_PAUSED", notice.get());
+    }
+  }
 
   /**
    * Call it before accepting a payment: without gas, the order would wait until someone sends some.

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import network.assay.contracts.bindings.abi.Bounds;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayEvent;
@@ -22,6 +23,7 @@ import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.client.assay.RateCalls;
 import network.assay.contracts.client.assay.SettlementCalls;
 import network.assay.contracts.client.assay.SettlementCalls.Settled;
+import network.assay.contracts.client.governance.internal.Pauses;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.BlockSearch;
 import network.assay.contracts.client.rpc.CallRequest;
@@ -76,6 +78,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
   private final long slashBps;
   private final GasReserve gas;
   private final Supplier<Optional<GasOutlook>> outlook;
+  private final Supplier<Pauses> pauses;
   private final AtomicReference<BlockPace> pace;
   private final Set<Address> contractsSeen = ConcurrentHashMap.newKeySet();
 
@@ -101,6 +104,11 @@ public final class ContractsChain implements Chain, PaymentCalls {
       PayerSignatures signatures,
       GasAllowance allowance,
       Supplier<Optional<GasOutlook>> outlook) {
+    List<Address> markets =
+        Stream.of(Pauses.Market.values())
+            .flatMap(each -> each.address(contracts).stream())
+            .toList();
+    this.pauses = rpc.watch(markets, () -> Pauses.read(contracts));
     this.outlook = outlook;
     this.allowance = allowance;
     this.signatures = signatures;
@@ -171,8 +179,8 @@ public final class ContractsChain implements Chain, PaymentCalls {
   }
 
   @Override
-  public boolean newJobsPaused() {
-    return ask(() -> contracts.market().newJobsPaused());
+  public Pauses pauses() {
+    return ask(pauses::get).at(nowS());
   }
 
   @Override
@@ -219,7 +227,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
     return contracts
         .deployment()
         .find("RateMarket")
-        .map(_ -> new ContractsMeteredMarket(contracts, this::nowS));
+        .map(_ -> new ContractsMeteredMarket(contracts));
   }
 
   @Override

@@ -4,7 +4,6 @@ import static network.assay.coordinator.app.chain.ContractsChain.ask;
 import static network.assay.coordinator.app.chain.ContractsChain.call;
 
 import java.math.BigInteger;
-import java.util.function.LongSupplier;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.client.assay.RateCalls;
@@ -20,12 +19,10 @@ final class ContractsMeteredMarket implements MeteredMarket {
 
   private final AssayContracts contracts;
   private final RateCalls market;
-  private final LongSupplier nowS;
 
-  ContractsMeteredMarket(AssayContracts contracts, LongSupplier nowS) {
+  ContractsMeteredMarket(AssayContracts contracts) {
     this.contracts = contracts;
     this.market = contracts.metered();
-    this.nowS = nowS;
   }
 
   @Override
@@ -41,11 +38,6 @@ final class ContractsMeteredMarket implements MeteredMarket {
   @Override
   public long nonceFloor(Address device) {
     return ask(() -> market.device(device)).nonceFloor();
-  }
-
-  @Override
-  public boolean newJobsPaused() {
-    return nowS.getAsLong() <= ask(market::pausedUntil);
   }
 
   @Override

@@ -14,8 +14,6 @@ import network.assay.coordinator.app.store.Call;
  */
 public interface MeteredMarket extends DeviceUse {
 
-  boolean newJobsPaused();
-
   /** State NONE for an unknown one. */
   RateFacts job(long jobId);
 

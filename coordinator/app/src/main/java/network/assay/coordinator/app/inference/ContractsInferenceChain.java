@@ -12,6 +12,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.assay.MarketCalls;
+import network.assay.contracts.client.governance.internal.Pauses;
 import network.assay.contracts.client.rpc.HeadSource;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.send.TransactionSender.Status.Phase;
@@ -101,6 +102,11 @@ public final class ContractsInferenceChain implements InferenceChain {
   @Override
   public long nowS() {
     return chain.nowS();
+  }
+
+  @Override
+  public Optional<String> pause() {
+    return chain.pauses().notice(Pauses.Market.SESSIONS);
   }
 
   @Override

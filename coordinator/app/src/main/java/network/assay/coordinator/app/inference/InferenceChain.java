@@ -34,6 +34,9 @@ public interface InferenceChain extends TokenLedger {
   /** The newest block's timestamp. */
   long nowS();
 
+  /** While new sessions are paused, a sentence that says until when. */
+  Optional<String> pause();
+
   /** The block interval, for margins. */
   BlockPace pace();
 

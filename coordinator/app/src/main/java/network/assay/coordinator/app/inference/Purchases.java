@@ -88,6 +88,7 @@ public final class Purchases {
    * be refused.
    */
   public Requirements quote(Ask ask, Address payer) {
+    sessions.requireUnpaused();
     return quotes.quote(ask, payer);
   }
 
@@ -145,6 +146,7 @@ public final class Purchases {
       throw ForwardedPayments.taken(transfer.payer());
     }
     if (admission == ForwardedPayments.Admission.SEND) {
+      sessions.requireUnpaused();
       requireDevice(ask, quote, nowS);
     }
     // Money that has arrived must be stored, so that it is refunded if its session gets no gas.

@@ -53,6 +53,7 @@ public final class Sessions {
     }
     long nowS = chain.nowS();
     if (chain.session(id).phase() == InferenceState.Phase.NONE) {
+      requireUnpaused();
       checkTerms(terms, nowS);
       checkPayment(id, terms, payment);
       chain.allowance().reserve(terms.consumer(), Relay.PURCHASE, id.hex());
@@ -77,6 +78,14 @@ public final class Sessions {
     StoredSession session = StoredSession.opening(id, terms, payment, Optional.empty());
     store.add(session, nowS + SessionKeeper.RETRY_S);
     return awaitOpen(session);
+  }
+
+  /** Call it before taking a payment for a new session. */
+  void requireUnpaused() {
+    Optional<String> notice = chain.pause();
+    if (notice.isPresent()) {
+      throw Refusals.of(409, "SESSION_REFUSED", notice.get());
+    }
   }
 
   private void checkTerms(InferenceSession terms, long nowS) {
@@ -140,7 +149,12 @@ public final class Sessions {
         id);
   }
 
-  private static RequestRefused refused(String revert) {
+  private RequestRefused refused(String revert) {
+    if (revert.contains("NewJobsArePaused")) {
+      // The pause began after the request was accepted.
+      chain.readNewestBlock();
+      requireUnpaused();
+    }
     return revert.contains("Insufficient")
         ? Refusals.of(
             409,

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.client.governance.internal.Pauses;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerFeature;
@@ -29,7 +30,6 @@ import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.GroupCommit;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.chain.GasAllowance.Relay;
-import network.assay.coordinator.app.chain.MeteredMarket;
 import network.assay.coordinator.app.offers.OfferService;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Backups;
@@ -267,14 +267,7 @@ public final class OrderIntake {
   private BigInteger askChain(Submission s, Bytes32 orderHash) {
     Order order = s.order();
     int unit = s.unit();
-    boolean paused =
-        unit == Offer.FIXED
-            ? chain.newJobsPaused()
-            : chain.metered().filter(MeteredMarket::newJobsPaused).isPresent();
-    if (paused) {
-      throw RefusedException.unavailable(
-          "NEW_JOBS_PAUSED", "The market is not accepting new jobs. Try again later.");
-    }
+    chain.requireUnpaused(unit == Offer.FIXED ? Pauses.Market.JOBS : Pauses.Market.RENTALS);
     if (chain.state(JobIds.of(unit, orderHash, 1)) != JobState.NONE) {
       throw conflict("ORDER_CONSUMED", "The order " + orderHash + " was already opened.");
     }

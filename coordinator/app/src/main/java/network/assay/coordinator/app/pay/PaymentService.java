@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.governance.internal.Pauses;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
@@ -110,6 +111,7 @@ public final class PaymentService {
    *     it
    */
   public List<Requirements> prices(Address payer, Work work, String holder) {
+    chain.requireUnpaused(Pauses.Market.JOBS);
     QuoteService.Quoted quoted = quotes.quote(ask(work, ANY_PRICE), holder);
     BigInteger price = quoted.order().amount();
     Requirements exact = terms(ExactPayment.SCHEME, payer, work, quoted, price);
@@ -271,6 +273,7 @@ public final class PaymentService {
       return known.get();
     }
     chain.requireGas();
+    chain.requireUnpaused(Pauses.Market.JOBS);
     WalletPayment wallet = checked(order, payTo(quoted), paid);
     Bytes32 quote = Bytes32.fromHex(paid.accepted().extra("quote"));
     BigInteger due = order.amount();

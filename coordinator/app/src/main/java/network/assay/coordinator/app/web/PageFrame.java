@@ -3,10 +3,13 @@ package network.assay.coordinator.app.web;
 import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.governance.internal.Pauses;
+import network.assay.contracts.client.governance.internal.TimelockDelay;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.wallet.Invitations;
 import network.assay.contracts.support.ShellWords;
 import network.assay.coordinator.app.api.DescriptionController;
+import network.assay.coordinator.app.monitoring.GovernanceStatus;
 import network.assay.coordinator.app.orders.Deposits;
 import network.assay.coordinator.pay.DepositAddresses;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +23,14 @@ public class PageFrame {
   private final Deployment deployment;
   private final DescriptionController description;
   private final ObjectProvider<FaucetPage> faucet;
+  private final ObjectProvider<GovernanceStatus> governance;
 
   public PageFrame(
-      Deployment deployment, ObjectProvider<FaucetPage> faucet, DescriptionController description) {
+      Deployment deployment,
+      ObjectProvider<FaucetPage> faucet,
+      DescriptionController description,
+      ObjectProvider<GovernanceStatus> governance) {
+    this.governance = governance;
     this.description = description;
     this.deployment = deployment;
     this.faucet = faucet;
@@ -38,6 +46,21 @@ public class PageFrame {
   @ModelAttribute("deposits")
   @Nullable DepositAddresses deposits() {
     return Deposits.of(deployment).orElse(null);
+  }
+
+  /** Null unless a market is paused. */
+  @ModelAttribute("pauseNotice")
+  @Nullable String pauseNotice() {
+    return governance.stream()
+        .findAny()
+        .flatMap(GovernanceStatus::pauses)
+        .flatMap(Pauses::notice)
+        .orElse(null);
+  }
+
+  @ModelAttribute("timelockDelay")
+  @Nullable TimelockDelay timelockDelay() {
+    return governance.stream().findAny().flatMap(GovernanceStatus::delay).orElse(null);
   }
 
   /** Whether this network gives test money away. */

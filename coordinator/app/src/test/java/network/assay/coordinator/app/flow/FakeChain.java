@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.client.assay.SettlementCalls.Settled;
+import network.assay.contracts.client.governance.internal.Pauses;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
@@ -141,8 +142,8 @@ public class FakeChain implements Chain, Sender {
   }
 
   @Override
-  public boolean newJobsPaused() {
-    return paused;
+  public Pauses pauses() {
+    return new Pauses(paused ? Map.of(Pauses.Market.JOBS, nowS + 60) : Map.of());
   }
 
   @Override

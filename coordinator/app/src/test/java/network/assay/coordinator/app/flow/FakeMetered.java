@@ -38,11 +38,6 @@ public final class FakeMetered implements MeteredMarket {
   }
 
   @Override
-  public boolean newJobsPaused() {
-    return false;
-  }
-
-  @Override
   public RateFacts job(long jobId) {
     return new RateFacts(
         JobState.RUNNING,

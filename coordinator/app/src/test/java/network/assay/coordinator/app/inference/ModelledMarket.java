@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.assay.MarketCalls;
+import network.assay.contracts.client.governance.internal.Pauses;
 import network.assay.contracts.client.testing.market.Committees;
 import network.assay.contracts.client.testing.market.MarketModel;
 import network.assay.contracts.client.testing.market.OracleKeys;
@@ -128,6 +129,17 @@ final class ModelledMarket implements InferenceChain {
   }
 
   /** The device contradicts itself in a session of its own. */
+  synchronized void pauseSessions() {
+    model.pause(time.get());
+  }
+
+  @Override
+  public synchronized Optional<String> pause() {
+    return new Pauses(Map.of(Pauses.Market.SESSIONS, model.pausedUntil()))
+        .at(time.get())
+        .notice(Pauses.Market.SESSIONS);
+  }
+
   synchronized void suspend(Address device) {
     long nowS = time.get();
     var session =

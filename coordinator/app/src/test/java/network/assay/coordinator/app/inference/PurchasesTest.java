@@ -10,6 +10,7 @@ import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.coordinator.app.inference.FakeDevice.Behaviour;
 import network.assay.coordinator.app.inference.InferenceRig.Reply;
 import network.assay.coordinator.pay.ExactPayment;
@@ -311,6 +313,22 @@ class PurchasesTest extends X402Test {
     Reply reply = pay(STREAMED, payment);
     reply.assertError(200, "INVALID_RESPONSE");
     assertThat(reply.fields("data")).doesNotContain("[DONE]");
+  }
+
+  @Test
+  void aPauseRefusesQuotesPaymentsAndSessionsWithItsEndAndTakesNoMoney() {
+    String payment = sign(quote(WHOLE), wallet, 1);
+    var buyer =
+        rig.new Buyer(device, FakeDevice.PRICES, BigInteger.valueOf(1_000), PaymentMethods.EIP3009);
+    rig.market.pauseSessions();
+    String end = "paused until " + Instant.ofEpochSecond(rig.market.nowS() + 7 * 86_400);
+
+    for (Reply reply :
+        List.of(pay(WHOLE, payment), rig.send(request(WHOLE)), buyer.open(buyer.signer))) {
+      reply.assertError(409, "SESSION_REFUSED");
+      assertThat(reply.error().path("message").asString()).contains(end);
+    }
+    assertThat(rig.market.tokenBalance(wallet.address())).isEqualTo(WALLET);
   }
 
   @Test

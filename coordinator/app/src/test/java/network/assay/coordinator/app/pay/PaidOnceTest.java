@@ -238,4 +238,15 @@ class PaidOnceTest {
             .single();
     assertThat(owed()).extracting(Outbox.Entry::key).containsExactly("forward-late/" + order.hex());
   }
+
+  @Test
+  void aPausedMarketAsksForNoPayment() {
+    chain.paused = true;
+    Work work = asked("text", Optional.empty()).work();
+    var anonymous =
+        new PaidRequests.Asked("/v1/embeddings", Optional.empty(), Optional.empty(), "here", work);
+
+    assertThatThrownBy(() -> paid.serve(anonymous, (_, _, _) -> Map.of()))
+        .hasMessageContaining("New jobs are paused until");
+  }
 }

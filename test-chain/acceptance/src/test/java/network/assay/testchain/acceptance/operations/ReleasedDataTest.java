@@ -268,6 +268,7 @@ class ReleasedDataTest {
       team.everyOracleHasItsSeat();
       team.theProviderFindsItsCoordinator();
       team.aRepeatedInitSendsNothingAndPrintsTheSameAddress();
+      team.itsTokenAndMarketsStay();
       team.aRefillReachesAnOracleThatHasMoved();
     }
   }

@@ -3,6 +3,8 @@ package network.assay.testchain.acceptance.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,8 @@ import network.assay.agent.app.LoadedAgent;
 import network.assay.contracts.cli.ContractsCommand;
 import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.CheckResult;
+import network.assay.contracts.client.check.DeploymentCheck;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Committee;
@@ -117,6 +121,44 @@ final class ReleasedTeam implements AutoCloseable {
 
     assertThat(init().required("network").asString()).isEqualTo(recordedAddress());
     assertThat(teamsTransactions()).isEqualTo(sent);
+  }
+
+  /** Later releases have another TeamDollar. Needs a chain that makes blocks. */
+  void itsTokenAndMarketsStay() throws IOException {
+    // Preparing a model needs the launcher, and no address depends on it.
+    String text =
+        Files.readString(root.resolve("network.jsonc")).replace('"' + HubModels.CHAT + '"', "");
+    String file = "--network=" + Files.writeString(root.resolve("no-model.jsonc"), text);
+    Path book = root.resolve("deployments/31337.json");
+    String state = "--state=" + folder.resolve("state");
+    JsonNode sent = teamsTransactions();
+
+    assertThat(DeploymentCheck.run(chain.rpc(), contracts.deployment()))
+        .noneMatch(CheckResult::isBad);
+    assertThat(
+            ReleasedDataTest.run(
+                ContractsCommand::execute, "deploy", "--yes", file, state, "--out=" + book))
+        .contains("Already deployed");
+    assertThat(failure("deploy", "--yes", file, state, "--upgrade=" + book))
+        .contains("nothing to upgrade");
+    assertThat(
+            failure(
+                "wallet",
+                "minter",
+                "0x" + "5a".repeat(20),
+                "--key=" + folder.resolve("team.key"),
+                "--deployment=" + book,
+                "--rpc=" + chain.url(),
+                state))
+        .contains("its minter cannot change");
+    assertThat(teamsTransactions()).isEqualTo(sent);
+  }
+
+  private static String failure(String... words) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text, true);
+    assertThat(ContractsCommand.execute(out, out, words)).as("%s", text).isNotZero();
+    return text.toString();
   }
 
   /** The folder then has only the address of that oracle's key. Needs a chain that makes blocks. */
