@@ -6,6 +6,7 @@ import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -146,7 +147,8 @@ final class TeamRehearsal implements AutoCloseable {
 
   void start(Path node) throws IOException {
     nodes.add(
-        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port(node)))
+        NettyServerBuilder.forAddress(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port(node)))
             .sslContext(Tls.serverForAll(certificate(node), _ -> false))
             .build()
             .start());

@@ -8,9 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import network.assay.contracts.bindings.abi.TeamDollarAbi;
 import network.assay.contracts.cli.wallet.Faucet;
-import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.client.send.GasEstimator;
@@ -21,6 +19,7 @@ import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.network.DeploymentFile;
 import network.assay.contracts.service.wallet.Chain;
+import network.assay.contracts.service.wallet.Invitations;
 import network.assay.contracts.service.wallet.Operation;
 
 /** Tops accounts up from the team's key. A repeat adds only what they have spent. */
@@ -64,10 +63,7 @@ record TeamFunds(TeamFolder folder, RpcEndpoints rpc, TxSigner team, Consumer<St
   /** The minter may have named a successor. */
   boolean canMint() {
     Chain chain = chain();
-    return chain.hasFreeDollar()
-        || new ContractReader(rpc)
-            .read(chain.deployment().token(), TeamDollarAbi.minter())
-            .equals(team.address());
+    return chain.hasFreeDollar() || new Invitations(chain).minter().equals(team.address());
   }
 
   void topUp(List<Address> accounts, BigInteger dollars, BigInteger wei) {
