@@ -180,7 +180,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
 
   @Override
   public Pauses pauses() {
-    return ask(pauses::get).at(nowS());
+    return ask(pauses).at(nowS());
   }
 
   @Override
