@@ -3,10 +3,14 @@ package network.assay.contracts.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import network.assay.contracts.bindings.abi.TimelockControllerAbi;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Hex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -84,6 +88,30 @@ class HandOverTest {
         .content()
         .contains("oracle-3")
         .doesNotContain("oracle-4");
+  }
+
+  @Test
+  void theFirstHandOverCancelsAProposalWithAnyDelay() throws Exception {
+    Address timelock = team.contracts.governance().timelock();
+    byte[] call = Hex.decode(TimelockControllerAbi.updateDelay(BigInteger.ONE).data(), 100);
+    team.chain.as(
+        TeamRehearsal.TEAM,
+        timelock,
+        TimelockControllerAbi.schedule(
+                timelock,
+                BigInteger.ZERO,
+                call,
+                Bytes32.ZERO,
+                Bytes32.ZERO,
+                BigInteger.valueOf(WEEK_S))
+            .data());
+    String command = "hand-over panel-2 " + team.entry(newcomer);
+    team.awaitDate(team.outcome(command));
+    team.start(newcomer);
+
+    assertThat(team.network(command)).contains("Cancelling", "panel-2 belongs to");
+
+    assertThat(team.governance("execute")).contains("No proposal is pending");
   }
 
   @Test

@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Secp256k1;
@@ -51,6 +53,11 @@ class LostMachineTest {
     List<Secp256k1.PrivateKey> certifiers =
         team.committee().stream().limit(3).map(this::keyOf).toList();
     Bytes32 window = provider.commit(1, certifiers);
+    team.send(
+        TeamRehearsal.TEAM,
+        team.contracts
+            .inference()
+            .demand("-", window, Collections.nCopies(3, WindowMaker.SEED_HASH), WindowMaker.SEED));
     List<Address> old = team.committee();
     team.moveRolesTo(SAFE);
     Map<Path, String> before = team.files();
@@ -79,6 +86,9 @@ class LostMachineTest {
     assertThat(team.contracts.money().tokenBalance(team.operator()))
         .isEqualTo(team.bond().multiply(BigInteger.valueOf(4)));
     assertThat(team.contracts.inference().clearing().uncleared(provider.provider())).isEmpty();
+    assertThat(team.contracts.inference().window(window).phase())
+        .as("paid, although it had a demand")
+        .isEqualTo(InferenceState.Phase.OPEN);
     assertThat(team.contracts.inference().releasableAfter(window)).isLessThan(team.chain.nowS());
     before = team.files();
     assertThat(team.withSafe(SAFE, "recover --yes").path("status").asString()).isEqualTo("done");
@@ -109,8 +119,8 @@ class LostMachineTest {
     Address second = team.account("oracle-2");
     Address device = team.keyFile("provider/device.key").address();
 
-    assertThat(team.network("recover --yes")).contains("Your nodes answer").endsWith("exit 3");
-    assertThat(team.network("recover oracle-1 --yes")).contains("Your nodes answer");
+    assertThat(team.network("recover --yes")).contains("Compose file answer").endsWith("exit 3");
+    assertThat(team.network("recover oracle-1 --yes")).contains("Compose file answer");
     assertThat(team.outcome("recover oracle-2 --yes").path("next").asString())
         .contains("new committee")
         .doesNotContain("panel");
@@ -123,6 +133,26 @@ class LostMachineTest {
     assertThat(team.account("oracle-1")).isEqualTo(first);
     assertThat(team.keyFile("provider/device.key").address()).isEqualTo(device);
     assertThat(team.root.resolve("lost/" + second + "/oracle.key")).exists();
+  }
+
+  @Test
+  void changesThatWerePendingAtTheLossAreWithdrawn() throws Exception {
+    Address old = team.account("oracle-4");
+    Path newcomer = folder.resolve("newcomer");
+    team.outcome("hand-over oracle-4 " + team.entry(newcomer));
+    Address judge = team.account("panel-1");
+    assertThat(team.governance("propose set panel=" + judge)).endsWith("exit 0");
+    assertThat(team.governance("ls")).containsIgnoringCase(judge.hex());
+
+    String output = team.network("recover --yes");
+
+    assertThat(output).contains("replaces the pending", "Cancelling").endsWith("exit 0");
+    assertThat(team.account("oracle-4")).isNotEqualTo(old);
+    assertThat(team.root.resolve("network.jsonc"))
+        .content()
+        .contains(team.account("oracle-4").hex())
+        .doesNotContain(team.key(newcomer).address().hex());
+    assertThat(team.governance("ls")).doesNotContainIgnoringCase(judge.hex());
   }
 
   @Test

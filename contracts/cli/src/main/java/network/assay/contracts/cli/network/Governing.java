@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import network.assay.contracts.cli.governance.SafeFile;
 import network.assay.contracts.client.assay.ContractCall;
 import network.assay.contracts.client.governance.Draft;
@@ -131,17 +132,21 @@ final class Governing {
     }
   }
 
-  /** Cancels what was proposed with less than this delay, except one change. */
-  void cancelBelow(long delayS, Change kept) {
+  /** Cancels the pending proposals with such a transaction, except that of one change. */
+  void cancel(Predicate<String> calldata, Change kept) {
     Path cache =
         funds.folder().root().resolve(".assay/governance/" + chain.rpc().chainId() + "-events");
     GovernanceHistory history = GovernanceHistory.readKept(chain.rpc(), chain.deployment(), cache);
-    Optional<Bytes32> own = kept.pending().map(Proposal::id);
-    for (Proposal each : proposals().pendingWithDelayBelow(history, delayS)) {
-      if (!own.equals(Optional.of(each.id()))) {
+    Optional<Bytes32> own = kept.route().map(route -> route.proposal().get().id());
+    for (Proposal each : proposals().all(history)) {
+      // Another rotator's rotation expires, and this account could not cancel it.
+      if (each.isPending()
+          && each.executor().orElse(account()).equals(account())
+          && !own.equals(Optional.of(each.id()))
+          && !batch.contains(each.cancel())
+          && calldata.test(each.execute().map(ContractCall::data).orElse(""))) {
         govern(
-            "Cancelling %s, whose delay was shorter: %s"
-                .formatted(each.id(), String.join(" ", each.descriptions())),
+            "Cancelling %s: %s".formatted(each.id(), String.join(" ", each.descriptions())),
             each.cancel());
       }
     }

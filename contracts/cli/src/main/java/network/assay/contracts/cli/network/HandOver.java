@@ -24,7 +24,7 @@ import network.assay.contracts.support.ShellWords;
 /** Gives one seat to another node. Each run takes the steps that are due. */
 record HandOver(TeamFunds funds, Governing governing, Seat seat, NetworkFile.Oracle node) {
   /** Outsiders could not leave before a proposal with a shorter delay takes effect. */
-  private static final long SHORT_TIMELOCK_S = 86_400;
+  static final long SHORT_TIMELOCK_S = 86_400;
 
   private static final String RAISED_TIMELOCK = "7d";
 
@@ -110,12 +110,16 @@ record HandOver(TeamFunds funds, Governing governing, Seat seat, NetworkFile.Ora
     }
     seating().requireReady(seat.isPanel());
     timelock.pending().ifPresent(governing::execute);
-    if (!hasShortTimelock() && !governing.proposedIds(timelock).isEmpty()) {
-      governing.cancelBelow(SHORT_TIMELOCK_S, members);
+    boolean isFirst = hasOutsiders() && !governing.proposedIds(timelock).isEmpty();
+    if (isFirst) {
+      // A proposer chooses its delay, so a long one does not show that a proposal is the team's.
+      governing.cancel(_ -> true, members);
     }
     if (!governing.hasBatch()) {
-      governing.forget(timelock);
       members.pending().ifPresent(governing::execute);
+      if (isFirst) {
+        governing.forget(timelock);
+      }
     }
     return governing.written("hand-over").orElse(done());
   }

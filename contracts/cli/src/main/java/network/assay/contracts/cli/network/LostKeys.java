@@ -99,7 +99,7 @@ record LostKeys(TeamFolder folder) {
   /** After an interruption, a repeat moves what is left. */
   private void install(String role, Address old, String... keys) throws IOException {
     Path home = folder.root().resolve(role);
-    Path away = Files.createDirectories(lost().resolve(old.hex()));
+    Path away = giveUp(old);
     moveOnce(home.resolve("data"), away.resolve("data"));
     for (String key : keys) {
       if (Files.exists(staged(role).resolve(key))) {
@@ -110,6 +110,11 @@ record LostKeys(TeamFolder folder) {
     AtomicWriter.PRIVATE.write(
         home.resolve(NetworkDescription.FILE_NAME), Files.readAllBytes(folder.description()));
     Files.delete(staged(role).resolve(ENTRY));
+  }
+
+  /** Counts the key as lost, and returns the folder for its files. */
+  Path giveUp(Address key) throws IOException {
+    return Files.createDirectories(lost().resolve(key.hex()));
   }
 
   private static void moveOnce(Path from, Path to) throws IOException {

@@ -85,11 +85,11 @@ record LostWindows(TeamFunds funds, Governing governing, List<Address> lost) {
         < committee.quorum();
   }
 
-  /** A window is paid without its audits, unless an oracle had to demand its responses. */
+  /** A demand proves no fault, and any oracle can make one, so such windows are paid too. */
   private static Draft draft(InferenceCalls market, List<Bytes32> windows) {
     List<ContractCall> calls =
         windows.stream()
-            .map(id -> market.resolve("-", id, !market.demands(id).isEmpty()))
+            .map(id -> market.resolve("-", id, false))
             .map(intent -> new ContractCall(intent.to().orElseThrow(), intent.data()))
             .toList();
     return new Draft(calls, List.of(), List.of());

@@ -52,7 +52,6 @@ import tools.jackson.databind.JsonNode;
         "%nExample:%n  assay network init --rpc https://rpc.example --address assay.example --model HuggingFaceTB/SmolLM2-135M-Instruct --key team.key --yes")
 final class NetworkInitCommand implements Callable<Integer> {
   private static final int COORDINATOR_PORT = 8480;
-  private static final long WEEK_S = 604_800;
   private static final String ONE_PARTY =
       "You hold every seat of the committee and the panel, so no verdict is independent of you. See assay network hand-over.";
 
@@ -325,7 +324,7 @@ final class NetworkInitCommand implements Callable<Integer> {
         "Proposals wait "
             + Units.duration(delayS)
             + ". The first hand-over raises that to a week.\n";
-    return ONE_PARTY + "\n" + (delayS < WEEK_S ? timelock : "");
+    return ONE_PARTY + "\n" + (delayS < HandOver.SHORT_TIMELOCK_S ? timelock : "");
   }
 
   private static long callsPerDay(RpcEndpoints chain) {

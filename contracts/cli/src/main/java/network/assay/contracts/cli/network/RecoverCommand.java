@@ -69,7 +69,7 @@ final class RecoverCommand implements Callable<Integer> {
 
   private static String whyNotBegun(List<Seat> lost) {
     return lost.isEmpty()
-        ? "Your nodes answer, or have no seat. To replace single nodes, stop them and name their seats."
+        ? "The seated nodes of this Compose file answer. To replace single ones, stop them and name their seats. For a node on another machine, create keys there, and use hand-over."
         : "These nodes do not answer: %s. If their data is lost, add --yes to replace their keys."
             .formatted(lost.stream().map(Seat::name).collect(Collectors.joining(", ")));
   }

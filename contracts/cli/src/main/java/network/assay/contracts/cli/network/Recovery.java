@@ -9,6 +9,8 @@ import java.util.Optional;
 import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.cli.network.Governing.Change;
 import network.assay.contracts.cli.network.Outcome.Wait;
+import network.assay.contracts.client.assay.ContractCall;
+import network.assay.contracts.client.governance.Draft;
 import network.assay.contracts.client.governance.Proposal;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
@@ -24,7 +26,7 @@ record Recovery(TeamFunds funds, Governing governing) {
   }
 
   /**
-   * The team's seated nodes that do not answer.
+   * The team's seated nodes that do not answer. A seat is the team's until its hand-over is done.
    *
    * @param named empty for the whole machine, which is not lost while one of its nodes answers
    */
@@ -34,10 +36,8 @@ record Recovery(TeamFunds funds, Governing governing) {
     List<Address> seated = seating.seated();
     List<Seat> lost = new ArrayList<>();
     for (Seat seat : named.isEmpty() ? Seat.all() : named) {
-      if (seating.isOwn(seat)
-          && services().has(seat.name())
-          && seated.contains(seating.key(seat))) {
-        if (seating.silence(seat).isPresent()) {
+      if (seated.contains(seating.ownKey(seat)) && services().has(seat.name())) {
+        if (!seating.answers(seat, seating.ownKey(seat))) {
           lost.add(seat);
         } else if (named.isEmpty()) {
           return List.of();
@@ -65,7 +65,7 @@ record Recovery(TeamFunds funds, Governing governing) {
       keys().createDevice();
     }
     for (Seat seat : lost) {
-      keys().create(seat, seating.published(seating.key(seat)));
+      keys().create(seat, seating.published(seating.ownKey(seat)));
     }
   }
 
@@ -77,8 +77,8 @@ record Recovery(TeamFunds funds, Governing governing) {
     Address operator = funds.folder().account(TeamFolder.OPERATOR_KEY);
     BigInteger bond = funds.chain().contracts().oracleStake().params().bondMin();
     governing.mint(operator, bond.multiply(BigInteger.valueOf(unstaked.size())));
-    governing.propose(committee);
-    governing.propose(panel);
+    propose(committee, seating.draft(false));
+    propose(panel, seating.draft(true));
     Optional<Outcome> written = governing.written("recover");
     if (written.isPresent()) {
       return written.get();
@@ -89,6 +89,15 @@ record Recovery(TeamFunds funds, Governing governing) {
       funds.folder().stake(seat, bond);
     }
     return complete(seating, committee, panel);
+  }
+
+  /** The folder does not know proposals from after its backup, which would seat the lost keys. */
+  private void propose(Change change, Draft draft) throws IOException {
+    governing.propose(change);
+    for (ContractCall call : draft.calls()) {
+      String selector = call.data().substring(2, 10);
+      governing.cancel(calldata -> calldata.contains(selector), change);
+    }
   }
 
   private static List<Seat> unstaked(Seating seating) throws IOException {
@@ -120,6 +129,7 @@ record Recovery(TeamFunds funds, Governing governing) {
     for (Seat seat : Seat.all()) {
       boolean isFormer = !seating.assigned().containsKey(seat) && !seating.isOwn(seat);
       if (isFormer && keys().hasNewDevice() && services().has(seat.name())) {
+        keys().giveUp(seating.ownKey(seat));
         services().remove(seat.name());
       }
     }

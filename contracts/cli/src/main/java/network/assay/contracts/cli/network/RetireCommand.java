@@ -41,12 +41,12 @@ final class RetireCommand implements Callable<Integer> {
     Seat seat = Seat.named(seatName);
     TeamFolder folder = options.open();
     NetworkFile file = NetworkFile.read(folder.networkFile());
-    Address key = folder.account(seat.name() + "/oracle.key");
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(file.rpc(), file.chainId()))) {
       TxSigner operator =
           SignerChoice.openFile(folder.root().resolve(TeamFolder.OPERATOR_KEY), null);
       TeamFunds funds = new TeamFunds(folder, rpc, operator, options::progress);
       Seating seating = new Seating(funds, Map.of());
+      Address key = seating.ownKey(seat);
       if (seating.isOwn(seat) || seating.seated().contains(key)) {
         throw new ConfigProblem(
             "Your node still has the seat %s. Complete its assay network hand-over first."

@@ -77,7 +77,11 @@ record Seating(TeamFunds funds, Map<Seat, Oracle> assigned) {
   }
 
   boolean isOwn(Seat seat) throws IOException {
-    return key(seat).equals(folder().account(seat.name() + "/oracle.key"));
+    return key(seat).equals(ownKey(seat));
+  }
+
+  Address ownKey(Seat seat) {
+    return folder().account(seat.name() + "/oracle.key");
   }
 
   /** The assigned nodes, by the keys that they replace. */
@@ -191,17 +195,15 @@ record Seating(TeamFunds funds, Map<Seat, Oracle> assigned) {
     return staked.compareTo(file().oracles().bondMin()) >= 0;
   }
 
-  /** Empty unless the node with the seat's TLS key is silent at its published address. */
-  Optional<HostPort> silence(Seat seat) throws IOException {
-    Address key = key(seat);
+  /** Whether the node with this key's TLS key answers at its published address. */
+  boolean answers(Seat seat, Address key) throws IOException {
     Bytes32 pin =
         Stream.concat(file().committee().stream(), kept(seat).stream())
             .filter(each -> each.key().equals(key))
             .map(Oracle::pin)
             .findFirst()
             .orElse(folder().pin(seat));
-    HostPort ingress = published(key);
-    return Optional.of(ingress).filter(_ -> !OracleProbe.dial(ingress, pin));
+    return OracleProbe.dial(published(key), pin);
   }
 
   HostPort published(Address key) {
@@ -223,9 +225,8 @@ record Seating(TeamFunds funds, Map<Seat, Oracle> assigned) {
       if (!isPanel && !hasStaked(key(seat))) {
         throw notReady(seat, "The node %s has not staked yet".formatted(key(seat)));
       }
-      Optional<HostPort> silent = silence(seat);
-      if (silent.isPresent()) {
-        throw notReady(seat, "No node with its TLS key answers at " + silent.get());
+      if (!answers(seat, key(seat))) {
+        throw notReady(seat, "No node with its TLS key answers at " + published(key(seat)));
       }
     }
   }
