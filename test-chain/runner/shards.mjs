@@ -27,6 +27,11 @@ export const SHARDS = {
     classes: /\.FirstMonthTest/,
     files: /^docs\/monitoring\/|^test-chain\/package\/commands\.sh$/,
   },
+  year: {
+    about: "a protocol team's first year, with the package and a Safe",
+    classes: /\.FirstYearTest/,
+    files: /\/month\/machine\.c$|^contracts\/cli\/src\/main\/.*\/network\/\w+\.java$/,
+  },
   pay: { about: "an hour of simulated accidents to claims, audits and clearing", classes: /\.PaySimulationTest/ },
   simulations: {
     about: "consensus, matching, cheats, telemetry and precision bands",

@@ -63,7 +63,7 @@ final class ComposeHost implements AutoCloseable {
         "API service listening");
     // Without systemd, Podman starts no health check by itself.
     shell.start(
-        "sh -c 'echo checks; while sleep 10; do docker ps -q --filter health=starting | xargs -rn1 docker healthcheck run; done'",
+        "sh -c 'echo checks; while sleep 3; do docker ps -q --filter health=starting | xargs -rn1 docker healthcheck run; done'",
         "checks");
   }
 
@@ -81,9 +81,15 @@ final class ComposeHost implements AutoCloseable {
   }
 
   static void useLocalImages(Path project) throws IOException {
+    useLocalImages(project, "");
+  }
+
+  /** Also overrides further services, whose blocks are given as YAML. */
+  static void useLocalImages(Path project, String services) throws IOException {
     boolean hasCaddy = Files.exists(project.resolve("config/Caddyfile"));
     Files.writeString(
-        project.resolve("compose.override.yaml"), OVERRIDE + (hasCaddy ? CADDY_OVERRIDE : ""));
+        project.resolve("compose.override.yaml"),
+        OVERRIDE + (hasCaddy ? CADDY_OVERRIDE : "") + services);
   }
 
   /** Keeps each container's log beside the test's other files. */

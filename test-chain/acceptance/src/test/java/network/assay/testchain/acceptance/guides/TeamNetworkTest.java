@@ -9,20 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import network.assay.contracts.bindings.abi.AccessManagerAbi;
-import network.assay.contracts.client.assay.AssayContracts;
-import network.assay.contracts.client.assay.CommitteeCalls;
-import network.assay.contracts.client.assay.GovernanceRole;
-import network.assay.contracts.client.rpc.RpcConfig;
-import network.assay.contracts.client.rpc.RpcEndpoints;
-import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Secp256k1;
-import network.assay.contracts.service.Json;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.compose.ComposeProject;
-import network.assay.contracts.service.network.DeploymentFile;
 import network.assay.testchain.acceptance.StoryChain;
 import network.assay.testchain.acceptance.install.Dist;
 import network.assay.testchain.devnet.TestChain;
@@ -34,11 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A team follows docs/operate/testnet.md with the package and its image, in a network namespace of
- * its own. {@code --chain besu} runs it on Besu.
+ * its own. {@code --chain besu} runs it on Besu. {@link FirstYearTest} covers the later changes.
  */
 class TeamNetworkTest {
   private static final String MODEL = "HuggingFaceTB/SmolLM2-135M-Instruct";
-  private static final long ROTATION_DELAY_S = 90;
 
   private final Guide page = new Guide("operate/testnet");
   private final Secp256k1.PrivateKey key = KeyFiles.random();
@@ -58,30 +47,22 @@ class TeamNetworkTest {
   @Test
   @Tag("deep")
   @Timeout(5_400)
-  void thePageLeadsToAnAuditedAnswerAnInvitedUserAndAnOutsideOracle() throws Exception {
+  void thePageLeadsToAnAuditedAnswerAndAnInvitedUser() throws Exception {
     Path launcher = TestnetTest.install(folder);
     try (TestChain chain =
             TestChain.start(StoryChain.kind(), folder.resolve("chain"), key.address());
-        RpcEndpoints rpc =
-            RpcEndpoints.open(RpcConfig.of(List.of(chain.rpc()), TestChain.CHAIN_ID));
         Hosts hosts = new Hosts(folder, launcher)) {
       System.out.println("The chain is " + chain.version());
       hosts.connect(List.of(chain.rpc()));
       Terminal team = team(hosts, launcher);
       try (var _ = new ComposeHost(team)) {
         setUp(team);
-        String question = buy(team);
+        buy(team);
         assertMonitored(team);
         assertCaddyServes(team);
         invite(team, chain.kind());
         proposeAndKeepAPanelSeat(team);
-        if (chain.kind() == TestChain.Kind.ANVIL) {
-          AssayContracts contracts =
-              new AssayContracts(
-                  rpc, DeploymentFile.read(team.file("assay-network/deployments/31337.json")));
-          handOver(team, contracts, question);
-          assertThat(page.notRun()).isEmpty();
-        }
+        assertThat(page.notRun()).isEmpty();
       }
     }
   }
@@ -108,7 +89,7 @@ class TeamNetworkTest {
     team.run(lines.getFirst());
     assertThat(team.run(init.replace("--yes", "--plan")))
         .contains("This needs about", "RPC calls a day", "Nothing was sent");
-    assertThat(team.file("assay-network")).doesNotExist();
+    assertThat(team.file("assay-network/network.jsonc")).exists();
     assertThat(team.run("! " + init + " --free-dollars --eth 1000000")).contains("lower --eth");
     if (StoryChain.kind() == TestChain.Kind.ANVIL) {
       assertThat(team.run("! " + init + " --eth 0")).contains("pays for staking");
@@ -134,15 +115,13 @@ class TeamNetworkTest {
     team.run("mv moved assay-network/oracle-1");
   }
 
-  /** Returns the command that asks the model. */
-  private String buy(Terminal team) throws Exception {
+  private void buy(Terminal team) throws Exception {
     eventually(team, "./assay doctor --network $NETWORK --model $MODEL", MODEL + ": on sale");
     List<String> lines = page.take("3. Buy an answer");
     team.run(lines.get(0));
     team.start(lines.get(1), "8484");
     assertThat(team.run(lines.get(2))).contains("Paris");
     eventually(team, page.take("4. Check its audit").getFirst(), "AUDITED: it passed");
-    return lines.get(2);
   }
 
   private static void assertMonitored(Terminal team) throws Exception {
@@ -194,64 +173,5 @@ class TeamNetworkTest {
     assertThat(team.run("cd assay-network; ../assay network hand-over panel-2 own"))
         .contains("replaces the pending", "must keep running");
     assertThat(team.run(proposals)).doesNotContain("waiting until");
-  }
-
-  private void handOver(Terminal team, AssayContracts contracts, String question) throws Exception {
-    shortenRotations(team, contracts);
-    String keys =
-        team.run(
-            "./assay oracle init --folder assay-oracle --address 127.0.0.1:7801 --operator-key operator.key");
-    team.set("ENTRY", find("(\\{.*})", keys)).set("OPERATOR", find("operator +(\\w+)", keys));
-    String command = page.take("Hand over a seat").getFirst();
-    String join = find("(./assay oracle init .*)", team.run(command));
-    eventually(team, question + "; ! " + command, "has not staked yet");
-
-    assertThat(team.run("! " + join.replace("assay-oracle", "elsewhere"))).contains("has no key");
-    String start = find("(docker compose .*)", team.run(join + " --compose"));
-    assertThat(team.run("! " + command)).contains("No node with its TLS key answers");
-    team.run(start + " --wait oracle");
-    assertThat(team.run(question + "; " + command)).contains("Paris", "oracle-4 belongs to");
-
-    CommitteeCalls committee = contracts.committee();
-    assertThat(committee.committee(committee.currentEpoch()).keys())
-        .contains(Address.fromHex(find("address +(\\w+)", keys)));
-    for (int second = 0; second < 120; second += 10) {
-      assertThat(team.run(question + "; sleep 10")).contains("Paris");
-    }
-    assertThat(team.run(command)).contains("oracle-4 belongs to");
-  }
-
-  /** The nodes follow the wall clock, so the chain cannot skip the day that a rotation waits. */
-  private void shortenRotations(Terminal team, AssayContracts contracts) throws Exception {
-    String timelock = contracts.governance().timelock().hex();
-    long role = GovernanceRole.ROTATOR.number();
-    ask(team, "anvil_impersonateAccount", timelock);
-    ask(team, "anvil_setBalance", timelock, "0xde0b6b3a7640000");
-    for (String data :
-        List.of(
-            AccessManagerAbi.revokeRole(role, key.address()).data(),
-            AccessManagerAbi.grantRole(role, key.address(), ROTATION_DELAY_S).data())) {
-      ask(
-          team,
-          "eth_sendTransaction",
-          Map.of(
-              "from",
-              timelock,
-              "to",
-              contracts.governance().manager().hex(),
-              "data",
-              data,
-              "gas",
-              "0x40000"));
-    }
-    Terminal.polling("the shorter delay")
-        .until(() -> contracts.governance().rotationDelayS(key.address()) == ROTATION_DELAY_S);
-  }
-
-  private static void ask(Terminal team, String method, Object... arguments) throws Exception {
-    String request =
-        Json.write(Map.of("jsonrpc", "2.0", "id", 1, "method", method, "params", arguments));
-    assertThat(team.set("REQUEST", request).run("curl -fsS --json \"$REQUEST\" $RPC"))
-        .contains("result");
   }
 }
