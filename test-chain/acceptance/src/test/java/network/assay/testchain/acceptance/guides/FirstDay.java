@@ -44,9 +44,10 @@ record FirstDay(TeamMachine machine) {
     AssayContracts contracts = sales.contracts();
     assertThat(contracts.inference().params().feeBps()).isEqualTo(FEE_BPS);
     assertThat(contracts.governance().timelockDelayS()).isEqualTo(Duration.ofHours(1).toSeconds());
-    assertThat(shell.run(DOCTOR)).contains("on sale").containsPattern("timelock.*1 hour");
-    assertThat(machine.get("/")).containsPattern("timelock.*1 hour");
-    eventually(shell, "curl -sS http://127.0.0.1:8480/v1/health", "probes");
+    String delay = "proposals wait 1h";
+ assertThat(shell.run(DOCTOR)).contains("on sale", delay);
+    assertThat(machine.get("/")).contains(delay);
+    assertThat(machine.get("/v1/health")).containsPattern("\"probes\"[^}]*\"on\"");
     assertThat(shell.run("docker ps --format '{{.Names}}'").lines())
         .isNotEmpty()
         .allMatch(name -> name.startsWith("assay-"))

@@ -22,7 +22,10 @@ record Succession(Sales sales) {
   private static final String AS_SAFE = " --safe $SAFE --out \"$BATCH\"";
   private static final String HAND_OVER =
       "network hand-over oracle-4 \"$ENTRY\" --operator $OPERATOR";
-  private static final int RUNS_MAX = 12;
+  private static final String RECOVER = "network recover --key team.key";
+ private static final String CHECKSUMS =
+ "cd assay-network; sha256sum network.jsonc compose.yaml deployments/*.json coordinator/*.json";
+ private static final int RUNS_MAX = 12;
 
   private TeamMachine machine() {
     return sales.machine();
@@ -101,29 +104,34 @@ record Succession(Sales sales) {
   void handOver() throws Exception {
     machine().governance("propose set oracleBps=65% treasuryBps=25%" + AS_SAFE);
     signBatch();
-    assertThat(machine().governance("ls")).contains("waiting until");
     String keys =
-        shell()
-            .run(
-                "./assay oracle init --folder assay-oracle --address 127.0.0.1:7801 --operator-key operator.key");
+        shell().run("./assay oracle init --folder assay-oracle --address 127.0.0.1:7801 --operator-key operator.key");
     shell().set("ENTRY", find("(\\{.*})", keys)).set("OPERATOR", find("operator +(\\w+)", keys));
-    shell().run("! ./assay " + HAND_OVER);
+    String files = shell().run(CHECKSUMS);
+    assertThat(shell().run("! ./assay " + HAND_OVER)).contains("--safe");
+    assertThat(shell().run(CHECKSUMS)).isEqualTo(files);
 
     JsonNode outcome = advance(HAND_OVER);
-    String join = find("(./assay oracle init .*)", outcome.path("next").asString());
-    machine().up(shell().run(join + " --compose").strip() + " --wait");
-    for (int run = 0; run < RUNS_MAX && !status(outcome).equals("done"); run++) {
-      sales.chat();
-      sales.waitUntil(readyAt(outcome));
-      outcome = advance(HAND_OVER);
-    }
-    assertThat(status(outcome)).isEqualTo("done");
+    sales.waitUntil(readyAt(outcome));
+    sales.chat();
+    join(find("(./assay oracle init .*)", outcome.path("next").asString()));
+    assertThat(status(advance(HAND_OVER))).isEqualTo("done");
 
     assertThat(committee()).contains(machine().account("assay-oracle/oracle.key"));
     assertThat(contracts().governance().timelockDelayS()).isEqualTo(Duration.ofDays(7).toSeconds());
-    assertThat(machine().governance("ls --all")).containsPattern("cancelled\n.*(65|6500)");
+    assertThat(machine().governance("ls --all")).containsPattern("cancelled\n.*(65%|6500)");
     eventually(shell(), DOCTOR, Upkeep.ALL_ORACLES);
     sales.chat();
+  }
+
+  /** The seat does not change until the newcomer has staked and answers. */
+  private void join(String init) throws Exception {
+    String refused = "! ./assay " + HAND_OVER + AS_SAFE;
+    assertThat(shell().run(refused)).contains("has not staked yet");
+    assertThat(shell().run("! " + init.replace("assay-oracle", "elsewhere"))).contains("has no key");
+    String start = find("(docker compose .*)", shell().run(init + " --compose"));
+    assertThat(shell().run(refused)).contains("No node with its TLS key answers");
+    machine().up(start + " --wait");
   }
 
   private List<Address> committee() {
@@ -170,16 +178,15 @@ record Succession(Sales sales) {
   void recover() throws Exception {
     List<Address> oldCommittee = committee();
     List<Address> oldPanel = contracts().seats().members();
-    shell().run("tar -xzf team.tar.gz");
+    shell().run("tar -xpzf team.tar.gz");
     shell().run(Upkeep.RESTORE.formatted("last.backup"));
-    JsonNode outcome = advance("network recover");
-    machine().up(outcome.path("next").asString(), Panel.RUNNING);
+    JsonNode outcome = advance(RECOVER + " --yes");
+    String up = outcome.path("next").asString();
+    machine().up(up);
     for (int run = 0; run < RUNS_MAX && !status(outcome).equals("done"); run++) {
       sales.waitUnpaidUntil(readyAt(outcome));
-      outcome = advance("network recover");
-      if (!committee().equals(oldCommittee)) {
-        sales.chat();
-      }
+      outcome = seatsPanel(outcome) ? advanceWithPanel(up) : advance(RECOVER);
+      sales.chat();
     }
     assertThat(status(outcome)).isEqualTo("done");
 
@@ -194,5 +201,17 @@ record Succession(Sales sales) {
     sales.awaitAuditOfLastAnswer();
     sales.release();
     assertThat(shell().run(DOCTOR)).contains("on sale", Upkeep.ALL_ORACLES, "no window is overdue");
+  }
+
+  private static boolean seatsPanel(JsonNode outcome) {
+    return outcome.path("next").asString().contains(readyAt(outcome) + "  to seat the new panel");
+  }
+
+  /** The panel's nodes run only for the step that needs them, to save CPU time. */
+  private JsonNode advanceWithPanel(String up) throws Exception {
+    machine().up(up, Panel.RUNNING);
+    JsonNode outcome = advance(RECOVER);
+    machine().compose("stop panel-1 panel-2 panel-3 panel-4");
+    return outcome;
   }
 }

@@ -81,8 +81,8 @@ record Upkeep(Sales sales) {
     assertThat(sales.ask(Buyer.GUEST)).contains(text);
     assertThat(machine().get("/")).contains(text);
     assertThat(shell().run(DOCTOR + " || true")).contains(text);
-    assertThat(shell().run(METRICS)).containsPattern("(?m)^assay_coordinator_\\w*pause.* [1-9]");
-    eventually(shell(), ALERTS, "Paused");
+    assertThat(shell().run(METRICS)).containsPattern("(?m)^assay_coordinator_paused_until_seconds\\S* [1-9]");
+    eventually(shell(), ALERTS, "CoordinatorNetworkPaused");
   }
 
   void changeEndpoint() throws Exception {
@@ -103,12 +103,12 @@ record Upkeep(Sales sales) {
     machine().compose("stop oracle-2");
     shell().run("cp -a assay-network/oracle-2 old-copy; cp -a old-copy empty-copy");
     shell().run("find empty-copy/data -mindepth 1 -delete");
-    assertThat(refusalOf("empty-copy")).contains("history");
+    assertThat(refusalOf("empty-copy")).contains("has no signing history");
 
     machine().up(shell().run("./assay network move oracle-2 " + NEW_ADDRESS));
     eventually(shell(), "curl -fsS http://127.0.0.1:8480/network.json", NEW_ADDRESS);
     eventually(shell(), DOCTOR, ALL_ORACLES);
-    assertThat(refusalOf("old-copy")).contains(NEW_ADDRESS);
+    assertThat(refusalOf("old-copy")).contains("TLS key at " + NEW_ADDRESS);
     sales.chat();
   }
 
@@ -144,7 +144,9 @@ record Upkeep(Sales sales) {
     sales.stopProxy(Buyer.GUEST, "KILL");
 
     machine().compose("stop coordinator");
-    shell().run(RESTORE.formatted("first.backup"));
+    assertThat(shell().run("! " + RESTORE.formatted("first.backup"))).contains("move that folder");
+ shell().run("mv assay-network/coordinator/data/postgres replaced-database");
+ shell().run(RESTORE.formatted("first.backup"));
     machine().up(shell().get("UP"));
     sales.chat();
 
