@@ -1,7 +1,6 @@
 package network.assay.testchain.acceptance.guides;
 
 import static network.assay.testchain.acceptance.guides.GuidesTest.find;
-import static network.assay.testchain.acceptance.guides.TestnetTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -45,9 +44,9 @@ record FirstDay(TeamMachine machine) {
     assertThat(contracts.inference().params().feeBps()).isEqualTo(FEE_BPS);
     assertThat(contracts.governance().timelockDelayS()).isEqualTo(Duration.ofHours(1).toSeconds());
     String delay = "proposals wait 1h";
- assertThat(shell.run(DOCTOR)).contains("on sale", delay);
+    assertThat(shell.run(DOCTOR)).contains("on sale", delay);
     assertThat(machine.get("/")).contains(delay);
-    assertThat(machine.get("/v1/health")).containsPattern("\"probes\"[^}]*\"on\"");
+    assertThat(machine.get("/v1/health")).contains("\"probes\":\"UP: on\"");
     assertThat(shell.run("docker ps --format '{{.Names}}'").lines())
         .isNotEmpty()
         .allMatch(name -> name.startsWith("assay-"))

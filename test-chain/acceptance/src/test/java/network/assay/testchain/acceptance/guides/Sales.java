@@ -129,7 +129,9 @@ record Sales(TeamMachine machine, AssayContracts contracts) {
 
   void awaitAuditOfLastAnswer() {
     TestnetTest.eventually(
-        shell(), "./assay verify $(ls -t buyer/receipts/*.json | head -1)", "AUDITED: it passed");
+        shell(),
+        "ASSAY_NETWORK=$NETWORK ./assay verify $(ls -t buyer/receipts/*.json | head -1)",
+        "AUDITED: it passed");
   }
 
   /** Everything that was sold is paid before a long wait, as it would be in real time. */

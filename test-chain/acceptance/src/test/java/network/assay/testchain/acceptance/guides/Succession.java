@@ -23,9 +23,9 @@ record Succession(Sales sales) {
   private static final String HAND_OVER =
       "network hand-over oracle-4 \"$ENTRY\" --operator $OPERATOR";
   private static final String RECOVER = "network recover --key team.key";
- private static final String CHECKSUMS =
- "cd assay-network; sha256sum network.jsonc compose.yaml deployments/*.json coordinator/*.json";
- private static final int RUNS_MAX = 12;
+  private static final String CHECKSUMS =
+      "cd assay-network; sha256sum network.jsonc compose.yaml deployments/*.json coordinator/*.json";
+  private static final int RUNS_MAX = 12;
 
   private TeamMachine machine() {
     return sales.machine();
@@ -105,7 +105,9 @@ record Succession(Sales sales) {
     machine().governance("propose set oracleBps=65% treasuryBps=25%" + AS_SAFE);
     signBatch();
     String keys =
-        shell().run("./assay oracle init --folder assay-oracle --address 127.0.0.1:7801 --operator-key operator.key");
+        shell()
+            .run(
+                "./assay oracle init --folder assay-oracle --address 127.0.0.1:7801 --operator-key operator.key");
     shell().set("ENTRY", find("(\\{.*})", keys)).set("OPERATOR", find("operator +(\\w+)", keys));
     String files = shell().run(CHECKSUMS);
     assertThat(shell().run("! ./assay " + HAND_OVER)).contains("--safe");
@@ -128,7 +130,8 @@ record Succession(Sales sales) {
   private void join(String init) throws Exception {
     String refused = "! ./assay " + HAND_OVER + AS_SAFE;
     assertThat(shell().run(refused)).contains("has not staked yet");
-    assertThat(shell().run("! " + init.replace("assay-oracle", "elsewhere"))).contains("has no key");
+    assertThat(shell().run("! " + init.replace("assay-oracle", "elsewhere")))
+        .contains("has no key");
     String start = find("(docker compose .*)", shell().run(init + " --compose"));
     assertThat(shell().run(refused)).contains("No node with its TLS key answers");
     machine().up(start + " --wait");

@@ -81,7 +81,8 @@ record Upkeep(Sales sales) {
     assertThat(sales.ask(Buyer.GUEST)).contains(text);
     assertThat(machine().get("/")).contains(text);
     assertThat(shell().run(DOCTOR + " || true")).contains(text);
-    assertThat(shell().run(METRICS)).containsPattern("(?m)^assay_coordinator_paused_until_seconds\\S* [1-9]");
+    assertThat(shell().run(METRICS))
+        .containsPattern("(?m)^assay_coordinator_paused_until_seconds\\S* [1-9]");
     eventually(shell(), ALERTS, "CoordinatorNetworkPaused");
   }
 
@@ -114,14 +115,18 @@ record Upkeep(Sales sales) {
 
   /** Starts the service of oracle-2 on another folder, as a forgotten Compose file would. */
   private String refusalOf(String copy) throws Exception {
-    return shell()
-        .run(
-            """
-            ! docker compose --project-directory assay-network run --rm -T \
-              -e ASSAY_ORACLE_MANAGEMENT_LISTEN=127.0.0.1:7650 \
-              -v "$PWD/%1$s:/var/lib/assay:ro" -v "$PWD/%1$s/data:/var/lib/assay/data" oracle-2
-            """
-                .formatted(copy));
+    // Through Podman, Compose does not return the container's exit code.
+    String output =
+        machine()
+            .compose(
+                """
+                run --rm -T -e ASSAY_ORACLE_MANAGEMENT_LISTEN=127.0.0.1:7650 --entrypoint sh \
+                  -v "$PWD/%1$s:/var/lib/assay:ro" -v "$PWD/%1$s/data:/var/lib/assay/data" \
+                  oracle-2 -c 'assay oracle up --config oracle.json || echo refused to start'
+                """
+                    .formatted(copy));
+    assertThat(output).contains("refused to start");
+    return output;
   }
 
   void updateImage() throws Exception {
@@ -145,8 +150,8 @@ record Upkeep(Sales sales) {
 
     machine().compose("stop coordinator");
     assertThat(shell().run("! " + RESTORE.formatted("first.backup"))).contains("move that folder");
- shell().run("mv assay-network/coordinator/data/postgres replaced-database");
- shell().run(RESTORE.formatted("first.backup"));
+    shell().run("mv assay-network/coordinator/data/postgres replaced-database");
+    shell().run(RESTORE.formatted("first.backup"));
     machine().up(shell().get("UP"));
     sales.chat();
 
