@@ -32,6 +32,8 @@ esac
 export ASSAY_HOME="$home" ASSAY_ANVIL="${ASSAY_ANVIL:-$home/libexec/anvil}"
 # The machine's own PostgreSQL and micromamba come first.
 export PATH="${PATH:+$PATH:}$home/postgres/bin:$home/libexec"
+# A restored database must also open in the image, which has only the package's PostgreSQL.
+[ "$1 ${2:-}" != "coordinator restore" ] || PATH=$home/postgres/bin:$PATH
 if wants_llama "$@"; then "$home/libexec/install-llama.sh" || exit; fi
 case $1 in agent | oracle | coordinator) export ASSAY_LLAMA_INSTALLER="$home/libexec/install-llama.sh" ;; esac
 
