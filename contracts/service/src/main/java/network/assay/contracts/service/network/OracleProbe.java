@@ -5,6 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import network.assay.contracts.protocol.Bytes32;
@@ -22,11 +23,12 @@ public interface OracleProbe {
 
   /** Requests the oracle's status on a new connection. Its health does not matter. */
   static boolean dial(HostPort ingress, Bytes32 pin) {
-    return dial(ingress, pin, List.of());
+    return dial(ingress, pin, Duration.ofSeconds(TIMEOUT_S), List.of());
   }
 
-  /** The same with interceptors, which see the response. */
-  static boolean dial(HostPort ingress, Bytes32 pin, List<ClientInterceptor> interceptors) {
+  /** The same with another timeout, and with interceptors, which see the response. */
+  static boolean dial(
+      HostPort ingress, Bytes32 pin, Duration timeout, List<ClientInterceptor> interceptors) {
     ManagedChannel channel;
     try {
       channel =
@@ -40,7 +42,7 @@ public interface OracleProbe {
     try {
       var _ =
           OracleIngressGrpc.newBlockingStub(channel)
-              .withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS)
+              .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
               .getStatus(StatusQuery.getDefaultInstance());
       return true;
     } catch (StatusRuntimeException e) {

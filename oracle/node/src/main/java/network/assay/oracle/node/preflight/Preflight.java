@@ -66,7 +66,9 @@ public final class Preflight {
       }
     }
     if (key.isPresent() && tls.isPresent()) {
-      new SecondProcess(config, key.get(), tls.get().pin()).find().ifPresent(found::add);
+      new SecondProcess(config, key.get(), tls.get().pin(), SecondProcess.TIMEOUT)
+          .find()
+          .ifPresent(found::add);
     }
     config
         .attestation()

@@ -5,6 +5,7 @@ import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,14 +25,17 @@ import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.peer.PublishedAddress;
 
 /** Finds another process that proves this node's TLS key at one of its published addresses. */
-record SecondProcess(OracleConfig config, Address key, Bytes32 pin) {
+record SecondProcess(OracleConfig config, Address key, Bytes32 pin, Duration timeout) {
+  /** After a reboot all services start at once, and a first connection takes many seconds. */
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
+
   /** The nodes of a failover pair share their keys, and their database admits one at a time. */
   Optional<Finding> find() {
     if (config.pair().isPresent()) {
       return Optional.empty();
     }
     Predicate<HostPort> isOther =
-        isRunningHere() ? unlikeOwnProcess() : at -> OracleProbe.dial(at, pin);
+        isRunningHere() ? unlikeOwnProcess() : at -> OracleProbe.dial(at, pin, timeout, List.of());
     return addresses().stream().filter(isOther).findFirst().map(SecondProcess::refusal);
   }
 
@@ -46,7 +50,7 @@ record SecondProcess(OracleConfig config, Address key, Bytes32 pin) {
   private List<HostPort> addresses() {
     Stream<Optional<NetworkDescription>> descriptions =
         Stream.of(
-            config.network().flatMap(SecondProcess::current),
+            config.network().flatMap(this::current),
             DescribedOracles.read(config.dataFolder().resolve(DescribedOracles.COPY)),
             DescribedOracles.read(
                 config.deploymentFile().resolveSibling(NetworkDescription.FILE_NAME)));
@@ -60,10 +64,10 @@ record SecondProcess(OracleConfig config, Address key, Bytes32 pin) {
   }
 
   /** The description's server must not be able to prevent a start. */
-  private static Optional<NetworkDescription> current(String network) {
+  private Optional<NetworkDescription> current(String network) {
     return CompletableFuture.supplyAsync(
             () -> Optional.of(NetworkAddress.parse(network).load()), Thread::startVirtualThread)
-        .orTimeout(OracleProbe.TIMEOUT_S, TimeUnit.SECONDS)
+        .orTimeout(timeout.toSeconds(), TimeUnit.SECONDS)
         .exceptionally(_ -> Optional.empty())
         .join();
   }
@@ -92,7 +96,7 @@ record SecondProcess(OracleConfig config, Address key, Bytes32 pin) {
   private Optional<String> processAt(HostPort at) {
     AtomicReference<Metadata> headers = new AtomicReference<>();
     var capture = MetadataUtils.newCaptureMetadataInterceptor(headers, new AtomicReference<>());
-    boolean _ = OracleProbe.dial(at, pin, List.of(capture));
+    boolean _ = OracleProbe.dial(at, pin, timeout, List.of(capture));
     return Optional.ofNullable(headers.get()).map(found -> found.get(PublishedAddress.PROCESS));
   }
 }

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +15,14 @@ import java.util.Optional;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.testing.Await;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.LoopbackPorts;
+import network.assay.contracts.service.NodeCertificate;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.network.NetworkDescription.Oracle;
+import network.assay.contracts.service.network.OracleProbe;
 import network.assay.contracts.service.preflight.Finding;
 import network.assay.oracle.node.app.OracleNode;
 import network.assay.oracle.node.config.OracleConfig;
@@ -178,8 +182,20 @@ class CopiedOracleTest {
     Joined node = new Joined(folder.resolve("node"));
     try (var silent = new ServerSocket(node.port, 8, InetAddress.getLoopbackAddress())) {
       var variables = Map.of("ASSAY_ORACLE_NETWORK", "http://" + at(silent.getLocalPort()));
-      assertThat(refusals(OracleConfig.read(node.home.resolve("oracle.json"), variables)))
-          .isEmpty();
+      OracleConfig config = OracleConfig.read(node.home.resolve("oracle.json"), variables);
+      Bytes32 pin = NodeCertificate.load(config.tlsFile()).pin();
+      assertThat(new SecondProcess(config, node.key, pin, Duration.ofSeconds(1)).find()).isEmpty();
+    }
+  }
+
+  @Test
+  void aNodeThatAnswersSlowlyCounts() throws IOException {
+    Joined old = new Joined(folder.resolve("old"));
+    int port = LoopbackPorts.reserveRange(4);
+    try (OracleNode _ = OracleNode.start(config(old.copy("moved", port)));
+        var slow = new MovingAddress(port, Duration.ofSeconds(OracleProbe.TIMEOUT_S + 1))) {
+      old.publish(slow.port());
+      assertThat(refusals(old.home)).singleElement().asString().contains(answersAt(slow.port()));
     }
   }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -14,9 +15,16 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class MovingAddress implements AutoCloseable {
   private final ServerSocket door;
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+  private final Duration delay;
   private volatile int target;
 
   public MovingAddress(int target) throws IOException {
+    this(target, Duration.ZERO);
+  }
+
+  /** Each connection first waits, as on a busy machine. */
+  public MovingAddress(int target, Duration delay) throws IOException {
+    this.delay = delay;
     this.target = target;
     this.door = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
     Thread.ofVirtual().start(this::accept);
@@ -50,6 +58,7 @@ public final class MovingAddress implements AutoCloseable {
         Socket to = new Socket(InetAddress.getLoopbackAddress(), target)) {
       open.add(from);
       open.add(to);
+      Thread.sleep(delay);
       Thread back = Thread.ofVirtual().start(() -> pipe(to, from));
       pipe(from, to);
       back.join();
