@@ -60,6 +60,7 @@ export function scriptTests() {
   return [
     new Step("runner tests", [NODE, "--test", ...own]),
     new Step("launcher tests", [NODE, "--test", join(ROOT, "test-chain", "package", "setup.test.mjs")]),
+    new Step("package launcher tests", [NODE, "--test", join(ROOT, "test-chain", "package", "assay.test.mjs")]),
     new Step("installer tests", [NODE, "--test", join(ROOT, "test-chain", "package", "install-llama.test.mjs")]),
     new Step("indexer tests", [NODE, "--test", join(ROOT, "test-chain", "acceptance", "indexer", "abis.test.mjs")]),
   ];

@@ -10,7 +10,7 @@ import network.assay.testchain.acceptance.guides.Sales.Buyer;
 /** A team chooses its fee, deploys, and sells its first answer. */
 record FirstDay(TeamMachine machine) {
   static final String FIRST_API_KEY = "FIRSTKEY";
-  static final String DOCTOR = "./assay doctor --network $NETWORK --model $MODEL";
+  static final String DOCTOR = "./assay doctor --verbose --network $NETWORK --model $MODEL";
 
   private static final int FEE_BPS = 250;
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -93,7 +94,7 @@ record Safe(RpcEndpoints rpc, Address address, Address multiSend) {
     String data = call.path("data").asString().substring(2);
     return "00%s%064x%064x%s"
         .formatted(
-            call.path("to").asString().substring(2),
+            call.path("to").asString().toLowerCase(Locale.ROOT).substring(2),
             new BigInteger(call.path("value").asString()),
             data.length() / 2,
             data);

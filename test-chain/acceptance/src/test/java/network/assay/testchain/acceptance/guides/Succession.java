@@ -134,7 +134,9 @@ record Succession(Sales sales) {
         .contains("has no key");
     String start = find("(docker compose .*)", shell().run(init + " --compose"));
     assertThat(shell().run(refused)).contains("No node with its TLS key answers");
-    machine().up(start + " --wait");
+    // Its own Prometheus would need the port of the team's.
+    machine().adapt("assay-oracle", Panel.STOPPED);
+    shell().run(start + " --wait oracle");
   }
 
   private List<Address> committee() {
