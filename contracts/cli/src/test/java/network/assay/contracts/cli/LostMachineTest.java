@@ -60,20 +60,23 @@ class LostMachineTest {
             .demand("-", window, Collections.nCopies(3, WindowMaker.SEED_HASH), WindowMaker.SEED));
     List<Address> old = team.committee();
     team.moveRolesTo(SAFE);
+    Files.writeString(team.root.resolve("provider/network.json"), "from the coordinator");
     Map<Path, String> before = team.files();
 
     assertThat(team.network("recover")).contains("oracle-1", "panel-4", "add --yes");
     assertThat(team.network("recover --yes")).contains("not a proposer");
+    assertThat(team.network("recover --yes --eth=1000000 --safe=" + SAFE)).contains("10000000 ETH");
     assertThat(team.files()).isEqualTo(before);
 
     team.awaitDate(team.withSafe(SAFE, "recover --yes"));
     assertThat(folder.resolve("assay.log")).content().contains("oracle bond stake", "oracle-4/");
+    assertThat(team.root.resolve("provider/network.json")).hasContent("from the coordinator");
     assertThat(team.keyFile("provider/device.key").address()).isNotEqualTo(device.address());
     for (String seat : TeamRehearsal.SEATS.subList(0, 4)) {
       team.stake(team.operator(), team.root.resolve(seat));
     }
     assertThat(team.network("recover --safe=" + SAFE))
-        .contains("No node with its TLS key", "Start it");
+        .contains("No node with its TLS key", "Start it", "docker compose");
     for (String seat : TeamRehearsal.SEATS) {
       team.start(team.root.resolve(seat));
     }
@@ -119,8 +122,10 @@ class LostMachineTest {
     Address second = team.account("oracle-2");
     Address device = team.keyFile("provider/device.key").address();
 
-    assertThat(team.network("recover --yes")).contains("Compose file answer").endsWith("exit 3");
-    assertThat(team.network("recover oracle-1 --yes")).contains("Compose file answer");
+    assertThat(team.network("recover --yes"))
+        .contains("this machine still answers")
+        .endsWith("exit 3");
+    assertThat(team.network("recover oracle-1 --yes")).contains("oracle-1 still answers");
     assertThat(team.outcome("recover oracle-2 --yes").path("next").asString())
         .contains("new committee")
         .doesNotContain("panel");

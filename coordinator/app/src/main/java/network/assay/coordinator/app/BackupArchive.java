@@ -43,7 +43,8 @@ final class BackupArchive implements AutoCloseable {
         check(entry);
       }
     } catch (IOException e) {
-      throw new ConfigProblem(file + " is not a complete, readable backup: " + e.getMessage(), e);
+      throw new ConfigProblem(
+          file + " is not a complete file of assay coordinator backup: " + e.getMessage(), e);
     }
   }
 

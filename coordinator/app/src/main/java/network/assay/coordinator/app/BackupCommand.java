@@ -65,7 +65,9 @@ final class BackupCommand implements Callable<Integer> {
   public Integer call() throws IOException, SQLException {
     CoordinatorFolder folder = CoordinatorFolder.read(ConfigLoader.folderOf(config), config);
     if (folder.config().databaseUrl().isEmpty() && !Files.exists(folder.postgres())) {
-      throw new ConfigProblem("There is no readable database in " + folder.postgres() + ".");
+      throw new ConfigProblem(
+          "There is no readable database in %s. A coordinator creates it at its first start."
+              .formatted(folder.postgres()));
     }
     boolean isPiped = file.toString().equals("-");
     if (isPiped) {
@@ -81,7 +83,7 @@ final class BackupCommand implements Callable<Integer> {
     if (json) {
       out.println(Json.write(new Result(file.toString(), added.size(), omitted)));
     } else {
-      out.printf("Backed up the database and %d files. The backup contains keys.%n", added.size());
+      out.printf("Wrote the database and %d files to %s. It contains keys.%n", added.size(), file);
       omitted.forEach(each -> out.println("Not included, so copy it yourself: " + each));
     }
     return 0;
@@ -112,8 +114,8 @@ final class BackupCommand implements Callable<Integer> {
       throws IOException, SQLException {
     TableCopy database = new TableCopy(connection);
     int schema = database.beginBackup();
+    spec.commandLine().getErr().println("Copying the database");
     for (String table : database.tables()) {
-      spec.commandLine().getErr().println("Copying table " + table);
       zip.putNextEntry(new ZipEntry(BackupArchive.TABLES + table));
       database.copyOut(table, zip);
     }

@@ -4,6 +4,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import network.assay.contracts.cli.config.NetworkFile;
+import network.assay.contracts.client.rpc.RpcConfig;
+import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import picocli.CommandLine.Model.CommandSpec;
@@ -48,6 +51,15 @@ final class FolderOptions {
           upgraded + " exists. Name the address book in use with --deployment.");
     }
     return book.map(given -> new TeamFolder(root, given)).orElse(first);
+  }
+
+  static RpcEndpoints connect(NetworkFile file) {
+    try {
+      return RpcEndpoints.open(RpcConfig.of(file.rpc(), file.chainId()));
+    } catch (RpcException.Unavailable e) {
+      throw new RpcException.Unavailable(
+          e.getMessage() + ". To replace the endpoints, run assay network rpc URL.", e);
+    }
   }
 
   void print(Object result, String text) {

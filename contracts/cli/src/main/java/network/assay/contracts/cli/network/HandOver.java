@@ -17,6 +17,7 @@ import network.assay.contracts.client.governance.Parameter;
 import network.assay.contracts.client.governance.Proposal;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.wallet.Recipients;
 import network.assay.contracts.support.AtomicWriter;
 import network.assay.contracts.support.ShellWords;
@@ -108,7 +109,10 @@ record HandOver(TeamFunds funds, Governing governing, Seat seat, NetworkFile.Ora
     if (funds.chain().nowS() < readyAtS) {
       return waiting(readyAtS, timelock.pending().isPresent());
     }
-    seating().requireReady(seat.isPanel());
+    Optional<String> obstacle = seating().obstacle(seat.isPanel());
+    if (obstacle.isPresent()) {
+      throw new ConfigProblem(obstacle.get());
+    }
     timelock.pending().ifPresent(governing::execute);
     boolean isFirst = hasOutsiders() && !governing.proposedIds(timelock).isEmpty();
     if (isFirst) {

@@ -6,7 +6,6 @@ import java.util.concurrent.Callable;
 import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.cli.governance.SafeOptions;
 import network.assay.contracts.client.governance.Units;
-import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
@@ -64,7 +63,7 @@ final class HandOverCommand implements Callable<Integer> {
         entry.equals("own")
             ? folder.node(seat, file.coordinator().orElseThrow().getHost())
             : newcomer();
-    try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(file.rpc(), file.chainId()))) {
+    try (RpcEndpoints rpc = FolderOptions.connect(file)) {
       TeamFunds funds = new TeamFunds(folder, rpc, key.open(file), options::progress);
       Outcome outcome =
           new HandOver(funds, new Governing(funds, safe.file()), seat, node)

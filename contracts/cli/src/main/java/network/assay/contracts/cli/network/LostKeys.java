@@ -107,8 +107,11 @@ record LostKeys(TeamFolder folder) {
         AtomicWriter.DURABLE.publish(staged(role).resolve(key), home.resolve(key));
       }
     }
-    AtomicWriter.PRIVATE.write(
-        home.resolve(NetworkDescription.FILE_NAME), Files.readAllBytes(folder.description()));
+    // The provider's copy comes from the coordinator, and also has the address for agents.
+    if (!role.equals(TeamFolder.PROVIDER)) {
+      AtomicWriter.PRIVATE.write(
+          home.resolve(NetworkDescription.FILE_NAME), Files.readAllBytes(folder.description()));
+    }
     Files.delete(staged(role).resolve(ENTRY));
   }
 

@@ -8,7 +8,6 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.cli.governance.SafeOptions;
-import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.service.ConfigProblem;
 import picocli.CommandLine.Command;
@@ -49,13 +48,13 @@ final class RecoverCommand implements Callable<Integer> {
     TeamFolder folder = options.open();
     folder.awaitEarlierStep(options::progress);
     NetworkFile file = NetworkFile.read(folder.networkFile());
-    try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(file.rpc(), file.chainId()))) {
+    try (RpcEndpoints rpc = FolderOptions.connect(file)) {
       TeamFunds funds = new TeamFunds(folder, rpc, key.open(file), options::progress);
       BigInteger weiEach = funds.weiEach(eth);
       Recovery recovery = new Recovery(funds, new Governing(funds, safe.file()));
       List<Seat> lost = recovery.lost(named);
       if (yes && !lost.isEmpty()) {
-        recovery.createKeys(lost, named.isEmpty());
+        recovery.createKeys(lost, named.isEmpty(), weiEach);
       } else if (!new LostKeys(folder).hasBegun()) {
         throw new ConfigProblem(whyNotBegun(lost));
       } else if (!lost.isEmpty() && new LostKeys(folder).created().isEmpty()) {
@@ -67,10 +66,14 @@ final class RecoverCommand implements Callable<Integer> {
     return 0;
   }
 
-  private static String whyNotBegun(List<Seat> lost) {
-    return lost.isEmpty()
-        ? "The seated nodes of this Compose file answer. To replace single ones, stop them and name their seats. For a node on another machine, create keys there, and use hand-over."
-        : "These nodes do not answer: %s. If their data is lost, add --yes to replace their keys."
-            .formatted(lost.stream().map(Seat::name).collect(Collectors.joining(", ")));
+  private String whyNotBegun(List<Seat> lost) {
+    if (!lost.isEmpty()) {
+      return "These nodes do not answer: %s. If their data is lost, add --yes to replace their keys."
+          .formatted(lost.stream().map(Seat::name).collect(Collectors.joining(", ")));
+    }
+    return seats.isEmpty()
+        ? "A node of this machine still answers. To replace single nodes, name their seats."
+        : String.join(", ", seats)
+            + " still answers, or is no seated node of the Compose file. Stop it first. For a node on another machine, create keys there, and use hand-over.";
   }
 }

@@ -58,9 +58,13 @@ record Recovery(TeamFunds funds, Governing governing) {
     }
   }
 
-  void createKeys(List<Seat> lost, boolean isWholeMachine) throws IOException {
+  void createKeys(List<Seat> lost, boolean isWholeMachine, BigInteger weiEach) throws IOException {
     Seating seating = new Seating(funds, Map.of());
     governing.requireProposer();
+    if (keys().created().isEmpty()) {
+      // The operator's wallet and the team's own transactions take one share each.
+      funds.requireEth(weiEach.multiply(BigInteger.valueOf(lost.size() + 2L)));
+    }
     if (isWholeMachine && services().has(TeamFolder.PROVIDER)) {
       keys().createDevice();
     }
@@ -154,9 +158,11 @@ record Recovery(TeamFunds funds, Governing governing) {
   private Optional<Wait> seat(Seating seating, Change change, boolean isPanel) throws IOException {
     Optional<Proposal> pending = change.pending();
     if (pending.filter(each -> each.state() == Proposal.State.READY).isPresent()) {
-      seating.requireReady(isPanel);
-      governing.execute(pending.get());
-      return Optional.empty();
+      Optional<String> obstacle = seating.obstacle(isPanel);
+      if (obstacle.isEmpty()) {
+        governing.execute(pending.get());
+      }
+      return obstacle.map(cause -> new Wait(funds.chain().nowS(), cause));
     }
     String what = isPanel ? "to seat the new panel" : "to seat the new committee, within a week";
     return pending.map(each -> new Wait(each.readyAtS(), what));

@@ -10,7 +10,6 @@ import network.assay.contracts.cli.config.NetworkFile;
 import network.assay.contracts.cli.config.SignerChoice;
 import network.assay.contracts.client.assay.CommitteeCalls;
 import network.assay.contracts.client.assay.ContractReader;
-import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.sign.TxSigner;
 import network.assay.contracts.protocol.Address;
@@ -41,7 +40,7 @@ final class RetireCommand implements Callable<Integer> {
     Seat seat = Seat.named(seatName);
     TeamFolder folder = options.open();
     NetworkFile file = NetworkFile.read(folder.networkFile());
-    try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(file.rpc(), file.chainId()))) {
+    try (RpcEndpoints rpc = FolderOptions.connect(file)) {
       TxSigner operator =
           SignerChoice.openFile(folder.root().resolve(TeamFolder.OPERATOR_KEY), null);
       TeamFunds funds = new TeamFunds(folder, rpc, operator, options::progress);

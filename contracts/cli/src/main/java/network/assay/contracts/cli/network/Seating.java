@@ -219,25 +219,29 @@ record Seating(TeamFunds funds, Map<Seat, Oracle> assigned) {
     return NetworkAddress.parse(folder().description().toString()).load();
   }
 
-  /** The other nodes would permanently remove a member without stake, and wait for a silent one. */
-  void requireReady(boolean isPanel) throws IOException {
+  /**
+   * Why the proposal must not be executed yet. The other nodes would permanently remove a member
+   * without stake, and wait for a silent one.
+   */
+  Optional<String> obstacle(boolean isPanel) throws IOException {
     for (Seat seat : changing(isPanel)) {
       if (!isPanel && !hasStaked(key(seat))) {
-        throw notReady(seat, "The node %s has not staked yet".formatted(key(seat)));
+        return notReady(seat, "The node %s has not staked yet".formatted(key(seat)));
       }
       if (!answers(seat, key(seat))) {
-        throw notReady(seat, "No node with its TLS key answers at " + published(key(seat)));
+        return notReady(seat, "No node with its TLS key answers at " + published(key(seat)));
       }
     }
+    return Optional.empty();
   }
 
-  private ConfigProblem notReady(Seat seat, String cause) throws IOException {
+  private Optional<String> notReady(Seat seat, String cause) throws IOException {
     String advice =
         isOwn(seat)
             ? "Start it, and run this command again."
             : "Run this command again later, or keep that seat with: assay network hand-over %s own"
                 .formatted(seat.name());
-    return new ConfigProblem(
-        "%s: %s, so no seat has changed. %s".formatted(seat.name(), cause, advice));
+    return Optional.of(
+        "%s: %s, so the %s is unchanged. %s".formatted(seat.name(), cause, seat.body(), advice));
   }
 }

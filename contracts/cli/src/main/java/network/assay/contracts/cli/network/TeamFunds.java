@@ -46,6 +46,15 @@ record TeamFunds(TeamFolder folder, RpcEndpoints rpc, TxSigner team, Consumer<St
     }
   }
 
+  void requireEth(BigInteger wei) {
+    BigInteger balance = rpc.compareBalance(team.address().hex());
+    if (balance.compareTo(wei) < 0) {
+      throw new ConfigProblem(
+          "This needs about %s, and %s has %s. Send it ETH, or lower --eth."
+              .formatted(Amounts.eth(wei), team.address(), Amounts.eth(balance)));
+    }
+  }
+
   private BigInteger cost(long slots) {
     BigInteger price = rpc.read("the base fee", RpcNode::head).baseFeePerGas().add(Tips.of(rpc));
     long gas = slots * new GasEstimator(rpc, team.address()).slotGas();

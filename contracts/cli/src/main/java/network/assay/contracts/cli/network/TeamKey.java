@@ -36,7 +36,13 @@ final class TeamKey {
     if (password.isPresent() && key.isEmpty()) {
       throw new ConfigProblem("--password-file needs --key.");
     }
-    return key.map(given -> SignerChoice.openFile(given, password.orElse(null)))
-        .orElseGet(() -> file.signer().open(System.getenv()));
+    if (key.isPresent()) {
+      return SignerChoice.openFile(key.get(), password.orElse(null));
+    }
+    try {
+      return file.signer().open(System.getenv());
+    } catch (ConfigProblem e) {
+      throw new ConfigProblem(e.getMessage() + "\nIf your key has moved, name it with --key.", e);
+    }
   }
 }
