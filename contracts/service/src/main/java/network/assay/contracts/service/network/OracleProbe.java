@@ -18,6 +18,9 @@ import network.assay.contracts.wire.StatusQuery;
 public interface OracleProbe {
   int TIMEOUT_S = 5;
 
+  /** A process's first connection takes many seconds on a busy machine, as after a reboot. */
+  Duration FIRST_TIMEOUT = Duration.ofSeconds(30);
+
   /** Whether the holder of the TLS key with this pin responds at this ingress address. */
   boolean answers(HostPort ingress, Bytes32 pin);
 

@@ -16,6 +16,7 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.NodeCertificate;
 import network.assay.contracts.service.Web3SignerTx;
+import network.assay.contracts.service.network.OracleProbe;
 import network.assay.contracts.service.preflight.Finding;
 import network.assay.contracts.service.preflight.HostChecks;
 import network.assay.contracts.service.preflight.PolicyChecks;
@@ -66,7 +67,7 @@ public final class Preflight {
       }
     }
     if (key.isPresent() && tls.isPresent()) {
-      new SecondProcess(config, key.get(), tls.get().pin(), SecondProcess.TIMEOUT)
+      new SecondProcess(config, key.get(), tls.get().pin(), OracleProbe.FIRST_TIMEOUT)
           .find()
           .ifPresent(found::add);
     }

@@ -26,9 +26,6 @@ import network.assay.oracle.node.peer.PublishedAddress;
 
 /** Finds another process that proves this node's TLS key at one of its published addresses. */
 record SecondProcess(OracleConfig config, Address key, Bytes32 pin, Duration timeout) {
-  /** After a reboot all services start at once, and a first connection takes many seconds. */
-  static final Duration TIMEOUT = Duration.ofSeconds(30);
-
   /** The nodes of a failover pair share their keys, and their database admits one at a time. */
   Optional<Finding> find() {
     if (config.pair().isPresent()) {
