@@ -186,7 +186,7 @@ record Sales(TeamMachine machine, AssayContracts contracts) {
                 .allMatch(line -> line.endsWith(" 0.0")));
   }
 
-  long unreleased() {
+  int unreleased() {
     return events("InferenceMarket", InferenceMarketAbi.WindowCommitted.TYPE).size()
         - events("InferenceMarket", InferenceMarketAbi.WindowReleased.TYPE).size();
   }

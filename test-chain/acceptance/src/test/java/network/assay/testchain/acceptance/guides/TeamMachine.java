@@ -19,33 +19,6 @@ record TeamMachine(Terminal shell, Clocks clocks) {
   /** An API key follows this. */
   static final String ENDPOINT = "http://127.0.0.1:8645/v2/";
 
-  private static final String ENDPOINT_CONFIG =
-      """
-      daemon off; user root; pid nginx.pid; error_log stderr notice; events {}
-      http { access_log off; client_body_buffer_size 1m; proxy_buffering off;
-        server { listen 127.0.0.1:8645; root revoked;
-          location ~ ^/v2/(?<key>\\w+)$ {
-            if (-f $document_root/$key) { return 401; }
-            rewrite ^ / break; proxy_pass %s; } } }
-      """;
-
-  /** The hub's cache replaces the hub. The optimising compiler would only slow the many starts. */
-  private static final String ROLE =
-      """
-        %1$s:
-          profiles: [%2$s]
-          environment:
-            LD_PRELOAD: /clocks/%4$s
-            MACHINE_STATE: /clocks/%5$s
-            MACHINE_DISK: /clocks
-            HF_HUB_CACHE: /hub
-            HF_HUB_OFFLINE: "1"
-            ASSAY_JAVA_OPTS: -XX:TieredStopAtLevel=1
-          volumes:
-            - %3$s:/clocks:ro
-            - ${HF_HUB_CACHE:-${HF_HOME:-$HOME/.cache/huggingface}/hub}:/hub:ro
-      """;
-
   /** Whether the nodes of the appeal panel run, which only a change of the panel needs. */
   enum Panel {
     RUNNING,
@@ -54,7 +27,17 @@ record TeamMachine(Terminal shell, Clocks clocks) {
 
   void startEndpoint(String chain) throws IOException {
     Files.createDirectories(shell.file("revoked"));
-    Files.writeString(shell.file("nginx.conf"), ENDPOINT_CONFIG.formatted(chain));
+    Files.writeString(
+        shell.file("nginx.conf"),
+        """
+        daemon off; user root; pid nginx.pid; error_log stderr notice; events {}
+        http { access_log off; client_body_buffer_size 1m; proxy_buffering off;
+          server { listen 127.0.0.1:8645; root revoked;
+            location ~ ^/v2/(?<key>\\w+)$ {
+              if (-f $document_root/$key) { return 401; }
+              rewrite ^ / break; proxy_pass %s; } } }
+        """
+            .formatted(chain));
     shell.start("nginx -p \"$PWD\" -c nginx.conf", "start worker process");
   }
 
@@ -91,10 +74,29 @@ record TeamMachine(Terminal shell, Clocks clocks) {
     for (String name : services.lines().toList()) {
       if (name.matches("(oracle|panel|coordinator|provider).*")) {
         String profile = name.startsWith("panel") && panel == Panel.STOPPED ? "absent" : "";
-        roles.append(ROLE.formatted(name, profile, clocks.folder(), Clocks.LIBRARY, Clocks.STATE));
+        roles.append(role(name, profile));
       }
     }
     ComposeHost.useLocalImages(shell.file(project), roles.toString());
+  }
+
+  /** The hub's cache replaces the hub. The optimising compiler would only slow the many starts. */
+  private String role(String name, String profile) {
+    return """
+      %1$s:
+        profiles: [%2$s]
+        environment:
+          LD_PRELOAD: /clocks/%4$s
+          MACHINE_STATE: /clocks/%5$s
+          MACHINE_DISK: /clocks
+          HF_HUB_CACHE: /hub
+          HF_HUB_OFFLINE: "1"
+          ASSAY_JAVA_OPTS: -XX:TieredStopAtLevel=1
+        volumes:
+          - %3$s:/clocks:ro
+          - ${HF_HUB_CACHE:-${HF_HOME:-$HOME/.cache/huggingface}/hub}:/hub:ro
+    """
+        .formatted(name, profile, clocks.folder(), Clocks.LIBRARY, Clocks.STATE);
   }
 
   String compose(String words) throws IOException, InterruptedException {
