@@ -130,7 +130,7 @@ record Sales(TeamMachine machine, AssayContracts contracts) {
   void awaitAuditOfLastAnswer() {
     TestnetTest.eventually(
         shell(),
-        "ASSAY_NETWORK=$NETWORK ./assay verify $(ls -t buyer/receipts/*.json | head -1)",
+        "ASSAY_NETWORK=$NETWORK ./assay verify --on-chain $(ls -t buyer/receipts/*.json | head -1)",
         "AUDITED: it passed");
   }
 
