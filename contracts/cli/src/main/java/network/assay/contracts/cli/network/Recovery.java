@@ -37,6 +37,7 @@ record Recovery(TeamFunds funds, Governing governing) {
     List<Seat> lost = new ArrayList<>();
     for (Seat seat : named.isEmpty() ? Seat.all() : named) {
       if (seated.contains(seating.ownKey(seat)) && services().has(seat.name())) {
+        funds.progress().accept("Looking for " + seat.name() + ".");
         if (!seating.answers(seat, seating.ownKey(seat))) {
           lost.add(seat);
         } else if (named.isEmpty()) {
