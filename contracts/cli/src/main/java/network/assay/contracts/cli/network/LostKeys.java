@@ -122,7 +122,7 @@ record LostKeys(TeamFolder folder) {
 
   private static void moveOnce(Path from, Path to) throws IOException {
     if (Files.exists(from) && !Files.exists(to)) {
-      Files.move(from, to);
+      AtomicWriter.DURABLE.publish(from, to);
     }
   }
 
