@@ -33,7 +33,7 @@ class DocsExamplesTest {
   private static final Pattern OPERATOR_PAGES =
       Pattern.compile(
           "docs/((buy|provide)/(README|handbook)|operate/(install|kubernetes|maintenance|oracle"
-              + "|coordinator|protocol-team|testnet|independent|upgrade-contracts))\\.md");
+              + "|coordinator|protocol-team|testnet|first-year|independent|upgrade-contracts))\\.md");
 
   private static final Pattern NEEDS_NO_DEVNET =
       Pattern.compile("\\./assay (demo|test|package|devnet up)\\b");
