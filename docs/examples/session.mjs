@@ -47,6 +47,20 @@ function depositOf({ depositFactory, depositCode }, digest, consumer, refundable
   return getContractAddress({ opcode: "CREATE2", from: depositFactory, salt, bytecodeHash: keccak256(clone) });
 }
 
+/** After a broken connection, the voucher may already have bought this request. Repeating it costs nothing more. */
+async function sendUntilAnswered(send, payment) {
+  for (let retries = 5; retries > 0; retries--) {
+    try {
+      const answer = await send(payment);
+      if (answer.status !== 502 && !(answer.status === 503 && (await answer.clone().text()).includes("DEVICE_AWAY"))) return answer;
+    } catch (error) {
+      if (!(error instanceof TypeError)) throw error; // fetch reports a network failure as a TypeError
+    }
+    await new Promise((resolve) => setTimeout(resolve, 2000));
+  }
+  return send(payment);
+}
+
 /**
  * A fetch that pays. The first request opens a session for so many requests by one signature; each one after that costs
  * a signature and no transaction. `requests` bounds what this can ever spend: when they are used up it throws.
@@ -131,7 +145,7 @@ export function sessionFetch(fetch, wallet, { requests, seconds, owner, book }) 
     const session = await opening;
     if (!unused.length && count >= requests) throw new Error(`the session's ${requests} requests are used up`);
     const number = unused.pop() ?? ++count;
-    const answer = await send(await pay(session, number));
+    const answer = await sendUntilAnswered(send, await pay(session, number));
     if (!answer.ok && !(await answer.clone().text()).includes("VOUCHER_USED")) unused.push(number);
     return answer;
   };

@@ -4,7 +4,15 @@ import { sessionFetch } from "./node_modules/assay-session.mjs";
 
 const { ASSAY_URL: url, ASSAY_KEY: key } = process.env;
 const wallet = privateKeyToAccount(key);
-const pay = sessionFetch(fetch, wallet, { requests: 40 });
+let sent = 0;
+// One response is lost on its way, and its request is repeated.
+async function lossyFetch(...request) {
+  const isLost = ++sent === 20;
+  const response = await fetch(...request);
+  if (isLost) throw new TypeError("fetch failed");
+  return response;
+}
+const pay = sessionFetch(lossyFetch, wallet, { requests: 40 });
 
 async function embed(input) {
   const response = await pay(`${url}/v1/embeddings`, {

@@ -14,7 +14,6 @@ CREATE UNLOGGED TABLE session_asks (
   id         text PRIMARY KEY,
   device     bytea NOT NULL,
   ask        bytea NOT NULL,                 -- SessionAsk
-  is_replay  boolean NOT NULL,               -- wants only an answer that the device has given before
   taken_by   text,                           -- the replica
   answer     bytea,                          -- SessionAnswer
   created_at timestamptz NOT NULL DEFAULT now()

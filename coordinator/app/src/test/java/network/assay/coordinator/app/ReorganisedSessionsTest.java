@@ -91,6 +91,7 @@ class ReorganisedSessionsTest {
       CoordinatorNode at = network.replicaOn(database, name);
       coordinators.add(at);
       agents.add(new TestAgent(at.grpcPort(), at.tlsPin(), network.at.marketDomain(), DEVICE));
+      agents.getLast().joinProcessOf(agents.getFirst());
       agents.getLast().serveSessions(offer, Sessions.domain(network.at.markets()), this::work);
       await("sessions are offered", () -> way(at).isPresent());
     }

@@ -7,6 +7,8 @@ import java.math.BigInteger;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,22 +124,39 @@ class SessionsOnReplicasTest {
 
   @Test
   @Tag("deep")
-  void aSessionGoesOnAfterTheReplicaOfItsDeviceIsKilled() throws Exception {
+  void noVoucherIsLostWhenTheReplicaOfItsDeviceIsKilled() throws Exception {
     agent.close();
     await("no offer", () -> TestSession.offeredAt(http, second.httpPort()).isEmpty());
     CoordinatorProcess third = network.coordinatorOn(database, "third");
     opened.addFirst(third::kill);
-    var _ = connect(third.grpc(), third.pin());
+    agent = connect(third.grpc(), third.pin());
     CompletableFuture<Boolean> killed = new CompletableFuture<>();
     whileWorking = _ -> killed.join();
-    var running = send(second, 2, "b");
+    var forwarded = send(second, 2, "b");
     await("the device works", () -> worked.contains(2L));
+    var _ = send(third.http(), 3, "c");
+    await("both vouchers are taken", () -> requestsSold() == 3);
     third.kill();
     killed.complete(true);
 
     agent = connect(first);
+    assertAnswered(send(second, 4, "d"));
+    assertThat(forwarded.join().body()).contains("DEVICE_AWAY");
+    assertAnswered(send(second, 2, "b"));
     assertAnswered(send(second, 3, "c"));
-    assertThat(running.join().body()).contains("DEVICE_AWAY");
+    assertThat(worked).contains(2L, 3L);
+    assertThat(requestsSold()).isEqualTo(4);
+  }
+
+  private long requestsSold() {
+    try (var connection =
+            DriverManager.getConnection(database.jdbcUrl(), database.user(), database.password());
+        var rows = connection.createStatement().executeQuery("SELECT served FROM sessions")) {
+      rows.next();
+      return rows.getLong(1);
+    } catch (SQLException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   private TestAgent connect(CoordinatorNode at) {
@@ -160,6 +179,9 @@ class SessionsOnReplicasTest {
             1,
             network.anvil.nowS() + 3_000);
     TestAgent connected = open(new TestAgent(port, pin, network.at.marketDomain(), DEVICE));
+    if (agent != null) {
+      connected.joinProcessOf(agent);
+    }
     connected.serveSessions(
         offer,
         Sessions.domain(network.at.markets()),
@@ -174,8 +196,12 @@ class SessionsOnReplicasTest {
 
   private CompletableFuture<HttpResponse<String>> send(
       CoordinatorNode at, long voucher, String text) {
+    return send(at.httpPort(), voucher, text);
+  }
+
+  private CompletableFuture<HttpResponse<String>> send(int port, long voucher, String text) {
     return http.sendAsync(
-        TestSession.request(at.httpPort(), text)
+        TestSession.request(port, text)
             .header("PAYMENT-SIGNATURE", session.payment(voucher))
             .build(),
         HttpResponse.BodyHandlers.ofString());

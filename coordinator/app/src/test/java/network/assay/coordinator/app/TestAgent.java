@@ -8,7 +8,9 @@ import io.grpc.stub.StreamObserver;
 import java.io.ByteArrayOutputStream;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -51,6 +53,7 @@ import network.assay.contracts.wire.WatchRequest;
 
 /** An agent's side of the wire. */
 final class TestAgent implements AutoCloseable {
+  private Map<ByteString, SessionRequest> sold = new ConcurrentHashMap<>();
   private final ManagedChannel channel;
   private final Eip712Domain domain;
   private final Secp256k1.PrivateKey key;
@@ -172,6 +175,11 @@ final class TestAgent implements AutoCloseable {
     });
   }
 
+  /** Plays another stream of the same process, which knows what each voucher has bought. */
+  void joinProcessOf(TestAgent other) {
+    sold = other.sold;
+  }
+
   private SessionAnswer answer(
       SessionAsk ask, Eip712Domain market, Consumer<SessionRequest> served) {
     SessionAnswer.Builder answer = SessionAnswer.newBuilder().setId(ask.getId());
@@ -181,7 +189,13 @@ final class TestAgent implements AutoCloseable {
       Accept accept = new Accept(JobIds.metered(hash, 1), hash, order.offerHash(), Bytes32.ZERO);
       return answer.setAccept(ByteString.copyFrom(accept.sign(market, key).toArray())).build();
     }
-    served.accept(ask.getRequest());
+    SessionRequest request = ask.hasRepeat() ? ask.getRepeat() : ask.getRequest();
+    SessionRequest earlier = sold.putIfAbsent(request.getSignature(), request);
+    if (earlier == null) {
+      served.accept(request);
+    } else if (!earlier.equals(request)) {
+      return answer.setRefused("VOUCHER_USED: another request").build();
+    }
     ByteString vector = ByteString.copyFrom(EmbeddingLeaves.plaintext(List.of(new float[] {1})));
     return answer.setResult(SessionResult.newBuilder().setPlaintext(vector).setRows(1)).build();
   }

@@ -33,6 +33,11 @@ public record Tickets(long highest, long used) {
     return (used & bit) == 0 ? Optional.of(new Tickets(highest, used | bit)) : Optional.empty();
   }
 
+  /** Whether the ticket is among the latest ones, and was taken. */
+  public boolean isTaken(long ticket) {
+    return !release(ticket).equals(this);
+  }
+
   /** Gives one back that nothing was served for: it may be taken again. */
   public Tickets release(long ticket) {
     boolean known = ticket <= highest && ticket > highest - SPREAD_MAX;

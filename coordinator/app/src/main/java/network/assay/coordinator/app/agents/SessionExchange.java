@@ -36,7 +36,7 @@ final class SessionExchange {
   private static final long POLL_MS = 500;
 
   /** An ask that another replica has forwarded. */
-  record Forwarded(String id, Address device, SessionAsk ask, boolean isReplay) {}
+  record Forwarded(String id, Address device, SessionAsk ask) {}
 
   private record Pending(byte @Nullable [] answer) {}
 
@@ -90,17 +90,16 @@ final class SessionExchange {
   }
 
   /** Waits for the answer. Empty if no replica takes the ask in time, or loses the device. */
-  Optional<SessionAnswer> forward(Address device, SessionAsk ask, boolean isReplay) {
+  Optional<SessionAnswer> forward(Address device, SessionAsk ask) {
     String id = UUID.randomUUID().toString();
     Semaphore answered = new Semaphore(0);
     waiting.put(id, answered);
     try {
       update(
-          "INSERT INTO session_asks(id, device, ask, is_replay) VALUES (?,?,?,?)",
+          "INSERT INTO session_asks(id, device, ask) VALUES (?,?,?)",
           id,
           device,
-          ask.toByteArray(),
-          isReplay);
+          ask.toByteArray());
       notifier.publish(ASKED, List.of(device.hex()));
       while (true) {
         boolean _ = answered.tryAcquire(POLL_MS, TimeUnit.MILLISECONDS);
@@ -144,7 +143,7 @@ final class SessionExchange {
         tx.sql(
                 """
                 UPDATE session_asks SET taken_by=? WHERE taken_by IS NULL AND device=ANY(?)
-                  AND created_at > now() - interval '8 s' RETURNING id, device, ask, is_replay
+                  AND created_at > now() - interval '8 s' RETURNING id, device, ask
                 """,
                 replica,
                 devices.stream().map(Address::toArray).toArray(byte[][]::new))
@@ -155,7 +154,7 @@ final class SessionExchange {
   private static Forwarded forwarded(ResultSet row) throws SQLException {
     try {
       SessionAsk ask = SessionAsk.parseFrom(row.getBytes(3));
-      return new Forwarded(row.getString(1), Address.of(row.getBytes(2)), ask, row.getBoolean(4));
+      return new Forwarded(row.getString(1), Address.of(row.getBytes(2)), ask);
     } catch (InvalidProtocolBufferException e) {
       throw new StoreException("a forwarded request is malformed", e);
     }

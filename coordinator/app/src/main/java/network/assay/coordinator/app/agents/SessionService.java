@@ -3,7 +3,6 @@ package network.assay.coordinator.app.agents;
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -21,16 +20,13 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
-import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Markets;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
-import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.payment.Sessions;
-import network.assay.contracts.protocol.work.ChatAnswer;
 import network.assay.contracts.wire.AgentSessionsGrpc;
 import network.assay.contracts.wire.SessionAnswer;
 import network.assay.contracts.wire.SessionAsk;
@@ -56,8 +52,6 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
   /** A silent device must not hold up the exit. */
   private static final long FINISH_S = 10;
 
-  private static final int REMEMBERED_MAX = 2_000;
-  private static final int REMEMBERED_BYTES_MAX = ChatAnswer.BYTES_MAX + 64;
   private static final String DEVICES = "session-devices";
 
   private final AgentAuthenticator door;
@@ -70,10 +64,6 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
   private volatile List<SessionSeller> elsewhere = List.of();
   private final List<CompletableFuture<SessionAnswer>> forwarded = new ArrayList<>();
   private boolean stopping;
-
-  /** By the request's hash, for a consumer that repeats its request at another replica. */
-  private final Map<Bytes32, CompletableFuture<SessionAnswer>> remembered =
-      Collections.synchronizedMap(BoundedMap.fifo(REMEMBERED_MAX));
 
   public SessionService(
       Database database, ChangeNotifier notifier, Markets markets, LongSupplier clockMs) {
@@ -125,7 +115,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     }
     for (SessionExchange.Forwarded each : exchange.take(streams.keySet())) {
       forwarded.add(
-          askHere(each.device(), each.ask(), each.isReplay())
+          askHere(each.device(), each.ask())
               .whenCompleteAsync(
                   (answer, _) -> exchange.reply(each.id(), answer), Thread::startVirtualThread));
     }
@@ -166,36 +156,30 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
   @Override
   public CompletableFuture<Signature> open(Address device, Order order) {
     var words = SignedStruct.newBuilder().setWords(ByteString.copyFrom(order.words()));
-    return ask(device, SessionAsk.newBuilder().setOpen(words).build(), false)
+    return ask(device, SessionAsk.newBuilder().setOpen(words).build())
         .thenApply(answer -> Signature.of(answer.getAccept().toByteArray()));
   }
 
   @Override
   public CompletableFuture<Done> serve(Address device, Request request) {
-    return ask(device, toAsk(request), false).thenApply(SessionService::toDone);
+    return ask(device, SessionAsk.newBuilder().setRequest(toWire(request)).build())
+        .thenApply(SessionService::toDone);
   }
 
   @Override
-  public Optional<Done> replay(Address device, Request request) {
-    if (!sellers().containsKey(device)) {
-      return Optional.empty();
-    }
-    return ask(device, toAsk(request), true)
-        .handle((answer, _) -> Optional.ofNullable(answer).map(SessionService::toDone))
-        .join();
+  public CompletableFuture<Optional<Done>> repeat(Address device, Request request) {
+    return deliver(device, SessionAsk.newBuilder().setRepeat(toWire(request)).build())
+        .thenApply(answer -> answer.hasRefused() ? Optional.empty() : Optional.of(toDone(answer)));
   }
 
-  private static SessionAsk toAsk(Request request) {
-    return SessionAsk.newBuilder()
-        .setRequest(
-            SessionRequest.newBuilder()
-                .setJobId(request.jobId())
-                .setCumulative(
-                    ByteString.copyFrom(Bytes.start().u96(request.cumulative()).toArray()))
-                .setSignature(ByteString.copyFrom(request.voucher().toArray()))
-                .setModel(ByteString.copyFrom(request.model().toArray()))
-                .setLongPassages(request.longPassages())
-                .setInput(ByteString.copyFrom(request.input())))
+  private static SessionRequest toWire(Request request) {
+    return SessionRequest.newBuilder()
+        .setJobId(request.jobId())
+        .setCumulative(ByteString.copyFrom(Bytes.start().u96(request.cumulative()).toArray()))
+        .setSignature(ByteString.copyFrom(request.voucher().toArray()))
+        .setModel(ByteString.copyFrom(request.model().toArray()))
+        .setLongPassages(request.longPassages())
+        .setInput(ByteString.copyFrom(request.input()))
         .build();
   }
 
@@ -203,40 +187,34 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     return new Done(answer.getResult().getPlaintext().toByteArray(), answer.getResult().getRows());
   }
 
-  private CompletableFuture<SessionAnswer> ask(Address device, SessionAsk ask, boolean isReplay) {
-    CompletableFuture<SessionAnswer> asked =
-        streams.containsKey(device)
-            ? askHere(device, ask, isReplay)
-            : CompletableFuture.supplyAsync(
-                () -> exchange.forward(device, ask, isReplay).orElseThrow(() -> away(device)),
-                Thread::startVirtualThread);
-    return asked.thenApply(answer -> {
-      if (answer.hasRefused()) {
-        throw RefusedException.unavailable(
-            "DEVICE_REFUSED", "The device reported: " + answer.getRefused());
-      }
-      return answer;
-    });
+  private CompletableFuture<SessionAnswer> ask(Address device, SessionAsk ask) {
+    return deliver(device, ask)
+        .thenApply(answer -> {
+          if (answer.getRefused().startsWith("VOUCHER_USED")) {
+            throw RefusedException.conflict(
+                "VOUCHER_USED", "The voucher has bought another request.");
+          }
+          if (answer.hasRefused()) {
+            throw RefusedException.unavailable(
+                "DEVICE_REFUSED", "The device reported: " + answer.getRefused());
+          }
+          return answer;
+        });
   }
 
-  private CompletableFuture<SessionAnswer> askHere(
-      Address device, SessionAsk ask, boolean isReplay) {
+  private CompletableFuture<SessionAnswer> deliver(Address device, SessionAsk ask) {
+    return streams.containsKey(device)
+        ? askHere(device, ask)
+        : CompletableFuture.supplyAsync(
+            () -> exchange.forward(device, ask).orElseThrow(() -> away(device)),
+            Thread::startVirtualThread);
+  }
+
+  private CompletableFuture<SessionAnswer> askHere(Address device, SessionAsk ask) {
     Stream stream = streams.get(device);
-    Bytes32 key = Keccak.hash(ask.toByteArray());
-    if (isReplay || stream == null) {
-      CompletableFuture<SessionAnswer> earlier = isReplay ? remembered.get(key) : null;
-      return earlier == null ? CompletableFuture.failedFuture(away(device)) : earlier;
-    }
-    CompletableFuture<SessionAnswer> answer =
-        stream.ask(ask.toBuilder()).orTimeout(ANSWER_S, TimeUnit.SECONDS);
-    remembered.put(key, answer);
-    var _ =
-        answer.thenAccept(given -> {
-          if (given.getSerializedSize() > REMEMBERED_BYTES_MAX) {
-            var _ = remembered.remove(key);
-          }
-        });
-    return answer;
+    return stream == null
+        ? CompletableFuture.failedFuture(away(device))
+        : stream.ask(ask.toBuilder()).orTimeout(ANSWER_S, TimeUnit.SECONDS);
   }
 
   private static RefusedException away(Address device) {

@@ -339,8 +339,8 @@ public final class PaymentSessionService {
   }
 
   /** The answer that this voucher has bought for this work, possibly through another replica. */
-  Optional<SessionDevices.Done> replay(Session session, SessionPayment paid, Work work) {
-    return devices.replay(session.device(), request(paid, work));
+  Optional<SessionDevices.Done> repeat(Session session, SessionPayment paid, Work work) {
+    return SessionAnswers.join(devices.repeat(session.device(), request(paid, work)));
   }
 
   private static SessionDevices.Request request(SessionPayment paid, Work work) {

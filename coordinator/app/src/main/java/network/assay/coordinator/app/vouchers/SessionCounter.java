@@ -119,15 +119,7 @@ public final class SessionCounter {
   private Sold buy(Session session, long ticket, SessionPayment paid, Work work) {
     if (!takings.run(new Taking(session.jobId(), ticket, paid.voucher(), nowS.getAsLong()))) {
       known.remove(session.jobId());
-      Optional<Session> dropped =
-          desk.find(session.jobId()).filter(now -> now.state() == State.OPENING);
-      if (dropped.isPresent()) {
-        throw PaymentSessionService.gone(dropped.get());
-      }
-      Done earlier =
-          desk.replay(session, paid, work)
-              .orElseThrow(() -> used(new Key(session.jobId(), ticket)));
-      return new Sold(session, checked(earlier, work), 0);
+      return repeat(desk.find(session.jobId()).orElse(session), ticket, paid, work);
     }
     long began = System.nanoTime();
     try {
@@ -137,6 +129,17 @@ public final class SessionCounter {
       boolean _ = takings.run(new Taking(session.jobId(), ticket, null, 0));
       throw e;
     }
+  }
+
+  /** The replica that took this voucher may have died before the consumer had its answer. */
+  private Sold repeat(Session session, long ticket, SessionPayment paid, Work work) {
+    if (session.state() == State.OPENING) {
+      throw PaymentSessionService.gone(session);
+    }
+    Optional<Done> earlier =
+        session.tickets().isTaken(ticket) ? desk.repeat(session, paid, work) : Optional.empty();
+    Done done = earlier.orElseThrow(() -> used(new Key(session.jobId(), ticket)));
+    return new Sold(session, checked(done, work), 0);
   }
 
   private static Done checked(Done done, Work work) {

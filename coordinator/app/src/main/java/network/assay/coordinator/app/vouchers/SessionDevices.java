@@ -50,9 +50,9 @@ public interface SessionDevices {
   CompletableFuture<Done> serve(Address device, Request request);
 
   /**
-   * The device's earlier answer to this very request, if it is remembered. It is not asked again.
+   * Asks again with a voucher that was already passed on. Empty if it has bought another request.
    */
-  default Optional<Done> replay(Address device, Request request) {
-    return Optional.empty();
+  default CompletableFuture<Optional<Done>> repeat(Address device, Request request) {
+    return CompletableFuture.completedFuture(Optional.empty());
   }
 }

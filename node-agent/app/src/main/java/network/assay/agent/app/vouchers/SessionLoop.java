@@ -72,6 +72,7 @@ public final class SessionLoop implements AutoCloseable {
   private final WorkloadRuntime runtime;
   private final SessionBook book;
   private final SessionClaims claims;
+  private final SessionResults results = new SessionResults();
   private final SecureRandom random = new SecureRandom();
   private final ExecutorService workers = Executors.newFixedThreadPool(THREADS);
   private final TaskGroup tasks = new TaskGroup("sessions");
@@ -229,7 +230,8 @@ public final class SessionLoop implements AutoCloseable {
             answer.setAccept(
                 ByteString.copyFrom(book.open(order, Objects.requireNonNull(offer)).toArray()));
           } else {
-            answer.setResult(compute(ask.getRequest()));
+            SessionRequest request = ask.hasRepeat() ? ask.getRepeat() : ask.getRequest();
+            answer.setResult(results.once(request, SessionLoop.this::compute));
           }
         } catch (RuntimeException | WorkloadRuntime.WorkRefusedException e) {
           String why = String.valueOf(e.getMessage());
