@@ -91,6 +91,31 @@ class HandOverTest {
   }
 
   @Test
+  void aNewcomerThatPassesItsStakeOnGetsNoSecondOne() throws Exception {
+    String command =
+        "hand-over oracle-4 %s --operator=%s".formatted(team.entry(newcomer), OPERATOR);
+    team.moveRolesTo(SAFE);
+    team.withSafe(SAFE, command);
+    assertThat(team.contracts.money().tokenBalance(OPERATOR)).isEqualTo(team.bond());
+    String transfer = "0xa9059cbb%064x%064x".formatted(1, team.bond());
+    team.chain.as(OPERATOR, team.contracts.deployment().token(), transfer);
+
+    team.withSafe(SAFE, command);
+    assertThat(team.contracts.money().tokenBalance(OPERATOR)).isZero();
+  }
+
+  @Test
+  void aHandOverCanBeWithdrawnAfterAStrangerHasRaisedTheTimelock() throws Exception {
+    team.awaitDate(team.outcome("hand-over panel-2 " + team.entry(newcomer)));
+    String raise = Files.readString(team.root.resolve(".assay/hand-over/timelock"));
+    assertThat(team.governance("execute " + raise)).endsWith("exit 0");
+    assertThat(timelockS()).isEqualTo(WEEK_S);
+
+    assertThat(team.network("hand-over panel-2 own")).contains("replaces the pending");
+    assertThat(team.governance("execute")).contains("No proposal is pending");
+  }
+
+  @Test
   void theFirstHandOverCancelsAProposalWithAnyDelay() throws Exception {
     Address timelock = team.contracts.governance().timelock();
     byte[] call = Hex.decode(TimelockControllerAbi.updateDelay(BigInteger.ONE).data(), 100);

@@ -141,6 +141,18 @@ class LostMachineTest {
   }
 
   @Test
+  void nodesThatAreOnlyStoppedKeepTheirKeys() throws Exception {
+    Path data = Files.createDirectories(team.root.resolve("oracle-3/data"));
+    Files.createFile(data.resolve("oracle.db"));
+    Map<Path, String> before = team.files();
+
+    assertThat(team.network("recover --yes"))
+        .contains("this machine is not lost")
+        .endsWith("exit 3");
+    assertThat(team.files()).isEqualTo(before);
+  }
+
+  @Test
   void changesThatWerePendingAtTheLossAreWithdrawn() throws Exception {
     Address old = team.account("oracle-4");
     Path newcomer = folder.resolve("newcomer");

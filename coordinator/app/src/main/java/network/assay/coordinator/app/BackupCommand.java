@@ -27,6 +27,7 @@ import network.assay.contracts.service.Json;
 import network.assay.contracts.service.config.ConfigLoader;
 import network.assay.contracts.support.AtomicWriter;
 import network.assay.coordinator.app.BackupArchive.Manifest;
+import network.assay.coordinator.app.postgres.PostgresServer;
 import network.assay.coordinator.app.store.TableCopy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -52,6 +53,12 @@ final class BackupCommand implements Callable<Integer> {
       description = "The coordinator's configuration.")
   private Path config = Path.of("");
 
+  @Option(
+      names = "--stopped",
+      description =
+          "Start the built-in database of a stopped coordinator. Its folder then controls a program with your rights.")
+  private boolean isStopped;
+
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
@@ -64,10 +71,8 @@ final class BackupCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, SQLException {
     CoordinatorFolder folder = CoordinatorFolder.read(ConfigLoader.folderOf(config), config);
-    if (folder.config().databaseUrl().isEmpty() && !Files.exists(folder.postgres())) {
-      throw new ConfigProblem(
-          "There is no readable database in %s. A coordinator creates it at its first start."
-              .formatted(folder.postgres()));
+    if (folder.config().databaseUrl().isEmpty()) {
+      requireDatabase(folder.postgres());
     }
     boolean isPiped = file.toString().equals("-");
     if (isPiped) {
@@ -89,17 +94,31 @@ final class BackupCommand implements Callable<Integer> {
     return 0;
   }
 
+  /** A daily backup on a host must not start a server from files that a container can change. */
+  private void requireDatabase(Path builtIn) throws IOException {
+    if (!Files.exists(builtIn)) {
+      throw new ConfigProblem(
+          "There is no readable database in %s. A coordinator creates it at its first start."
+              .formatted(builtIn));
+    }
+    if (!isStopped && !PostgresServer.isOwned(builtIn)) {
+      throw new ConfigProblem(
+          "The coordinator is not running. Start it, or run this as its user with --stopped.");
+    }
+  }
+
   /** The database is first, so that the archive has the objects that its rows name. */
   private void write(CoordinatorFolder folder, OutputStream out) throws IOException, SQLException {
     try (var zip = new ZipOutputStream(new BufferedOutputStream(out, 1 << 16))) {
       zip.setLevel(Deflater.BEST_SPEED);
       zip.putNextEntry(new ZipEntry(CoordinatorFolder.CONFIG));
       Files.copy(config, zip);
-      folder.useDatabase(folder.postgres(), connection -> addTables(folder, connection, zip));
+      folder.useDatabase(
+          folder.postgres(), isStopped, connection -> addTables(folder, connection, zip));
       for (Path path : folder.files()) {
         if (folder.contains(path)) {
           spec.commandLine().getErr().println("Copying " + path);
-          addFiles(folder.root(), path.normalize(), zip);
+          addFiles(folder, path.normalize(), zip);
         } else {
           omitted.add(path.toString());
         }
@@ -122,16 +141,21 @@ final class BackupCommand implements Callable<Integer> {
     manifest = Json.write(new Manifest(schema, folder.root().toString(), database.sequences()));
   }
 
-  private void addFiles(Path root, Path path, ZipOutputStream zip) throws IOException {
-    if (Files.isDirectory(path)) {
+  private void addFiles(CoordinatorFolder folder, Path path, ZipOutputStream zip)
+      throws IOException {
+    // The coordinator can write there, and a link could lead to files that it may not read.
+    if (path.getParent().startsWith(folder.config().dataFolder().normalize())
+        && Files.isSymbolicLink(path)) {
+      omitted.add("the target of the link " + path);
+    } else if (Files.isDirectory(path)) {
       try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
         for (Path child : children) {
-          addFiles(root, child, zip);
+          addFiles(folder, child, zip);
         }
       }
     } else if (!path.toString().endsWith(".sock") && added.add(path)) {
       try (InputStream in = Files.newInputStream(path)) {
-        zip.putNextEntry(new ZipEntry(BackupArchive.FILES + root.relativize(path)));
+        zip.putNextEntry(new ZipEntry(BackupArchive.FILES + folder.root().relativize(path)));
         in.transferTo(zip);
       } catch (NoSuchFileException deletedMeanwhile) {
         added.remove(path);

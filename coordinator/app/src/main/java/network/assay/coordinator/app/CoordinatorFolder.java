@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -48,9 +49,9 @@ record CoordinatorFolder(Path root, CoordinatorConfig config) {
   }
 
   /** Connects to {@code databaseUrl}, or else to the built-in server of this folder. */
-  void useDatabase(Path builtIn, DatabaseWork work) throws IOException, SQLException {
-    // The server is started unless a coordinator runs it.
-    boolean starts = config.databaseUrl().isEmpty() && !PostgresServer.isOwned(builtIn);
+  void useDatabase(Path builtIn, boolean mayStart, DatabaseWork work)
+      throws IOException, SQLException {
+    boolean starts = mayStart && config.databaseUrl().isEmpty() && !PostgresServer.isOwned(builtIn);
     try (PostgresServer _ = starts ? PostgresServer.start(builtIn) : null;
         Connection connection =
             config.databaseUrl().isEmpty() ? PostgresServer.connect(builtIn) : connectToUrl()) {
@@ -66,6 +67,26 @@ record CoordinatorFolder(Path root, CoordinatorConfig config) {
 
   /** The files and folders that the coordinator needs besides its configuration and database. */
   Set<Path> files() throws IOException {
+    Set<Path> paths = configuredFiles();
+    try (DirectoryStream<Path> data = Files.newDirectoryStream(config.dataFolder(), DATA)) {
+      data.forEach(paths::add);
+    }
+    return paths;
+  }
+
+  /** Whether a backup of this folder could have this file. */
+  boolean needs(Path file) {
+    Path data = config.dataFolder().normalize();
+    // A file among the server's own could make it run a program.
+    if (file.startsWith(staging()) || file.startsWith(postgres())) {
+      return false;
+    }
+    PathMatcher isData = data.getFileSystem().getPathMatcher("glob:" + DATA);
+    return (file.startsWith(data) && isData.matches(data.relativize(file).getName(0)))
+        || configuredFiles().stream().map(Path::normalize).anyMatch(file::startsWith);
+  }
+
+  private Set<Path> configuredFiles() {
     Set<Path> paths = new TreeSet<>(Set.of(config.deploymentFile()));
     Stream.of(
             config.keyFile(),
@@ -81,9 +102,6 @@ record CoordinatorFolder(Path root, CoordinatorConfig config) {
             config.services().flatMap(services -> services.blockFile()))
         .flatMap(Optional::stream)
         .forEach(paths::add);
-    try (DirectoryStream<Path> data = Files.newDirectoryStream(config.dataFolder(), DATA)) {
-      data.forEach(paths::add);
-    }
     return paths;
   }
 }

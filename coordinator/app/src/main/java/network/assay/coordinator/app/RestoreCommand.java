@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.support.AtomicWriter;
@@ -35,7 +36,7 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--folder",
       required = true,
-      description = "The coordinator's folder. If it has a coordinator.json, that one is used.")
+      description = "A new folder, or a coordinator's, whose coordinator.json is then used.")
   private Path folder = Path.of("");
 
   @Option(names = "--json", description = "Print the result as JSON.")
@@ -70,6 +71,7 @@ final class RestoreCommand implements Callable<Integer> {
     if (Files.exists(own)) {
       return CoordinatorFolder.read(root, own);
     }
+    requireEmpty(root);
     Path copy = Files.createTempFile("coordinator", ".json");
     try {
       var target = CoordinatorFolder.read(root, Files.writeString(copy, archive.config(root)));
@@ -85,19 +87,35 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
+  private static void requireEmpty(Path root) throws IOException {
+    try (Stream<Path> files = Files.exists(root) ? Files.walk(root) : Stream.empty()) {
+      if (files.anyMatch(each -> !Files.isDirectory(each))) {
+        throw new ConfigProblem(
+            root
+                + " has files, but no coordinator.json. Name a coordinator's folder, or a new one.");
+      }
+    }
+  }
+
   /** The built-in database grows in the entry that blocks a start, and one rename ends both. */
   private void restore(BackupArchive archive, CoordinatorFolder target)
       throws IOException, SQLException {
     Path staging = target.staging();
     if (Files.exists(staging.resolve("data"))) {
-      PostgresServer.start(staging).close(); // A killed restore may have left its server running.
+      PostgresServer.stopLeftOver(staging.toRealPath());
     }
     boolean _ = FileSystemUtils.deleteRecursively(staging);
     Files.createDirectories(staging);
     try {
+      Path config = target.root().resolve(CoordinatorFolder.CONFIG);
+      if (!Files.exists(config)) {
+        AtomicWriter.PRIVATE.write(config, archive.config(target.root()));
+        created.add(config);
+      }
       var passwordFile = target.config().databasePasswordFile().map(Path::normalize);
       archive.extract(target.root(), passwordFile.stream().toList()::contains, created);
-      target.useDatabase(staging, connection -> load(archive, target, new TableCopy(connection)));
+      target.useDatabase(
+          staging, true, connection -> load(archive, target, new TableCopy(connection)));
     } catch (IOException | SQLException | RuntimeException e) {
       for (Path each : created) {
         Files.delete(each);
@@ -125,16 +143,7 @@ final class RestoreCommand implements Callable<Integer> {
       }
     }
     spec.commandLine().getErr().println("Restoring files");
-    Path config = target.root().resolve(CoordinatorFolder.CONFIG);
-    if (!Files.exists(config)) {
-      AtomicWriter.PRIVATE.write(config, archive.config(target.root()));
-      created.add(config);
-    }
-    // A file among the server's own could make it run a program.
-    archive.extract(
-        target.root(),
-        path -> !path.startsWith(target.staging()) && !path.startsWith(target.postgres()),
-        created);
+    archive.extract(target.root(), target::needs, created);
     database.commitRestore(foreignKeys, archive.manifest().sequences());
   }
 }

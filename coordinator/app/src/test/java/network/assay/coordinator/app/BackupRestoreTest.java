@@ -65,6 +65,9 @@ class BackupRestoreTest {
     for (String file : new String[] {"book.json", "data/coordinator.key", OBJECT, "data/old.zip"}) {
       AtomicWriter.PRIVATE.write(original.resolve(file), "content of " + file);
     }
+    Files.createSymbolicLink(
+        original.resolve("data/planted.key"),
+        Files.writeString(shared.resolve("secret"), "secret"));
     try (Database running = Database.embedded(original.resolve("data/postgres"))) {
       running.run(tx -> tx.sql(ROWS).update());
       made = backUp(original, backup);
@@ -130,7 +133,33 @@ class BackupRestoreTest {
   void aBackupIsPrivateAndNamesWhatItLeavesOut() throws IOException {
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(backup)))
         .isEqualTo("rw-------");
-    assertThat(made.out()).contains("/elsewhere/password", "S3 bucket volumes");
+    assertThat(made.out()).contains("/elsewhere/password", "S3 bucket volumes", "planted.key");
+    assertThat(entries(backup)).doesNotContainValue("secret");
+  }
+
+  @Test
+  void aStoppedCoordinatorsDatabaseIsStartedOnlyOnRequest() throws IOException {
+    Path again = folder.resolve("again");
+    Object[] words = {"coordinator", "backup", again, "--config", original + "/coordinator.json"};
+    assertThat(run(words).err()).contains("is not running", "--stopped");
+    assertThat(again).doesNotExist();
+
+    assertThat(run(Stream.concat(Stream.of(words), Stream.of("--stopped")).toArray()).exit())
+        .isZero();
+    assertThat(original.resolve("data/postgres/data/postmaster.pid")).doesNotExist();
+    assertThat(entries(again).get("tables/leases")).isEqualTo(entries(backup).get("tables/leases"));
+  }
+
+  @Test
+  void aBackupAddsNoFileThatTheCoordinatorDoesNotNeed() throws IOException {
+    Path hostile = changed("files/compose.override.yaml", "services: {}");
+    Path home = folder.resolve("home");
+    assertThat(refusal(hostile, folder)).contains("has files, but no coordinator.json");
+
+    configureOwnServer(home, TestDatabase.blank());
+    restore(hostile, home);
+    assertThat(home.resolve(OBJECT)).exists();
+    assertThat(home.resolve("compose.override.yaml")).doesNotExist();
   }
 
   @Test
@@ -152,7 +181,7 @@ class BackupRestoreTest {
 
   /** As root, the folder belongs to the image's user. Other users keep their own. */
   @Test
-  void aFolderKeepsItsOwnerAndFilesAndIsBackedUpWhileStopped() throws IOException {
+  void aFolderKeepsItsOwnerAndFiles() throws IOException {
     Path home = folder.resolve("unpacked");
     configure(home, Map.of());
     AtomicWriter.PRIVATE.write(home.resolve("data/coordinator.key"), "kept");
@@ -164,7 +193,6 @@ class BackupRestoreTest {
     }
 
     restore(backup, home);
-    backUp(home, folder.resolve("again"));
 
     assertThat(home.resolve("data/coordinator.key")).hasContent("kept");
     assertThat(home.resolve("data/postgres/data/postmaster.pid")).doesNotExist();
@@ -174,8 +202,6 @@ class BackupRestoreTest {
       assertThat(files)
           .allSatisfy(file -> assertThat(Files.getAttribute(file, "unix:uid")).isEqualTo(owner));
     }
-    assertThat(entries(folder.resolve("again")).get("tables/leases"))
-        .isEqualTo(entries(backup).get("tables/leases"));
   }
 
   @Test

@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import network.assay.contracts.bindings.abi.TeamDollarAbi;
 import network.assay.contracts.cli.governance.SafeFile;
+import network.assay.contracts.cli.wallet.Faucet;
 import network.assay.contracts.client.assay.ContractCall;
 import network.assay.contracts.client.governance.Draft;
 import network.assay.contracts.client.governance.GovernanceException;
@@ -86,11 +88,12 @@ final class Governing {
     Set<String> ids = new LinkedHashSet<>(proposedIds(change));
     Optional<String> id = wanted.map(each -> each.id().hex());
     id.ifPresent(ids::remove);
-    for (String earlier : ids) {
-      proposals()
-          .findPending(Bytes32.fromHex(earlier))
-          .ifPresent(
-              each -> govern("This replaces the pending proposal " + earlier + ".", each.cancel()));
+    if (!ids.isEmpty()) {
+      for (Proposal each : pending()) {
+        if (ids.contains(each.id().hex())) {
+          govern("This replaces the pending proposal " + each.id() + ".", each.cancel());
+        }
+      }
     }
     // A batch may be executed at any later time, so no id is forgotten.
     id.ifPresent(ids::add);
@@ -117,8 +120,13 @@ final class Governing {
     Files.deleteIfExists(idsFile(change));
   }
 
-  private Proposals proposals() {
-    return new Proposals(chain.rpc(), chain.deployment());
+  /** From the whole history, because the timelock's delay may have changed since. */
+  private List<Proposal> pending() {
+    Path cache =
+        funds.folder().root().resolve(".assay/governance/" + chain.rpc().chainId() + "-events");
+    GovernanceHistory history = GovernanceHistory.readKept(chain.rpc(), chain.deployment(), cache);
+    return new Proposals(chain.rpc(), chain.deployment())
+        .all(history).stream().filter(Proposal::isPending).toList();
   }
 
   /** Anyone can execute a proposal of the timelock, so that needs no signatures of a Safe. */
@@ -134,14 +142,10 @@ final class Governing {
 
   /** Cancels the pending proposals with such a transaction, except that of one change. */
   void cancel(Predicate<String> calldata, Change kept) {
-    Path cache =
-        funds.folder().root().resolve(".assay/governance/" + chain.rpc().chainId() + "-events");
-    GovernanceHistory history = GovernanceHistory.readKept(chain.rpc(), chain.deployment(), cache);
     Optional<Bytes32> own = kept.route().map(route -> route.proposal().get().id());
-    for (Proposal each : proposals().all(history)) {
+    for (Proposal each : pending()) {
       // Another rotator's rotation expires, and this account could not cancel it.
-      if (each.isPending()
-          && each.executor().orElse(account()).equals(account())
+      if (each.executor().orElse(account()).equals(account())
           && !own.equals(Optional.of(each.id()))
           && !batch.contains(each.cancel())
           && calldata.test(each.execute().map(ContractCall::data).orElse(""))) {
@@ -154,18 +158,18 @@ final class Governing {
 
   /** Tops a wallet up with test dollars, through the Safe if that is the minter. */
   void mint(Address wallet, BigInteger dollars) {
-    BigInteger missing = dollars.subtract(chain.money().tokenBalance(wallet));
-    if (missing.signum() <= 0) {
-      return;
-    }
-    if (safe.isPresent()
-        && Invitations.exist(chain.deployment())
-        && new Invitations(chain).minter().equals(account())) {
-      govern(
-          "Minting %s for %s.".formatted(Amounts.dollars(missing), wallet),
-          new ContractCall(
-              chain.deployment().token(), chain.money().faucet("-", wallet, missing).data()));
-    } else {
+    boolean isSafes =
+        safe.isPresent()
+            && Invitations.exist(chain.deployment())
+            && new Invitations(chain).minter().equals(account());
+    List<BigInteger> mints = Faucet.mints(chain, wallet, dollars);
+    if (isSafes) {
+      for (BigInteger mint : mints) {
+        govern(
+            "Minting %s for %s.".formatted(Amounts.dollars(mint), wallet),
+            new ContractCall(chain.deployment().token(), TeamDollarAbi.faucet(wallet, mint)));
+      }
+    } else if (!mints.isEmpty()) {
       funds.topUp(List.of(wallet), dollars, BigInteger.ZERO);
     }
   }

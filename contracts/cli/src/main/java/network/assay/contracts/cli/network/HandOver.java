@@ -39,14 +39,6 @@ record HandOver(TeamFunds funds, Governing governing, Seat seat, NetworkFile.Ora
     seating().requireUnique(seat);
     Change members = governing.check(seat.body(), seating().draft(seat.isPanel()));
     Change timelock = governing.check("timelock", longerTimelock());
-    boolean isFunded = members.route().isPresent() && !seating().isOwn(seat);
-    Optional<Address> staker =
-        operator.filter(wallet ->
-            isFunded
-                && !seat.isPanel()
-                && !seating().hasStaked(node.key())
-                && !Files.exists(given(wallet)));
-    staker.ifPresent(wallet -> governing.mint(wallet, file().oracles().bondMin()));
     governing.propose(members);
     governing.propose(timelock);
     Optional<Outcome> written = governing.written("hand-over");
@@ -54,13 +46,19 @@ record HandOver(TeamFunds funds, Governing governing, Seat seat, NetworkFile.Ora
       return written.get();
     }
     seating().save();
-    if (isFunded) {
-      giveGasOnce(node.key(), weiEach);
+    if (members.route().isPresent() && !seating().isOwn(seat)) {
+      fund(operator, weiEach);
     }
-    if (staker.isPresent()) {
-      giveGasOnce(staker.get(), weiEach);
+    written = governing.written("hand-over");
+    return written.isPresent() ? written.get() : complete(members, timelock);
+  }
+
+  /** It comes after the proposal, which shows that a Safe's owners want this newcomer. */
+  private void fund(Optional<Address> operator, BigInteger weiEach) throws IOException {
+    giveOnce(node.key(), BigInteger.ZERO, weiEach);
+    if (operator.isPresent() && !seat.isPanel() && !seating().hasStaked(node.key())) {
+      giveOnce(operator.get(), file().oracles().bondMin(), weiEach);
     }
-    return complete(members, timelock);
   }
 
   private NetworkFile file() {
@@ -86,15 +84,13 @@ record HandOver(TeamFunds funds, Governing governing, Seat seat, NetworkFile.Ora
         : new Draft(List.of(), List.of(), List.of());
   }
 
-  private Path given(Address account) {
-    return funds.folder().root().resolve(Seating.STATE).resolve(node.key() + "-" + account);
-  }
-
   /** A newcomer that passes its funds on gets no more from a repeat. */
-  private void giveGasOnce(Address account, BigInteger wei) throws IOException {
-    if (!Files.exists(given(account))) {
+  private void giveOnce(Address account, BigInteger dollars, BigInteger wei) throws IOException {
+    Path given = funds.folder().root().resolve(Seating.STATE).resolve(node.key() + "-" + account);
+    if (!Files.exists(given)) {
       funds.topUp(List.of(account), BigInteger.ZERO, wei);
-      AtomicWriter.DURABLE.write(given(account), "funded");
+      governing.mint(account, dollars);
+      AtomicWriter.DURABLE.write(given, "funded");
     }
   }
 
@@ -106,22 +102,23 @@ record HandOver(TeamFunds funds, Governing governing, Seat seat, NetworkFile.Ora
             .mapToLong(Proposal::readyAtS)
             .max()
             .orElse(0);
+    boolean isFirst = hasOutsiders() && !governing.proposedIds(timelock).isEmpty();
     if (funds.chain().nowS() < readyAtS) {
-      return waiting(readyAtS, timelock.pending().isPresent());
+      return waiting(readyAtS, isFirst);
     }
     Optional<String> obstacle = seating().obstacle(seat.isPanel());
     if (obstacle.isPresent()) {
       throw new ConfigProblem(obstacle.get());
     }
     timelock.pending().ifPresent(governing::execute);
-    boolean isFirst = hasOutsiders() && !governing.proposedIds(timelock).isEmpty();
     if (isFirst) {
       // A proposer chooses its delay, so a long one does not show that a proposal is the team's.
       governing.cancel(_ -> true, members);
     }
     if (!governing.hasBatch()) {
       members.pending().ifPresent(governing::execute);
-      if (isFirst) {
+      // If a stranger has raised the delay of a withdrawn hand-over, the next one still cancels.
+      if (isFirst || hasShortTimelock()) {
         governing.forget(timelock);
       }
     }

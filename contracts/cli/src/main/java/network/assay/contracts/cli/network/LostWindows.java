@@ -9,6 +9,7 @@ import network.assay.contracts.cli.network.Outcome.Wait;
 import network.assay.contracts.client.assay.ContractCall;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.governance.Draft;
+import network.assay.contracts.client.governance.GovernanceException;
 import network.assay.contracts.client.governance.InferenceDrafts;
 import network.assay.contracts.client.governance.Proposal;
 import network.assay.contracts.client.rpc.LogFilter;
@@ -21,8 +22,8 @@ import network.assay.contracts.service.wallet.Chain;
 
 /** Resolves the windows of inference whose committee has lost its quorum with the lost keys. */
 record LostWindows(TeamFunds funds, Governing governing, List<Address> lost) {
-  /** As many as the oracles clear in one transaction. */
-  private static final int BATCH_MAX = 32;
+  /** Two hours of 32 models. A larger proposal may exceed a transaction's gas. */
+  private static final int BATCH_MAX = 64;
 
   /** Takes the steps that are due, and returns what must wait. */
   List<Wait> resolve() throws IOException {
@@ -30,7 +31,7 @@ record LostWindows(TeamFunds funds, Governing governing, List<Address> lost) {
     for (InferenceCalls market : funds.chain().contracts().inferenceMarkets()) {
       if (market.params().clears()) {
         for (Address provider : providers(market)) {
-          resolve(market, provider).ifPresent(waits::add);
+          tryToResolve(market, provider).ifPresent(waits::add);
         }
       }
     }
@@ -52,6 +53,16 @@ record LostWindows(TeamFunds funds, Governing governing, List<Address> lost) {
         .toList();
   }
 
+  /** One provider's windows must not hold up the others'. */
+  private Optional<Wait> tryToResolve(InferenceCalls market, Address provider) throws IOException {
+    try {
+      return resolve(market, provider);
+    } catch (GovernanceException e) {
+      String cause = "The windows of %s are not resolved: %s".formatted(provider, e.getMessage());
+      return Optional.of(new Wait(funds.chain().nowS(), cause));
+    }
+  }
+
   private Optional<Wait> resolve(InferenceCalls market, Address provider) throws IOException {
     List<Bytes32> windows =
         market.clearing().uncleared(provider).stream()
@@ -69,7 +80,7 @@ record LostWindows(TeamFunds funds, Governing governing, List<Address> lost) {
     Governing.Change change =
         governing.check(
             "windows-" + market.domain().verifyingContract() + "-" + provider,
-            draft(market, windows));
+            draft(market, provider, windows));
     governing.propose(change);
     Optional<Proposal> pending = change.pending();
     if (pending.filter(each -> each.state() == Proposal.State.READY).isPresent()) {
@@ -85,11 +96,12 @@ record LostWindows(TeamFunds funds, Governing governing, List<Address> lost) {
         < committee.quorum();
   }
 
-  /** A demand proves no fault, and any oracle can make one, so such windows are paid too. */
-  private static Draft draft(InferenceCalls market, List<Bytes32> windows) {
+  /** A debt comes from a proven failure. A demand proves nothing, as any oracle can make one. */
+  private static Draft draft(InferenceCalls market, Address provider, List<Bytes32> windows) {
+    boolean refunds = market.account(provider).debt().signum() > 0;
     List<ContractCall> calls =
         windows.stream()
-            .map(id -> market.resolve("-", id, false))
+            .map(id -> market.resolve("-", id, refunds))
             .map(intent -> new ContractCall(intent.to().orElseThrow(), intent.data()))
             .toList();
     return new Draft(calls, List.of(), List.of());

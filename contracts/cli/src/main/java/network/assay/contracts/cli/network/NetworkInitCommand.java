@@ -296,7 +296,12 @@ final class NetworkInitCommand implements Callable<Integer> {
               .formatted(folder.networkFile(), funds.team().address()));
     }
     var setup = new NetworkSetup(folder, file, wanted.coordinator(), funds, funds.weiEach(eth));
-    setup.requireSameEndpoints();
+    Optional<String> mismatch = setup.otherEndpoints();
+    if (mismatch.isPresent() && !isSetUp()) {
+      throw new ConfigProblem(mismatch.get());
+    }
+    // A team may have given each role its own provider.
+    mismatch.ifPresent(text -> progress("Warning: " + text));
     return setup;
   }
 

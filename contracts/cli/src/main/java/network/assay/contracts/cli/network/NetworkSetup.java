@@ -56,10 +56,10 @@ record NetworkSetup(
         file.token().isEmpty() && plan().minter().stream().allMatch(funds.team().address()::equals),
         "a test dollar that your key mints. Restore \"token\" and \"minter\"");
     require(holdsEverySeat(), "your own eight nodes. Restore \"committee\" and \"panel\"");
+    require(file.court().panelDeposit().signum() == 0, "a \"panelDeposit\" of 0. Restore it");
     require(
-        Stream.of(file.oracles().bondMin(), plan().inference().bond(), file.court().panelDeposit())
-            .allMatch(bond -> bond.compareTo(BOND_MAX) <= 0),
-        "bonds and deposits of at most " + Units.dollars(BOND_MAX) + ". Lower them");
+        file.oracles().bondMin().max(plan().inference().bond()).compareTo(BOND_MAX) <= 0,
+        "bonds of at most " + Units.dollars(BOND_MAX) + ". Lower them");
   }
 
   private void require(boolean isMet, String need) {
@@ -83,16 +83,18 @@ record NetworkSetup(
   }
 
   /** A role keeps the endpoints that it was set up with, whatever the network file says now. */
-  void requireSameEndpoints() throws IOException {
+  Optional<String> otherEndpoints() throws IOException {
     TeamServices services = new TeamServices(folder);
     for (Path config : services.roles().stream().map(services::config).toList()) {
       JsonNode settings = Json.forPeople().readTree(Files.readString(config));
       JsonNode endpoints = settings.path(settings.has("rpc") ? "rpc" : "rpcUrls");
       if (!endpoints.toString().equals(Json.write(file.rpc()))) {
-        throw new ConfigProblem(
-            config + " has other endpoints than --rpc. Run assay network rpc URL first.");
+        return Optional.of(
+            config
+                + " has other endpoints than --rpc. To replace them, run assay network rpc URL.");
       }
     }
+    return Optional.empty();
   }
 
   /** The ETH that the roles' accounts still lack. */
@@ -199,15 +201,7 @@ record NetworkSetup(
 
   private void setUp(Seat seat) throws IOException {
     init("oracle", seat.name(), folder.description().toAbsolutePath());
-    if (seat.isPanel() && file.court().panelDeposit().signum() > 0) {
-      BigInteger paid = funds.chain().contracts().seats().deposit(node(seat));
-      funds.topUp(List.of(node(seat)), file.court().panelDeposit().subtract(paid), BigInteger.ZERO);
-      folder.assay(
-          "seat take",
-          "--deployment=" + folder.book().toAbsolutePath(),
-          "--rpc=" + file.rpc().getFirst(),
-          "--key=" + seat.name() + "/oracle.key");
-    } else if (!seat.isPanel() && file.oracles().bondMin().signum() > 0) {
+    if (!seat.isPanel() && file.oracles().bondMin().signum() > 0) {
       folder.stake(seat, file.oracles().bondMin());
     }
   }

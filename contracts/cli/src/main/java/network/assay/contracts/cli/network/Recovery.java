@@ -2,6 +2,8 @@ package network.assay.contracts.cli.network;
 
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +65,9 @@ record Recovery(TeamFunds funds, Governing governing) {
     Seating seating = new Seating(funds, Map.of());
     governing.requireProposer();
     if (keys().created().isEmpty()) {
+      if (isWholeMachine) {
+        lost.forEach(this::requireNoDatabase);
+      }
       // The operator's wallet and the team's own transactions take one share each.
       funds.requireEth(weiEach.multiply(BigInteger.valueOf(lost.size() + 2L)));
     }
@@ -71,6 +76,16 @@ record Recovery(TeamFunds funds, Governing governing) {
     }
     for (Seat seat : lost) {
       keys().create(seat, seating.published(seating.ownKey(seat)));
+    }
+  }
+
+  /** A repeated command must not replace nodes that are only stopped. */
+  private void requireNoDatabase(Seat seat) {
+    Path database = funds.folder().root().resolve(seat.name()).resolve("data/oracle.db");
+    if (Files.exists(database)) {
+      throw new ConfigProblem(
+          "%s exists, so this machine is not lost. Start its nodes. If they are from a backup, delete each oracle.db first, because it must never run again."
+              .formatted(database));
     }
   }
 
@@ -143,6 +158,7 @@ record Recovery(TeamFunds funds, Governing governing) {
   private Outcome complete(Seating seating, Change committee, Change panel) throws IOException {
     List<Wait> waits = new ArrayList<>();
     seat(seating, committee, false).ifPresent(waits::add);
+    seat(seating, panel, true).ifPresent(waits::add);
     List<Address> lost = keys().replaced();
     List<Address> seated = seating.seated();
     waits.addAll(
@@ -150,7 +166,6 @@ record Recovery(TeamFunds funds, Governing governing) {
     LostWindows windows = new LostWindows(funds, governing, lost);
     waits.addAll(windows.resolve());
     windows.releaseOwnPay();
-    seat(seating, panel, true).ifPresent(waits::add);
     return governing
         .written("recover")
         .orElse(Outcome.of(waits, "The new nodes must run: " + services().upCommand()));
@@ -160,6 +175,12 @@ record Recovery(TeamFunds funds, Governing governing) {
     Optional<Proposal> pending = change.pending();
     if (pending.filter(each -> each.state() == Proposal.State.READY).isPresent()) {
       Optional<String> obstacle = seating.obstacle(isPanel);
+      for (Seat each : seating.changing(isPanel)) {
+        if (!seating.isOwn(each)) {
+          // That command may have to raise the timelock first.
+          obstacle = Optional.of("Complete the assay network hand-over of " + each.name() + ".");
+        }
+      }
       if (obstacle.isEmpty()) {
         governing.execute(pending.get());
       }

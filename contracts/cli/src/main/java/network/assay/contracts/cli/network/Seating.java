@@ -203,7 +203,7 @@ record Seating(TeamFunds funds, Map<Seat, Oracle> assigned) {
             .map(Oracle::pin)
             .findFirst()
             .orElse(folder().pin(seat));
-    return OracleProbe.dial(published(key), pin, OracleProbe.FIRST_TIMEOUT, List.of());
+    return OracleProbe.dial(published(key), pin, OracleProbe.FIRST_TIMEOUT);
   }
 
   HostPort published(Address key) {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import network.assay.contracts.bindings.abi.Call;
 import network.assay.contracts.bindings.abi.TeamDollarAbi;
 import network.assay.contracts.cli.wallet.MinterOptions.Change;
@@ -47,13 +48,18 @@ public record Faucet(Operation operation) {
     List<Address> recipients = accounts.isEmpty() ? List.of(safe) : accounts;
     List<Call<?>> calls = new ArrayList<>();
     for (Address to : recipients) {
-      BigInteger mint = dollars.subtract(chain.money().tokenBalance(to));
-      if (mint.signum() > 0) {
-        calls.add(TeamDollarAbi.faucet(to, mint));
-      }
+      mints(chain, to, dollars).forEach(mint -> calls.add(TeamDollarAbi.faucet(to, mint)));
     }
     String text = "Each of %s has at least %s.".formatted(recipients, Amounts.dollars(dollars));
     return new Change(text, calls, new Result(Map.of("topUps", calls.size()), text));
+  }
+
+  /** The amounts of the calls that top an account up. */
+  public static List<BigInteger> mints(Chain chain, Address to, BigInteger dollars) {
+    BigInteger missing = dollars.subtract(chain.money().tokenBalance(to));
+    return Stream.iterate(missing, rest -> rest.signum() > 0, rest -> rest.subtract(DOLLARS_MAX))
+        .map(DOLLARS_MAX::min)
+        .toList();
   }
 
   private static void requireMinter(Chain chain, Address account, BigInteger dollars) {
@@ -70,9 +76,7 @@ public record Faucet(Operation operation) {
   private List<Step> steps(Address to, BigInteger dollars, BigInteger wei) {
     MoneyCalls money = operation.chain().money();
     List<Step> steps = new ArrayList<>();
-    BigInteger missing = dollars.subtract(money.tokenBalance(to));
-    for (; missing.signum() > 0; missing = missing.subtract(DOLLARS_MAX)) {
-      BigInteger mint = missing.min(DOLLARS_MAX);
+    for (BigInteger mint : mints(operation.chain(), to, dollars)) {
       String text = "Minting %s for %s.".formatted(Amounts.dollars(mint), to);
       steps.add(
           new Step("mint " + to + " " + steps.size(), text, id -> money.faucet(id, to, mint)));

@@ -58,7 +58,7 @@ class NetworkInitTest {
         case "$1 $2" in
           "models prepare") exec cat "$0.$5" ;;
           "deploy --plan") echo '{"costWei": 1, "balanceWei": 9000000000000000000}' ;;
-          deploy*|seat*) exec '%s' -XX:TieredStopAtLevel=1 -Dassay.launcher="$0" '@%s' %s "$@" ;;
+          deploy*) exec '%s' -XX:TieredStopAtLevel=1 -Dassay.launcher="$0" '@%s' %s "$@" ;;
           "agent init") echo "{\\"rpc\\": [\\"${6#*=}\\"]}" | tee "${4#*=}/$1.json" ;;
           *init) echo "{\\"rpcUrls\\": [\\"${6#*=}\\"]}" | tee "${4#*=}/$1.json" ;;
           *) echo '{}' ;;
@@ -127,6 +127,7 @@ class NetworkInitTest {
         "\"minter\": \"deployer", "\"minter\": \"" + OUTSIDER, "test dollar that your key mints");
     assertRefused(key("panel-2").toString(), OUTSIDER.toString(), "your own eight nodes");
     assertRefused("\"bondMin\": \"1000", "\"bondMin\": \"1000000", "Lower them");
+    assertRefused("\"panelDeposit\": \"0", "\"panelDeposit\": \"5000000", "panelDeposit\" of 0");
     assertRefused("\"oracleBps\": 6000", "\"oracleBps\": 5000", "must add up to 10000");
     assertThat(teamsTransactions()).isEqualTo("0x0");
   }
@@ -160,7 +161,6 @@ class NetworkInitTest {
   void anEditedFileIsDeployedAndFundedAndARepeatFollowsLaterChanges() throws IOException {
     assertThat(init("--plan")).endsWith("exit 0");
     edit("\"bondMin\": \"1000", "\"bondMin\": \"6000");
-    edit("\"panelDeposit\": \"0", "\"panelDeposit\": \"5000000");
     edit("\"timelockDelayS\": 3600", "\"timelockDelayS\": 7200");
     edit("// \"proposers\": [\"0x…", "\"proposers\": [\"" + OUTSIDER);
 
@@ -170,14 +170,13 @@ class NetworkInitTest {
         new AssayContracts(chain.rpc(), DeploymentFile.read(folder().book()));
     assertThat(contracts.governance().isProposer(OUTSIDER)).isTrue();
     assertThat(contracts.catalog().count()).isOne();
-    assertThat(contracts.seats().deposit(key("panel-4"))).isEqualTo(5_000_000);
     // The script does not stake, so the operator still has the four stakes.
     assertThat(contracts.money().tokenBalance(folder().account("operator.key")))
         .isEqualTo(24_000_000_000L);
     assertThat(contracts.money().tokenBalance(coordinator())).isEqualTo(21_000_000);
     aRefillSkipsARetiredNode(contracts);
     aKeyThatNoLongerMintsStillRefillsEth(contracts.deployment().token());
-    anEndpointThatOnlyTheFileNamesIsRefused();
+    anEndpointThatOnlyTheFileNamesIsReported();
   }
 
   private void aRefillSkipsARetiredNode(AssayContracts contracts) throws IOException {
@@ -210,13 +209,13 @@ class NetworkInitTest {
     return "0xa9059cbb%064x%064x".formatted(1, 1_000_000);
   }
 
-  private void anEndpointThatOnlyTheFileNamesIsRefused() throws IOException {
+  private void anEndpointThatOnlyTheFileNamesIsReported() throws IOException {
     String second = "--rpc=" + chain.url() + "/";
     assertThat(init("--yes", second)).contains("another --rpc", "assay network rpc URL");
     edit("\"" + chain.url() + "\"", "\"%1$s\", \"%1$s/\"".formatted(chain.url()));
     assertThat(init("--yes", second, "--public-rpc=" + chain.url()))
-        .contains("oracle.json has other endpoints", "assay network rpc URL")
-        .endsWith("exit 3");
+        .contains("Warning: ", "oracle.json has other endpoints", "assay network rpc URL")
+        .endsWith("exit 0");
   }
 
   private void prepareModel(String name, String kind) throws Exception {

@@ -1,12 +1,10 @@
 package network.assay.contracts.service.network;
 
-import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.Tls;
@@ -26,18 +24,16 @@ public interface OracleProbe {
 
   /** Requests the oracle's status on a new connection. Its health does not matter. */
   static boolean dial(HostPort ingress, Bytes32 pin) {
-    return dial(ingress, pin, Duration.ofSeconds(TIMEOUT_S), List.of());
+    return dial(ingress, pin, Duration.ofSeconds(TIMEOUT_S));
   }
 
-  /** The same with another timeout, and with interceptors, which see the response. */
-  static boolean dial(
-      HostPort ingress, Bytes32 pin, Duration timeout, List<ClientInterceptor> interceptors) {
+  /** The same with another timeout. */
+  static boolean dial(HostPort ingress, Bytes32 pin, Duration timeout) {
     ManagedChannel channel;
     try {
       channel =
           NettyChannelBuilder.forAddress(ingress.host(), ingress.port())
               .sslContext(Tls.anonymousClientTo(pin))
-              .intercept(interceptors)
               .build();
     } catch (IllegalArgumentException e) {
       return false; // gRPC accepts fewer host names than a description does.

@@ -7,7 +7,6 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.locks.LockSupport;
@@ -63,28 +62,10 @@ final class PostgresLaunch {
     if (Files.exists(lock) && Files.size(lock) == 0) {
       Files.delete(lock);
     }
-    List<String> command = command(installed, data);
+    List<String> command = installed.command("postgres");
     command.addAll(List.of("-D", data.toString(), "-p", String.valueOf(port)));
     SETTINGS.forEach(setting -> command.addAll(List.of("-c", setting)));
     return PostgresProcess.redirected(command, root.resolve("postgres.log")).start();
-  }
-
-  /** Root runs another user's database as that user, who may be unable to enter root's folders. */
-  private static List<String> command(InstalledPostgres installed, Path data) throws IOException {
-    Object uid = Files.getAttribute(data, "unix:uid");
-    if (uid.equals(0) || !System.getProperty("user.name").equals("root")) {
-      return installed.command("postgres");
-    }
-    return new ArrayList<>(
-        List.of(
-            "setpriv",
-            "--reuid=" + uid,
-            "--regid=" + Files.getAttribute(data, "unix:gid"),
-            "--clear-groups",
-            "--securebits=+no_setuid_fixup",
-            "--inh-caps=+dac_read_search",
-            "--ambient-caps=+dac_read_search",
-            installed.programs().resolve("postgres").toString()));
   }
 
   private static void awaitReady(ProcessHandle process, int port, String password, Path root) {

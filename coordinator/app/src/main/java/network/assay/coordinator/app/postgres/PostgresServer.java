@@ -91,6 +91,14 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
+  /** Stops the server that a killed process has left running in a folder. */
+  public static void stopLeftOver(Path home) throws IOException {
+    Path data = home.resolve("data");
+    try (FileChannel _ = lock(home)) {
+      PostmasterPid.read(data).flatMap(pid -> pid.process(data)).ifPresent(PostgresProcess::stop);
+    }
+  }
+
   /** Connects to the running server of a folder. */
   public static Connection connect(Path home) throws IOException, SQLException {
     PostmasterPid running =

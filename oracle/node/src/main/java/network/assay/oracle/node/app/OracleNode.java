@@ -1,17 +1,15 @@
 package network.assay.oracle.node.app;
 
-import java.math.BigInteger;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import network.assay.contracts.client.send.TransactionSender;
-import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.spring.ServiceApplication;
 import network.assay.contracts.wire.JobView;
 import network.assay.contracts.wire.OracleStatus;
 import network.assay.oracle.audit.AuditorFactory;
+import network.assay.oracle.node.chain.KeyUseMark;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.engine.OracleEngine;
 import network.assay.oracle.node.evidence.Judge;
@@ -90,16 +88,13 @@ public final class OracleNode implements AutoCloseable {
         .singleton(config);
   }
 
-  /**
-   * Makes the key's first transaction, an empty one to itself. It shows on chain that the key has
-   * run, also if no quorum ever includes its signature. The chain outlasts the node's folder.
-   */
+  /** Shows on chain that the key has run, because the chain outlasts the node's folder. */
   public void markKeyUsed() {
     NodeResources resources = bean(NodeResources.class);
-    TransactionSender sender = resources.sender();
-    if (sender.address().equals(address())
-        && resources.rpc().read("the nonce", node -> node.nonceLatest(address().hex())) == 0) {
-      sender.enqueue(TxIntent.pay("key-used", address(), BigInteger.ZERO));
+    if (resources.sender().address().equals(address())) {
+      new KeyUseMark(resources.contracts(), address())
+          .missing()
+          .ifPresent(resources.sender()::enqueue);
     }
   }
 

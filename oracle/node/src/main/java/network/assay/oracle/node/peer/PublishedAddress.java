@@ -1,12 +1,10 @@
 package network.assay.oracle.node.peer;
 
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -19,13 +17,8 @@ import org.springframework.scheduling.annotation.Scheduled;
  * without hairpin NAT it cannot reach itself, so a request that a client sent there counts too.
  */
 public final class PublishedAddress implements ServerInterceptor {
-  /** A response header that tells this process from another with the same TLS key. */
-  public static final Metadata.Key<String> PROCESS =
-      Metadata.Key.of("assay-process", Metadata.ASCII_STRING_MARSHALLER);
-
   static final int MISSES_MAX = 3;
 
-  private final String process = UUID.randomUUID().toString();
   private final Supplier<Optional<HostPort>> published;
   private final Predicate<HostPort> answers;
   private final AtomicInteger misses = new AtomicInteger();
@@ -56,15 +49,7 @@ public final class PublishedAddress implements ServerInterceptor {
     if (address.equalsIgnoreCase(call.getAuthority())) {
       misses.set(0);
     }
-    return next.startCall(
-        new SimpleForwardingServerCall<>(call) {
-          @Override
-          public void sendHeaders(Metadata response) {
-            response.put(PROCESS, process);
-            super.sendHeaders(response);
-          }
-        },
-        headers);
+    return next.startCall(call, headers);
   }
 
   public HealthReading health() {

@@ -1,7 +1,5 @@
 package network.assay.oracle.node.preflight;
 
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -10,8 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -22,18 +18,21 @@ import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.network.OracleProbe;
 import network.assay.contracts.service.preflight.Finding;
 import network.assay.oracle.node.config.OracleConfig;
-import network.assay.oracle.node.peer.PublishedAddress;
 
 /** Finds another process that proves this node's TLS key at one of its published addresses. */
 record SecondProcess(OracleConfig config, Address key, Bytes32 pin, Duration timeout) {
-  /** The nodes of a failover pair share their keys, and their database admits one at a time. */
+  /**
+   * The nodes of a failover pair share their keys, and their database admits one at a time. If a
+   * node runs in this folder, any address may lead back to it, and its lock stops a second one.
+   */
   Optional<Finding> find() {
-    if (config.pair().isPresent()) {
+    if (config.pair().isPresent() || isRunningHere()) {
       return Optional.empty();
     }
-    Predicate<HostPort> isOther =
-        isRunningHere() ? unlikeOwnProcess() : at -> OracleProbe.dial(at, pin, timeout, List.of());
-    return addresses().stream().filter(isOther).findFirst().map(SecondProcess::refusal);
+    return addresses().stream()
+        .filter(at -> OracleProbe.dial(at, pin, timeout))
+        .findFirst()
+        .map(SecondProcess::refusal);
   }
 
   private static Finding refusal(HostPort at) {
@@ -78,22 +77,5 @@ record SecondProcess(OracleConfig config, Address key, Bytes32 pin, Duration tim
     } catch (IOException _) {
       return false;
     }
-  }
-
-  /** Any address may lead back to the node that runs in this folder, through a relay or NAT. */
-  private Predicate<HostPort> unlikeOwnProcess() {
-    OracleConfig.Listen listen = config.ingressListen();
-    Optional<String> own =
-        listen.port() == 0
-            ? Optional.empty()
-            : processAt(new HostPort(listen.host(), listen.port()));
-    return at -> own.isPresent() && processAt(at).filter(id -> !id.equals(own.get())).isPresent();
-  }
-
-  private Optional<String> processAt(HostPort at) {
-    AtomicReference<Metadata> headers = new AtomicReference<>();
-    var capture = MetadataUtils.newCaptureMetadataInterceptor(headers, new AtomicReference<>());
-    boolean _ = OracleProbe.dial(at, pin, timeout, List.of(capture));
-    return Optional.ofNullable(headers.get()).map(found -> found.get(PublishedAddress.PROCESS));
   }
 }

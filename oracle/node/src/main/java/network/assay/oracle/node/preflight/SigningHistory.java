@@ -22,6 +22,7 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.NewFiles;
 import network.assay.contracts.service.preflight.Finding;
+import network.assay.oracle.node.chain.KeyUseMark;
 import network.assay.oracle.node.config.ConfiguredFiles;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.store.SharedStore;
@@ -140,6 +141,9 @@ public final class SigningHistory {
     Path marker = marker(config, contracts.deployment(), key);
     if (Files.exists(marker)) {
       return Optional.of(lost("has run a node, as " + marker + " shows"));
+    }
+    if (new KeyUseMark(contracts, key).exists()) {
+      return Optional.of(lost("has run a node, as the chain shows"));
     }
     // A key that is its own operator sends transactions to stake, before its first start.
     return transactions() > 0 && !contracts.oracleStake().bond(key).operator().equals(key)

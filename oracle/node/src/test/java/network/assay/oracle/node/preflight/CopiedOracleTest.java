@@ -140,9 +140,6 @@ class CopiedOracleTest {
       assertThat(refusals(old.home)).singleElement().asString().contains(answersAt(port));
       assertThat(check(old.home)).contains(answersAt(port)).endsWith("exit 1");
       assertThat(check(moved)).endsWith("exit 0");
-      try (OracleNode _ = OracleNode.start(config(old.home))) {
-        assertThat(check(old.home)).as("both run").contains(answersAt(port)).endsWith("exit 1");
-      }
     }
   }
 
@@ -232,7 +229,7 @@ class CopiedOracleTest {
     assertThat(refusals(backup))
         .singleElement()
         .asString()
-        .contains("has no signing history", "assay network recover");
+        .contains("has no signing history", "as the chain shows", "assay network recover");
     assertThat(refusals(node.home)).isEmpty();
   }
 
