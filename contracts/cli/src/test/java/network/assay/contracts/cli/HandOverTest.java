@@ -95,13 +95,16 @@ class HandOverTest {
     String command =
         "hand-over oracle-4 %s --operator=%s".formatted(team.entry(newcomer), OPERATOR);
     team.moveRolesTo(SAFE);
-    team.withSafe(SAFE, command);
-    assertThat(team.contracts.money().tokenBalance(OPERATOR)).isEqualTo(team.bond());
-    String transfer = "0xa9059cbb%064x%064x".formatted(1, team.bond());
-    team.chain.as(OPERATOR, team.contracts.deployment().token(), transfer);
+    Address accomplice = Address.fromHex("0x" + "0c".repeat(20));
+    for (int run = 0; run < 4; run++) {
+      String out = " --safe=%s --out=%s/%d.json".formatted(SAFE, folder, run);
+      team.execute(SAFE, team.outcome(command + out));
+      BigInteger balance = team.contracts.money().tokenBalance(OPERATOR);
+      String transfer = "0xa9059cbb%s%064x".formatted("0".repeat(24) + "0c".repeat(20), balance);
+      team.chain.as(OPERATOR, team.contracts.deployment().token(), transfer);
+    }
 
-    team.withSafe(SAFE, command);
-    assertThat(team.contracts.money().tokenBalance(OPERATOR)).isZero();
+    assertThat(team.contracts.money().tokenBalance(accomplice)).isEqualTo(team.bond());
   }
 
   @Test

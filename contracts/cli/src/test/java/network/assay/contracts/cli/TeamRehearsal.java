@@ -195,13 +195,20 @@ final class TeamRehearsal implements AutoCloseable {
         "%s --safe=%s --out=%s".formatted(words, safe, root.resolveSibling("batch.json"));
     JsonNode outcome = outcome(command);
     for (int round = 0; round < 3 && outcome.path("status").asString().equals("written"); round++) {
+      execute(safe, outcome);
+      outcome = outcome(command);
+    }
+    return outcome;
+  }
+
+  /** Sends the batch that a command has written, if any. */
+  void execute(Address safe, JsonNode outcome) {
+    if (outcome.path("status").asString().equals("written")) {
       JsonNode batch = Json.mapper().readTree(Path.of(outcome.path("file").asString()));
       for (JsonNode call : batch.path("transactions")) {
         chain.as(safe, Units.address(call.path("to").asString()), call.path("data").asString());
       }
-      outcome = outcome(command);
     }
-    return outcome;
   }
 
   void awaitDate(JsonNode outcome) {
