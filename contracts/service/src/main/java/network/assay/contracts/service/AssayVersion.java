@@ -22,12 +22,19 @@ public final class AssayVersion {
    * as none.
    */
   public static boolean isUpTo040(String stated) {
-    Matcher release = RELEASE.matcher(stated);
-    if (!release.matches()) {
-      return true;
-    }
-    int[] numbers =
-        IntStream.rangeClosed(1, 3).map(i -> Integer.parseInt(release.group(i))).toArray();
-    return Arrays.compare(numbers, new int[] {0, 4, 0}) <= 0;
+    return Arrays.compare(numbers(stated), new int[] {0, 4, 0}) <= 0;
+  }
+
+  /** Whether a text names a later release than this one. */
+  public static boolean isOlderThan(String other) {
+    return Arrays.compare(numbers(NUMBER), numbers(other)) < 0;
+  }
+
+  /** Empty if it is malformed. */
+  private static int[] numbers(String version) {
+    Matcher release = RELEASE.matcher(version);
+    return release.matches()
+        ? IntStream.rangeClosed(1, 3).map(i -> Integer.parseInt(release.group(i))).toArray()
+        : new int[0];
   }
 }

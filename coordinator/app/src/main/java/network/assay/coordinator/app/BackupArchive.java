@@ -20,6 +20,7 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
+import java.util.zip.ZipInputStream;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.support.AtomicWriter;
@@ -37,6 +38,9 @@ final class BackupArchive implements AutoCloseable {
   private final ZipFile zip;
 
   BackupArchive(Path file) {
+    if (!Files.isReadable(file)) {
+      throw new ConfigProblem("There is no readable file " + file + ".");
+    }
     try {
       zip = new ZipFile(file.toFile());
       for (ZipEntry entry : Collections.list(zip.entries())) {
@@ -45,6 +49,14 @@ final class BackupArchive implements AutoCloseable {
     } catch (IOException e) {
       throw new ConfigProblem(
           file + " is not a complete file of assay coordinator backup: " + e.getMessage(), e);
+    }
+  }
+
+  /** Whether a file begins like a backup, even if it is damaged or incomplete. */
+  static boolean isOne(Path file) throws IOException {
+    try (var in = new ZipInputStream(Files.newInputStream(file))) {
+      ZipEntry first = in.getNextEntry();
+      return first != null && first.getName().equals(CoordinatorFolder.CONFIG);
     }
   }
 

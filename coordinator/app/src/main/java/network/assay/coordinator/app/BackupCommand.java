@@ -79,6 +79,9 @@ final class BackupCommand implements Callable<Integer> {
       // System.out would hide a write that fails.
       write(folder, new FileOutputStream(FileDescriptor.out));
     } else {
+      if (Files.exists(file) && Files.size(file) > 0 && !BackupArchive.isOne(file)) {
+        throw new ConfigProblem(file + " exists, and is not an earlier backup. Name another file.");
+      }
       AtomicWriter.PRIVATE.writeThrough(
           file.resolveSibling("." + file.getFileName() + ".part"),
           file,

@@ -143,11 +143,23 @@ class BackupRestoreTest {
     Object[] words = {"coordinator", "backup", again, "--config", original + "/coordinator.json"};
     assertThat(run(words).err()).contains("is not running", "--stopped");
     assertThat(again).doesNotExist();
+    Files.copy(backup, again);
 
     assertThat(run(Stream.concat(Stream.of(words), Stream.of("--stopped")).toArray()).exit())
         .isZero();
     assertThat(original.resolve("data/postgres/data/postmaster.pid")).doesNotExist();
     assertThat(entries(again).get("tables/leases")).isEqualTo(entries(backup).get("tables/leases"));
+  }
+
+  @Test
+  void aBackupReplacesNoOtherFile() throws IOException {
+    Path key = Files.writeString(folder.resolve("team.key"), "the only copy");
+    String config = "--config=" + original.resolve("coordinator.json");
+
+    assertThat(run("coordinator", "backup", key, config, "--stopped").err())
+        .contains("is not an earlier backup");
+    assertThat(key).hasContent("the only copy");
+    assertThat(refusal(folder.resolve("missing"), folder)).contains("no readable file");
   }
 
   @Test

@@ -20,6 +20,8 @@ import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.client.sign.DigestTxSigner;
+import network.assay.contracts.client.sign.TxSigner;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.ConfigProblem;
@@ -206,9 +208,14 @@ final class NetworkInitCommand implements Callable<Integer> {
     }
     if (!isSetUp()) {
       create(setup, modelName);
-    } else if (eth.isPresent()) {
-      progress("The refill takes about " + Cost.about(setup.rolesWei()) + ".");
-      setup.refill();
+    } else {
+      progress(
+          "The contracts exist, so edits to their parameters in %s have no effect. See assay governance propose set."
+              .formatted(TeamFolder.NETWORK_FILE));
+      if (eth.isPresent()) {
+        progress("The refill takes about " + Cost.about(setup.rolesWei()) + ".");
+        setup.refill();
+      }
     }
     report(setup, wanted);
   }
@@ -288,8 +295,10 @@ final class NetworkInitCommand implements Callable<Integer> {
       wanted.write(folder, chain);
     }
     NetworkFile file = NetworkFile.read(folder.networkFile());
-    TeamFunds funds =
-        new TeamFunds(folder, chain, file.signer().open(System.getenv()), this::progress);
+    // The key may have moved since, as after the loss of a machine.
+    TxSigner team =
+        isSetUp() ? new DigestTxSigner(key.open()) : file.signer().open(System.getenv());
+    TeamFunds funds = new TeamFunds(folder, chain, team, this::progress);
     if (!funds.team().address().equals(key.open().address())) {
       throw new ConfigProblem(
           "%s names the key of %s. Use that key, or choose a new --folder."
@@ -306,12 +315,12 @@ final class NetworkInitCommand implements Callable<Integer> {
   }
 
   private Cost cost(NetworkSetup setup) throws IOException {
-    JsonNode plan = setup.folder().assay("deploy --plan --network " + TeamFolder.NETWORK_FILE);
+    String plan = "deploy --plan --network " + TeamFolder.NETWORK_FILE;
     return new Cost(
         // After a hand-over, the file describes other contracts than the deployed ones.
-        isSetUp() ? BigInteger.ZERO : plan.path("costWei").asBigInteger(),
+        isSetUp() ? BigInteger.ZERO : setup.folder().assay(plan).path("costWei").asBigInteger(),
         setup.rolesWei(),
-        plan.path("balanceWei").asBigInteger(),
+        setup.funds().rpc().compareBalance(setup.funds().team().address().hex()),
         callsPerDay(setup.funds().rpc()),
         setup.folder().networkFile().toString());
   }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import network.assay.contracts.cli.config.NetworkFile;
+import network.assay.contracts.cli.wallet.Faucet;
 import network.assay.contracts.client.assay.DeploymentPlan;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
@@ -192,7 +193,7 @@ record NetworkSetup(
     gasTargets().forEach(target -> funds.topUp(target.accounts(), BigInteger.ZERO, target.wei()));
     if (funds.canMint()) {
       funds.topUp(List.of(coordinatorAccount()), COORDINATOR_DOLLARS, BigInteger.ZERO);
-    } else {
+    } else if (!Faucet.mints(funds.chain(), coordinatorAccount(), COORDINATOR_DOLLARS).isEmpty()) {
       step(
           "Your key no longer mints. The coordinator %s needs %s for probes and complaints."
               .formatted(coordinatorAccount(), Units.dollars(COORDINATOR_DOLLARS)));

@@ -168,7 +168,8 @@ record Recovery(TeamFunds funds, Governing governing) {
     windows.releaseOwnPay();
     return governing
         .written("recover")
-        .orElse(Outcome.of(waits, "The new nodes must run: " + services().upCommand()));
+        .orElse(
+            Outcome.of(waits, "Start the new nodes, unless they run: " + services().upCommand()));
   }
 
   private Optional<Wait> seat(Seating seating, Change change, boolean isPanel) throws IOException {

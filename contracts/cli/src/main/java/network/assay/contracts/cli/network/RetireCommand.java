@@ -51,7 +51,9 @@ final class RetireCommand implements Callable<Integer> {
             "Your node still has the seat %s. Complete its assay network hand-over first."
                 .formatted(seat.name()));
       }
-      requireNoDuties(funds.chain(), key);
+      if (!new LostKeys(folder).replaced().contains(key)) {
+        requireNoDuties(funds.chain(), key);
+      }
       List<Outcome.Wait> waits = new OldStakes(funds).takeBack(List.of(key));
       TeamServices services = new TeamServices(folder);
       if (services.has(seat.name())) {

@@ -48,7 +48,7 @@ final class RpcCommand implements Callable<Integer> {
     services.report(
         options,
         "done",
-        "Every role in this folder now has the new endpoints. The published endpoints and the network's id stay the same.");
+        "Every role in this folder now has the new endpoints. The published endpoints and the network's id stay the same; docs/operate/network.md says how to change those.");
     return 0;
   }
 

@@ -196,6 +196,6 @@ record TeamFolder(Path root, Path book) {
     JsonNode json = Json.mapper().readTree(output);
     return json.has("checks")
         ? "Run assay doctor for the check that failed."
-        : json.path("error").asString(json.path("message").asString(output));
+        : json.path("message").asString(json.path("error").asString(output));
   }
 }

@@ -3,6 +3,7 @@ package network.assay.contracts.cli.network;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
@@ -42,6 +43,12 @@ final class UpdateCommand implements Callable<Integer> {
     Matcher current = IMAGE.matcher(compose);
     if (shared < 0 || !current.find(shared)) {
       throw new ConfigProblem(services.file() + " names no image under x-assay.");
+    }
+    String tag = Objects.requireNonNullElse(current.group(2), ":").substring(1);
+    if (image.isEmpty() && AssayVersion.isOlderThan(tag)) {
+      throw new ConfigProblem(
+          "The roles use %s, and there is no downgrade. Run this from that release's package, or a later one."
+              .formatted(tag));
     }
     String wanted = image.orElse(current.group(1) + ":" + AssayVersion.NUMBER);
     if (!wanted.matches("\\w[\\w./:@-]*\\w")) {

@@ -140,6 +140,8 @@ class FolderChangesTest {
     assertThat(folder.run("update", "--image=a b")).endsWith("exit 3");
     assertThat(folder.run("update", "--image=other:1")).endsWith("exit 0");
     assertThat(folder.text("compose.yaml")).contains("image: other:1").doesNotContain(image);
+    assertThat(folder.run("update", "--image=other:99.0.0")).endsWith("exit 0");
+    assertThat(folder.run("update")).contains("no downgrade").endsWith("exit 3");
   }
 
   @Test

@@ -56,7 +56,7 @@ class NetworkInitTest {
         """
         #!/bin/sh
         case "$1 $2" in
-          "models prepare") exec cat "$0.$5" ;;
+          "models prepare") cat "$0.$5" || { echo '{"error": "MODEL_ERROR", "message": "No such model."}'; exit 3; } ;;
           "deploy --plan") echo '{"costWei": 1, "balanceWei": 9000000000000000000}' ;;
           deploy*) exec '%s' -XX:TieredStopAtLevel=1 -Dassay.launcher="$0" '@%s' %s "$@" ;;
           "agent init") echo "{\\"rpc\\": [\\"${6#*=}\\"]}" | tee "${4#*=}/$1.json" ;;
@@ -84,7 +84,9 @@ class NetworkInitTest {
 
   @Test
   void aModelThatFailsLeavesNothing() {
-    assertThat(run("--plan", "--model=mistyped")).contains("models prepare").endsWith("exit 1");
+    assertThat(run("--plan", "--model=mistyped"))
+        .contains("models prepare", "No such model.")
+        .endsWith("exit 1");
     assertThat(run("--plan", "--model=large")).contains("needs vLLM").endsWith("exit 3");
     assertThat(run("--yes", "--model=large")).contains("needs vLLM").endsWith("exit 3");
     assertThat(init("--plan", "--eth=much")).endsWith("exit 3");
@@ -187,7 +189,11 @@ class NetworkInitTest {
     Files.writeString(compose, Files.readString(compose).replace("  oracle-4:", "  gone:"));
     chain.as(coordinator(), contracts.deployment().token(), transferOfADollar());
 
-    assertThat(init("--yes", "--eth=1")).doesNotContain("You hold every").endsWith("exit 0");
+    edit(temp.resolve("team.key").toString(), "/lost/machine/team.key");
+    assertThat(init("--yes", "--eth=1"))
+        .contains("have no effect")
+        .doesNotContain("You hold every")
+        .endsWith("exit 0");
 
     BigInteger eth = BigInteger.TEN.pow(18);
     assertThat(chain.rpc().compareBalance(key("oracle-1").hex())).isEqualTo(eth);
@@ -200,6 +206,8 @@ class NetworkInitTest {
   private void aKeyThatNoLongerMintsStillRefillsEth(Address token) {
     chain.as(AnvilProcess.FUNDED_KEY.address(), token, TeamDollarAbi.setMinter(OUTSIDER).data());
 
+    assertThat(init("--yes", "--eth=1")).doesNotContain("no longer mints");
+    chain.as(coordinator(), token, transferOfADollar());
     assertThat(init("--yes", "--eth=2")).contains("no longer mints").endsWith("exit 0");
     assertThat(chain.rpc().compareBalance(key("oracle-1").hex()))
         .isEqualTo(2_000_000_000_000_000_000L);

@@ -110,10 +110,15 @@ public final class DescribedOracles {
           !read.oracles().containsAll(inUse) || (onlyMembers && !inUse.containsAll(read.oracles()));
       inUse = needsCheck ? checked() : read.oracles();
       save(read.withOracles(inUse));
-      report(inUse.stream().flatMap(known -> difference(known).stream()).findFirst());
+      report(unacceptedMove());
     } catch (IOException | RuntimeException e) {
       report(Optional.of("The oracles' addresses cannot be updated. " + e.getMessage()));
     }
+  }
+
+  /** The first oracle whose described address is not in use. The text is public. */
+  public Optional<String> unacceptedMove() {
+    return inUse.stream().flatMap(known -> difference(known).stream()).findFirst();
   }
 
   private Optional<String> difference(Oracle known) {

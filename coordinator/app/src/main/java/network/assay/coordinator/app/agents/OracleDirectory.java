@@ -62,7 +62,10 @@ public record OracleDirectory(
     // Health is public, and the cause names a path or a URL.
     if (described.problem().isPresent()) {
       problems.add(
-          "The oracles' addresses cannot be updated from \"network\". The log has the cause.");
+          described
+              .unacceptedMove()
+              .orElse(
+                  "The oracles' addresses cannot be updated from \"network\". The log has the cause."));
     }
     return problems.isEmpty()
         ? HealthReading.up(
