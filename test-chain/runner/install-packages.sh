@@ -47,6 +47,9 @@ if [[ $1 != build ]]; then
   # The examples build container images from these programs.
   [[ -x /usr/bin/python3 ]] || packages+=(python3)
   [[ -x /usr/bin/povray ]] || packages+=(povray)
+  # The package's units start under real systemd.
+  [[ -x /usr/lib/systemd/systemd ]] || packages+=(systemd)
+  has sudo || packages+=(sudo)
   has chromium || packages+=(chromium fonts-inter)
 fi
 
@@ -62,9 +65,9 @@ if [[ $1 == deep ]]; then
   has iperf3 || packages+=(iperf3)
   # Ordinary containers and rentals run on a Debian image.
   [[ -x /usr/sbin/debootstrap ]] || packages+=(debootstrap)
-  # The sandbox also runs in a chroot with Debian 13.
+  # The sandbox and the agent also run on Debian 13, in a chroot and in a guest.
   has mmdebstrap || packages+=(mmdebstrap)
-  [[ ${ASSAY_TEST_QEMU:-} != 1 ]] || has qemu-system-x86_64 || packages+=(qemu-system-x86)
+  has qemu-system-x86_64 || packages+=(qemu-system-x86)
   # A container job trains a model with real PyTorch.
   [[ -d /usr/lib/python3/dist-packages/torch ]] || packages+=(python3-torch python3-numpy)
 fi

@@ -74,8 +74,9 @@ export const SHARDS = {
     files: /^node-agent\/programs\//,
   },
   hosts: {
-    about: "GPU containers and rentals, here and in a Debian 13 chroot",
-    classes: /\.container\.(Debian13|GpuHost|RentalHost|ServicesHost)Test/,
+    about: "GPU containers and rentals, here, on Docker Engine and in a Debian 13 guest that reboots",
+    classes: /\.(Debian13|GpuHost|RentalHost|ServicesHost|ProviderHost|DockerSandbox)Test/,
+    files: /^test-chain\/(hosts|package\/systemd)\//,
   },
   rentals: {
     about: "a renter's mishaps, the testnet's windows, and a GPU that models share",

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Usage: run-chroot.sh ROOT SCRATCH JAVA_HOME CLASS_PATH MAIN_CLASS [ARGUMENT...]
-# Runs a Java program in a copy of the disk of make-root.sh, on this machine's kernel and without a network.
+# Runs a Java program in a copy of the disk of make-debian13.sh, on this machine's kernel and without a network.
 set -euo pipefail
 
 [[ ${ASSAY_UNSHARED:-} ]] || ASSAY_UNSHARED=1 exec unshare --mount --net --propagation=private bash "$0" "$@"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Usage: run-guest.sh ROOT SCRATCH JAVA_HOME CLASS_PATH MAIN_CLASS [ARGUMENT...]
-# Boots the folder ROOT of make-root.sh without changing it, runs a Java program, and prints the console.
+# Boots the folder ROOT of make-debian13.sh without changing it, runs a Java program, and prints the console.
 set -euo pipefail
 
 root=$1 scratch=$2 jdk=$3

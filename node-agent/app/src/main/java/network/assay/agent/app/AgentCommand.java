@@ -6,11 +6,16 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import network.assay.agent.app.program.CheckProgramCommand;
 import network.assay.agent.app.program.MeasureLoraCommand;
 import network.assay.agent.app.program.WorkerCommand;
+import network.assay.agent.execute.Gpu;
 import network.assay.agent.gpu.GpuDiscovery;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
@@ -19,7 +24,9 @@ import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.StopSignals;
 import network.assay.contracts.service.cli.CommandLines;
+import network.assay.contracts.service.preflight.DriverWatch;
 import network.assay.contracts.service.spring.ServiceStartException;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingInitializationContext;
 import org.springframework.boot.logging.LoggingSystem;
@@ -94,19 +101,51 @@ public final class AgentCommand {
     logging.setLogLevel("org.springframework", LogLevel.WARN);
   }
 
-  /** Announces the agent only once a signal would stop it in order. */
-  static void runUntilShutdown(AgentNode node, Runnable announce) throws InterruptedException {
+  /**
+   * Announces the agent only once a signal would stop it in order.
+   *
+   * @param restart a reason to start it again, which is polled
+   * @return whether it has stopped for that
+   */
+  static boolean runUntilShutdown(
+      AgentNode node, Runnable announce, Supplier<Optional<String>> restart)
+      throws InterruptedException {
     CountDownLatch stopped = new CountDownLatch(1);
+    Thread hook =
+        new Thread(() -> {
+          node.close();
+          stopped.countDown();
+        });
     try (node) {
-      Runtime.getRuntime()
-          .addShutdownHook(
-              new Thread(() -> {
-                node.close();
-                stopped.countDown();
-              }));
+      Runtime.getRuntime().addShutdownHook(hook);
       StopSignals.drainBeforeExit(node::drain);
       announce.run();
-      stopped.await();
+      while (restart.get().isEmpty()) {
+        if (stopped.await(1, TimeUnit.SECONDS)) {
+          return false;
+        }
+      }
+      LoggerFactory.getLogger(AgentCommand.class)
+          .info("{} Restarting after the running answers.", restart.get().orElseThrow());
+      node.drain(StopSignals.DRAIN_MAX);
+    }
+    try {
+      return Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException isShuttingDown) {
+      return false;
+    }
+  }
+
+  /** This machine's GPUs, and what keeps one from being used. */
+  private record WatchedGpus(DriverWatch watch) implements AgentConfiguration.GpuSource {
+    @Override
+    public Gpu open() {
+      return GpuDiscovery.open();
+    }
+
+    @Override
+    public Optional<String> problem() {
+      return watch.problem();
     }
   }
 
@@ -164,18 +203,31 @@ public final class AgentCommand {
     public Integer call() throws InterruptedException {
       LoadedAgent loaded = AgentSettings.load(config, System.getenv());
       startLogging();
+      Supplier<Set<String>> cdi =
+          loaded.settings().containers().isPresent() ? AgentService::cdiNames : Set::of;
+      // The agent divides its GPUs at its start. Jobs and rentals outlast a new one.
+      while (true) {
+        try (DriverWatch watch = DriverWatch.start(cdi)) {
+          if (!run(loaded, watch)) {
+            return 0;
+          }
+        }
+      }
+    }
+
+    private boolean run(LoadedAgent loaded, DriverWatch watch) throws InterruptedException {
       AgentNode node =
           AgentNode.start(
               loaded,
               () -> AgentSettings.read(config, System.getenv()).oracleEndpoints(),
               ports -> ports,
               AgentNode::openEngine,
-              GpuDiscovery::open);
+              new WatchedGpus(watch));
       String started =
           "agent %s is up; health on http://127.0.0.1:%s/health"
               .formatted(loaded.settings().name(), node.healthPort());
-      runUntilShutdown(node, () -> spec.commandLine().getOut().println(started));
-      return 0;
+      return runUntilShutdown(
+          node, () -> spec.commandLine().getOut().println(started), watch::arrival);
     }
   }
 

@@ -98,6 +98,11 @@ class AgentConfiguration {
   /** Finds this machine's GPUs. */
   interface GpuSource {
     Gpu open();
+
+    /** Why a GPU of this machine is not in use. */
+    default Optional<String> problem() {
+      return Optional.empty();
+    }
   }
 
   /** Reads the oracles' current addresses. */
@@ -406,6 +411,7 @@ class AgentConfiguration {
       AssayContracts contracts,
       TransactionSender sender,
       GpuFaults faults,
+      GpuSource gpus,
       SalesGate gate,
       Optional<ChallengeLoop> challenges)
       throws PortException, InterruptedException {
@@ -418,6 +424,7 @@ class AgentConfiguration {
         new Onboarding(contracts, sender, config.deviceKey(), config.provider()),
         contracts.market().params().bucketS(),
         faults,
+        gpus::problem,
         gate,
         () -> challenges.map(ChallengeLoop::standing).orElse("challenges are not answered"));
   }

@@ -64,6 +64,7 @@ final class AgentService implements AgentControl, AutoCloseable {
   private final DeviceSigner signer;
   private final DrainSwitch drain;
   private final MachineHealth gpus;
+  private final Supplier<Optional<String>> driverProblem;
   private final SalesGate gate;
   private final Supplier<String> challenge;
 
@@ -75,6 +76,7 @@ final class AgentService implements AgentControl, AutoCloseable {
       DeviceSigner signer,
       DrainSwitch drain,
       MachineHealth gpus,
+      Supplier<Optional<String>> driverProblem,
       SalesGate gate,
       Supplier<String> challenge) {
     this.config = config;
@@ -84,6 +86,7 @@ final class AgentService implements AgentControl, AutoCloseable {
     this.signer = signer;
     this.drain = drain;
     this.gpus = gpus;
+    this.driverProblem = driverProblem;
     this.gate = gate;
     this.challenge = challenge;
   }
@@ -104,6 +107,7 @@ final class AgentService implements AgentControl, AutoCloseable {
       Onboarding onboarding,
       long bucketS,
       GpuFaults faults,
+      Supplier<Optional<String>> driverProblem,
       SalesGate gate,
       Supplier<String> challenge)
       throws PortException, InterruptedException {
@@ -150,7 +154,8 @@ final class AgentService implements AgentControl, AutoCloseable {
     if (ports.containers().isPresent()) {
       loop.publish(keys);
     }
-    return new AgentService(config, ports, loop, offers, signer, drain, gpus, gate, challenge);
+    return new AgentService(
+        config, ports, loop, offers, signer, drain, gpus, driverProblem, gate, challenge);
   }
 
   private static Ports withHealthyCards(Ports ports, LoadedAgent config, GpuFaults faults) {
@@ -315,7 +320,8 @@ final class AgentService implements AgentControl, AutoCloseable {
   /** A failed self-test or GPU leaves the other offers working. */
   private String troubleAndFailures() {
     return Stream.concat(
-            Stream.of(trouble(), gpus.faults().summary()), availability(ports).failures().stream())
+            Stream.of(trouble(), driverProblem.get().orElse(""), gpus.faults().summary()),
+            availability(ports).failures().stream())
         .filter(text -> !text.isEmpty())
         .distinct()
         .collect(Collectors.joining(" "));
@@ -408,7 +414,7 @@ final class AgentService implements AgentControl, AutoCloseable {
     }
   }
 
-  private static SortedSet<String> cdiNames() {
+  static SortedSet<String> cdiNames() {
     try {
       return Cdi.standard().names();
     } catch (IOException e) {

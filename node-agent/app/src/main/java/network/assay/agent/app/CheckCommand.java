@@ -19,6 +19,7 @@ import network.assay.agent.app.check.EngineChecks;
 import network.assay.agent.app.check.MachineReport;
 import network.assay.agent.app.check.OfferChecks;
 import network.assay.agent.app.check.Secrets;
+import network.assay.agent.app.check.ServiceView;
 import network.assay.agent.app.check.TrialFunds;
 import network.assay.agent.app.host.LocalServer;
 import network.assay.agent.app.inference.InferenceConfig;
@@ -35,6 +36,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** {@code assay agent check}. */
 @Command(
@@ -136,6 +139,8 @@ final class CheckCommand implements Callable<Integer> {
     add(DriverChecks.forModels(settings.configuredModels(), settings.gpuPlan(gpu)));
     add(OfferChecks.deviceClass(settings.deviceClass(), gpu.cards().size()));
     add(List.of(HostChecks.disk(settings.dataFolder())));
+    runningStatus(settings)
+        .ifPresent(status -> add(List.of(ServiceView.compare(status, gpu.uuids()))));
     settings.network().ifPresent(network -> add(AddressOverride.check(settings, network)));
     Optional<ModelSelection> models =
         load("keys, offer and address book", () -> LoadedAgent.of(settings))
@@ -148,6 +153,17 @@ final class CheckCommand implements Callable<Integer> {
     }
     if (settings.inference().isPresent()) {
       checkInference(settings, gpu, models);
+    }
+  }
+
+  /** Empty unless this folder's agent runs. */
+  private Optional<JsonNode> runningStatus(AgentSettings settings) {
+    try {
+      String body = ControlCommands.Running.configuredBy(file).ask("/status");
+      return Optional.of(Json.mapper().readTree(body))
+          .filter(status -> status.path("name").asString("").equals(settings.name()));
+    } catch (IOException | ConfigProblem | JacksonException notRunning) {
+      return Optional.empty();
     }
   }
 

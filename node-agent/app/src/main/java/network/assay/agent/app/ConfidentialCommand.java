@@ -84,8 +84,11 @@ final class ConfidentialCommand implements Callable<Integer> {
         "Device %s of provider %s is up."
             .formatted(loaded.deviceKey().address(), loaded.provider()));
     try (TaskGroup tasks = new TaskGroup("console")) {
-      AgentCommand.runUntilShutdown(
-          node, () -> tasks.repeat("report to the host", REPORT_INTERVAL, () -> report(node)));
+      boolean _ =
+          AgentCommand.runUntilShutdown(
+              node,
+              () -> tasks.repeat("report to the host", REPORT_INTERVAL, () -> report(node)),
+              Optional::empty);
     }
   }
 

@@ -69,7 +69,8 @@ record ContainerChecks(AgentSettings settings, Gpu gpu, Optional<ModelSelection>
       tests.sold().forEach(offering -> found.add(finding(tests, offering)));
       tests.gpus().failures().forEach(failure -> found.add(stop(failure)));
       for (String uuid : gpu.uuids()) {
-        if (tests.offersContainers() && !tests.gpus().hasFailed(uuid)) {
+        if (tests.offersContainers()
+            && tests.gpus().failures().stream().map(Failure::subject).noneMatch(uuid::equals)) {
           found.add(finding(host, uuid));
         }
       }
@@ -94,12 +95,6 @@ record ContainerChecks(AgentSettings settings, Gpu gpu, Optional<ModelSelection>
     String check = uuid.isEmpty() ? "GPU" : uuid;
     if (!settings.gpuPlan(gpu).isForContainers(uuid)) {
       return Finding.good(check, "it is not in containers.gpus");
-    }
-    if (host.containers().cards().cards().stream().noneMatch(card -> card.uuid().equals(uuid))) {
-      return Finding.stop(
-          check,
-          "containers cannot get it; it needs a CDI name of its own, and no MIG mode",
-          "run nvidia-ctk cdi generate as docs/provide/sandbox.md shows, or leave it out of containers.gpus");
     }
     if (settings.containers().orElseThrow().kubernetes().isPresent()) {
       return Finding.look(

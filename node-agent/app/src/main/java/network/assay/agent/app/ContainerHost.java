@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import network.assay.agent.app.host.Failure;
 import network.assay.agent.app.host.GpuPlan;
 import network.assay.agent.app.host.GpuUse;
 import network.assay.agent.app.host.LlamaGpus;
@@ -62,9 +64,23 @@ record ContainerHost(Containers containers, TestedHost tests) implements AutoClo
                     matrixCard(settings),
                     lent)
                 .ignoring(onDemand),
-            settings.gpuPlan(gpu).unknown());
+            Stream.concat(settings.gpuPlan(gpu).unknown().stream(), unnamed(settings, gpu, opened))
+                .toList());
     TestedHost tests = new TestedHost(probe, opened.sandbox().optIns(), gpus);
     return new ContainerHost(opened.with(tests), tests);
+  }
+
+  /** The GPUs that are meant for containers, but that no CDI file names. */
+  private static Stream<Failure> unnamed(AgentSettings settings, Gpu gpu, Containers opened) {
+    return gpu.uuids().stream()
+        .filter(uuid -> !uuid.isEmpty() && settings.gpuPlan(gpu).isForContainers(uuid))
+        .filter(uuid -> !settings.sellsMatricesOn(gpu.uuids().indexOf(uuid)))
+        .filter(uuid -> opened.cards().cards().stream().noneMatch(card -> card.uuid().equals(uuid)))
+        .map(uuid ->
+            new Failure(
+                uuid,
+                "containers cannot get it; it needs a CDI name of its own, and no MIG mode",
+                "run nvidia-ctk cdi generate as docs/provide/sandbox.md shows, or leave it out of containers.gpus"));
   }
 
   /** Why containers never get a GPU, by its UUID. */
@@ -79,7 +95,7 @@ record ContainerHost(Containers containers, TestedHost tests) implements AutoClo
       } else if (settings.sellsMatricesOn(gpu.uuids().indexOf(uuid))) {
         reasons.put(uuid, "it runs matrix jobs (offer.exactWork)");
       } else if (named.isEmpty()) {
-        reasons.put(uuid, "it had no CDI name when the agent started (nvidia-ctk cdi generate)");
+        reasons.put(uuid, "it has no CDI name (nvidia-ctk cdi generate)");
       } else {
         ContainerSpec job =
             AgentContainers.largest(ContainerLimits.small())

@@ -220,6 +220,7 @@ final class InitCommand implements Callable<Integer> {
       Map<String, Sizing> sizing,
       Optional<NetworkDescription> joined) {
     PrintWriter out = spec.commandLine().getOut();
+    List<String> service = UnitCommands.of(folder, containers.isWanted());
     if (json) {
       Map<String, Object> result = new LinkedHashMap<>();
       result.put("device", device);
@@ -227,6 +228,7 @@ final class InitCommand implements Callable<Integer> {
       result.put("stake", stake);
       result.put("config", file.toString());
       result.put("sizing", sizing);
+      result.put("serviceCommands", service);
       joined.ifPresent(description -> result.put("network", description.id()));
       out.println(Json.write(result));
       return;
@@ -243,5 +245,10 @@ final class InitCommand implements Callable<Integer> {
     out.println(
         "Fund the provider key with ETH and at least %s (the stake, and a cent for trials), then run: assay agent up --config %s"
             .formatted(Amounts.dollars(stake.add(TrialCost.ADVISED_BALANCE)), file));
+    if (!service.isEmpty()) {
+      out.printf(
+          "To start it at every boot, run this in place of agent up. Its folder is then %s.%n  %s%n",
+          UnitCommands.FOLDER, String.join(" &&\n  ", service));
+    }
   }
 }

@@ -75,9 +75,13 @@ final class InitialContainers {
     }
   }
 
+  boolean isWanted() {
+    return containers || openNetwork;
+  }
+
   /** The template's defaults that a provider of GPUs should review. */
   List<String> advice() {
-    if (!containers && !openNetwork) {
+    if (!isWanted()) {
       return List.of();
     }
     return List.of(
@@ -133,7 +137,7 @@ final class InitialContainers {
                     OUTAGE_S))));
     return Map.of(
         "containers",
-        containers || openNetwork ? "\n  \"containers\": " + Json.write(section) + "," : "",
+        isWanted() ? "\n  \"containers\": " + Json.write(section) + "," : "",
         "second",
         pricePerSecond().map(price -> "\n    \"pricePerSecond\": \"" + price + "\",").orElse(""),
         "duration",
@@ -141,7 +145,7 @@ final class InitialContainers {
   }
 
   private List<String> chosenGpus() {
-    if (!containers && !openNetwork) {
+    if (!isWanted()) {
       throw new ConfigProblem("--container-gpus needs --containers or --open-network.");
     }
     if (gpus.equals(List.of("none"))) {

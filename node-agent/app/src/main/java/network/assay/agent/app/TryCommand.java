@@ -3,6 +3,7 @@ package network.assay.agent.app;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +24,7 @@ import network.assay.agent.runtime.container.kubernetes.KubernetesSettings;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.support.PrintableText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -36,6 +38,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 final class TryCommand implements Callable<Integer> {
   private static final int FAILED = 4;
+  private static final int LOG_END_BYTES = 4_096;
   private static final RunId RUN = new RunId("try");
 
   @Spec CommandSpec spec = CommandSpec.create();
@@ -122,8 +125,9 @@ final class TryCommand implements Callable<Integer> {
 
   private void show(Sandbox sandbox, ContainerOutcome outcome) throws IOException {
     PrintWriter out = spec.commandLine().getOut();
+    String logEnd = logEnd(sandbox, outcome);
     if (json) {
-      out.println(Json.write(TrySpec.Shown.of(sandbox.describe(), outcome)));
+      out.println(Json.write(TrySpec.Shown.of(sandbox.describe(), outcome, logEnd)));
       return;
     }
     out.println("sandbox   " + sandbox.describe());
@@ -141,6 +145,17 @@ final class TryCommand implements Callable<Integer> {
         .forEach(one ->
             out.println("output    " + one.path() + " " + one.bytes() + " bytes " + one.root()));
     out.println("log       " + outcome.log().bytes() + " bytes " + outcome.log().root());
+    logEnd.lines().forEach(line -> out.println("  | " + PrintableText.of(line, " ")));
+  }
+
+  private static String logEnd(Sandbox sandbox, ContainerOutcome outcome) throws IOException {
+    if (outcome.log().bytes() == 0) {
+      return "";
+    }
+    try (InputStream log = sandbox.log(RUN)) {
+      log.skipNBytes(Math.max(0, outcome.log().bytes() - LOG_END_BYTES));
+      return new String(log.readNBytes(LOG_END_BYTES), StandardCharsets.UTF_8);
+    }
   }
 
   private static String text(java.util.OptionalLong value) {

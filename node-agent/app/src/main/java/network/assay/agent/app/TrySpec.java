@@ -21,6 +21,7 @@ import network.assay.agent.execute.container.NetworkRule;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.execute.container.OutputRule;
 import network.assay.agent.execute.container.RunId;
+import network.assay.agent.execute.container.RunOptions;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.content.ContentHasher;
 import network.assay.contracts.service.config.ConfigLoader;
@@ -65,16 +66,17 @@ record TrySpec(
       in.add(new InputFile(one.path(), hasher.length(), hasher.root()));
     }
     return new ContainerSpec(
-        run,
-        new ImageDigest(image),
-        imageName,
-        argv,
-        new TreeMap<>(env.orElse(Map.of())),
-        in,
-        outputs,
-        limits,
-        egress.<NetworkRule>map(NetworkRule.Egress::new).orElse(new NetworkRule.None()),
-        devices);
+            run,
+            new ImageDigest(image),
+            imageName,
+            argv,
+            new TreeMap<>(env.orElse(Map.of())),
+            in,
+            outputs,
+            limits,
+            egress.<NetworkRule>map(NetworkRule.Egress::new).orElse(new NetworkRule.None()),
+            devices)
+        .withOptions(RunOptions.NONE.sizingThreads(true));
   }
 
   InputStream open(InputFile wanted) throws IOException {
@@ -99,8 +101,9 @@ record TrySpec(
       List<OutputFile> outputs,
       long logBytes,
       boolean logCut,
-      Bytes32 logRoot) {
-    static Shown of(String sandbox, ContainerOutcome outcome) {
+      Bytes32 logRoot,
+      String logEnd) {
+    static Shown of(String sandbox, ContainerOutcome outcome, String logEnd) {
       return new Shown(
           sandbox,
           outcome.reason(),
@@ -113,7 +116,8 @@ record TrySpec(
           outcome.outputs(),
           outcome.log().bytes(),
           outcome.log().cut(),
-          outcome.log().root());
+          outcome.log().root(),
+          logEnd);
     }
   }
 }

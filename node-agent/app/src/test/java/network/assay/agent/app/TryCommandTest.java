@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import network.assay.agent.runtime.container.Sandboxes;
 import network.assay.agent.runtime.container.host.ContainerHome;
+import network.assay.testchain.fixtures.TestJvm;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -132,7 +133,9 @@ class TryCommandTest {
             folder.resolve("results").toString());
     assertThat(err.toString()).isEmpty();
     assertThat(code).isZero();
-    assertThat(out.toString()).contains("outcome   EXITED").contains("output    copy 6 bytes 0x");
+    assertThat(out.toString())
+        .contains("outcome   EXITED")
+        .contains("output    copy 6 bytes 0x", "  | said");
     assertThat(folder.resolve("results/copy")).hasContent("hello\n");
   }
 
@@ -140,6 +143,31 @@ class TryCommandTest {
   void aFailureIsNamedForProgramsToo() throws Exception {
     assertThat(tryIt("exit 3", "--json")).isEqualTo(4);
     assertThat(out.toString()).contains("\"reason\":\"EXITED\"").contains("\"exitCode\":3");
+  }
+
+  @Test
+  void anOldPodmanIsNamed() throws Exception {
+    Assumptions.assumeTrue(Sandboxes.hasPodman(), "SKIPPED: install podman, and run as root");
+    assertThat(tryIt("exit 3")).isEqualTo(4);
+    Path podman =
+        Files.writeString(
+            Files.createDirectory(folder.resolve("bin")).resolve("podman"),
+            """
+            #!/bin/sh
+            PATH=${PATH#*:} podman "$@" | sed 's/"Version": "[^"]*"/"Version": "3.4.4"/'
+            """);
+    assertThat(podman.toFile().setExecutable(true)).isTrue();
+    List<String> words = TestJvm.assay("agent");
+    words.addAll(
+        List.of("try", "spec.json", "--images=images", "--state=state", "--engine=podman"));
+    ProcessBuilder command = new ProcessBuilder(words).directory(folder.toFile());
+    command
+        .environment()
+        .merge("PATH", podman.getParent().toString(), (old, own) -> own + ":" + old);
+
+    Process process = command.redirectErrorStream(true).start();
+    assertThat(process.inputReader().readAllAsString())
+        .contains("UNSUPPORTED", "podman 3.4.4 is too old", "need podman 4.3");
   }
 
   @Test

@@ -2,6 +2,7 @@ package network.assay.contracts.service.config;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -51,8 +52,15 @@ public final class ConfigLoader {
     var overrides = new EnvironmentOverrides(MAPPER, prefix, environment);
     overrides.applyTo(tree);
     String source = Files.exists(file) ? file.toString() : file + " (there is no such file)";
-    return new RecordBinder(type, base, key -> overrides.variableOf(key).orElse(source))
-        .bind(tree, type);
+    try {
+      return new RecordBinder(type, base, key -> overrides.variableOf(key).orElse(source))
+          .bind(tree, type);
+    } catch (ConfigProblem e) {
+      if (tree.isEmpty() && !Files.exists(file)) {
+        throw new ConfigProblem("There is no file " + file + ". Run init, or give --config.", e);
+      }
+      throw e;
+    }
   }
 
   /** The folder against which the file's relative paths are resolved. */
@@ -74,6 +82,10 @@ public final class ConfigLoader {
       throw new ConfigProblem(String.valueOf(e.getMessage()), e);
     } catch (NoSuchFileException e) {
       return MAPPER.createObjectNode();
+    } catch (AccessDeniedException e) {
+      throw new ConfigProblem(
+          "Cannot read the configuration " + file + ": permission denied. Run this as its owner.",
+          e);
     } catch (IOException e) {
       throw new ConfigProblem("Cannot read the configuration " + file + ": " + e.getMessage(), e);
     } catch (JacksonException e) {

@@ -211,6 +211,6 @@ class ConfigLoaderTest {
     assertThatThrownBy(() -> load(GOOD + " ".repeat(1 << 20), Map.of()))
         .hasMessageContaining("at most 1 MiB");
     assertThatThrownBy(() -> ConfigLoader.load(folder.resolve("a.json"), Map.of(), Settings.class))
-        .hasMessageContaining("a.json (there is no such file): 'rpc' is required");
+        .hasMessageContainingAll("There is no file", "a.json", "--config");
   }
 }

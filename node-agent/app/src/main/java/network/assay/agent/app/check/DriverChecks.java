@@ -1,7 +1,6 @@
 package network.assay.agent.app.check;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,7 +13,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import network.assay.agent.app.fault.FaultDetector;
 import network.assay.agent.app.fault.GpuWarning;
 import network.assay.agent.app.host.GpuPlan;
@@ -25,12 +23,12 @@ import network.assay.agent.execute.GpuErrors;
 import network.assay.agent.gpu.NoGpu;
 import network.assay.agent.runtime.container.host.Cdi;
 import network.assay.contracts.service.preflight.Finding;
+import network.assay.contracts.service.preflight.GpuDriver;
 
 /** The GPUs and their driver. */
 public final class DriverChecks {
   private static final String REPAIR =
       "reset the GPU, or reboot if it is lost or the reset fails; see docs/provide/alerts.md";
-  private static final String NVIDIA_VENDOR = "10DE";
 
   /** The first with CUDA 13. */
   private static final int VLLM_DRIVER_MIN = 580;
@@ -148,30 +146,10 @@ public final class DriverChecks {
   /** Whether the PCI bus or a CDI file shows an NVIDIA GPU. Neither needs a working driver. */
   public static boolean machineHasGpu() {
     try {
-      return busHasGpu(Path.of("/sys/bus/pci/devices"))
+      return GpuDriver.hasNvidiaCard(Path.of("/sys/bus/pci/devices"))
           || Cdi.standard().names().stream().anyMatch(name -> name.startsWith("nvidia.com/gpu="));
     } catch (IOException _) {
       return false;
     }
-  }
-
-  /**
-   * Class 3 is a display controller. One that is bound to vfio-pci belongs to a virtual machine.
-   */
-  static boolean busHasGpu(Path bus) throws IOException {
-    if (!Files.isDirectory(bus)) {
-      return false;
-    }
-    try (Stream<Path> devices = Files.list(bus)) {
-      for (Path device : devices.toList()) {
-        String facts = Files.readString(device.resolve("uevent"));
-        if (facts.contains("PCI_ID=" + NVIDIA_VENDOR)
-            && facts.contains("PCI_CLASS=30")
-            && !facts.contains("DRIVER=vfio-pci")) {
-          return true;
-        }
-      }
-    }
-    return false;
   }
 }

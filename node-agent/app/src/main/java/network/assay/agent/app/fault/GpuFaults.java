@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.contracts.service.ConfigProblem;
@@ -141,6 +142,10 @@ public final class GpuFaults {
     List<GpuFault> lost =
         gpus.stream().map(gpu -> new GpuFault(gpu, GpuFault.Kind.LOST, detail, nowS)).toList();
     update(activeWith(lost), state.cleared());
+  }
+
+  synchronized void forget(Predicate<GpuFault> isOver) {
+    update(state.active().stream().filter(isOver.negate()).toList(), state.cleared());
   }
 
   private List<GpuFault> activeWith(List<GpuFault> found) {

@@ -24,6 +24,9 @@ public record HealthyCards(
     Supplier<Set<String>> lent,
     boolean onKubernetes)
     implements Availability {
+  /** After a boot, the driver may only be late, so this fault ends by itself. */
+  private static final String NO_DRIVER = "the driver listed no GPU when the agent started";
+
   /** Also records the jobs' GPUs that vanished while the agent was down. */
   public static HealthyCards atStart(
       Availability tested,
@@ -35,8 +38,9 @@ public record HealthyCards(
     boolean isListReliable = gpu instanceof NoGpu none ? !none.isDriverUpdated() : !uuids.isEmpty();
     if (isListReliable && !onKubernetes) {
       List<String> gone = lent.get().stream().filter(uuid -> !uuids.contains(uuid)).toList();
-      faults.lose(gone, "the driver no longer lists the GPU");
+      faults.lose(gone, uuids.isEmpty() ? NO_DRIVER : "the driver no longer lists the GPU");
     }
+    faults.forget(fault -> fault.detail().equals(NO_DRIVER) && uuids.contains(fault.gpu()));
     return new HealthyCards(tested, faults, uuids, lent, onKubernetes);
   }
 

@@ -24,7 +24,7 @@ public final class TestedGpus {
   /**
    * Tests nothing yet.
    *
-   * @param unknown see {@link GpuPlan#unknown}
+   * @param unknown the GPUs that are meant for containers, and are not in the pool
    */
   public TestedGpus(Probe probe, GpuPool pool, GpuUse use, List<Failure> unknown) {
     this.probe = probe;
@@ -108,7 +108,7 @@ public final class TestedGpus {
             awaitsTest(uuid) ? Optional.of("its self-test has not run yet") : Optional.empty());
   }
 
-  public boolean hasFailed(String uuid) {
+  private boolean hasFailed(String uuid) {
     return failed.containsKey(uuid);
   }
 

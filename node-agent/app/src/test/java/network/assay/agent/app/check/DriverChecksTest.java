@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import network.assay.agent.gpu.FakeHealth;
 import network.assay.agent.gpu.FakeNvml;
 import network.assay.agent.gpu.NoGpu;
+import network.assay.contracts.service.preflight.GpuDriver;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,10 +23,10 @@ class DriverChecksTest {
     String card = "PCI_CLASS=30200\nPCI_ID=10DE:2330\n";
     NoGpu dead = new NoGpu("version mismatch");
     Files.writeString(facts, card);
-    assertThat(DriverChecks.run(dead, DriverChecks.busHasGpu(bus)).getFirst().text())
+    assertThat(DriverChecks.run(dead, GpuDriver.hasNvidiaCard(bus)).getFirst().text())
         .contains("STOP", "version mismatch");
     Files.writeString(facts, "DRIVER=vfio-pci\n" + card);
-    assertThat(DriverChecks.run(dead, DriverChecks.busHasGpu(bus)).getFirst().text())
+    assertThat(DriverChecks.run(dead, GpuDriver.hasNvidiaCard(bus)).getFirst().text())
         .startsWith("LOOK");
   }
 

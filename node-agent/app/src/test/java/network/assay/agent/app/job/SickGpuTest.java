@@ -202,6 +202,16 @@ class SickGpuTest {
   }
 
   @Test
+  void aDriverThatIsOnlyLateAfterABootLeavesNoFault() throws Exception {
+    Ticket _ = rental();
+    driver.cards = 0;
+    restart();
+    driver.cards = 2;
+    restart();
+    assertThat(faults.active()).isEmpty();
+  }
+
+  @Test
   void anUpdatedDriverEndsNoRental() throws Exception {
     Ticket ticket = rental();
     driver.initCode = 18;

@@ -251,7 +251,8 @@ public record ContainerSpec(
       features.add(ContainerFeature.KEEP_ENTRYPOINT);
     }
     // The login belongs to the registry of the job's own image.
-    RunOptions own = new RunOptions(features, options.secretEnv());
+    RunOptions own =
+        new RunOptions(features, options.secretEnv()).sizingThreads(options.sizesThreads());
     return new ContainerSpec(
         run,
         new ImageDigest(service.image().substring(at + 1)),

@@ -16,12 +16,14 @@ import network.assay.contracts.protocol.internal.ContainerSetup;
  * The optional features of a run, and its secrets.
  *
  * @param secrets by name; they must never appear in a command line, a log or a message
+ * @param sizesThreads whether programs are told their cores, which can change their results
  */
 public record RunOptions(
     Set<ContainerFeature> features,
     Map<String, String> secrets,
     ContainerSetup setup,
-    VolumeAccess volume) {
+    VolumeAccess volume,
+    boolean sizesThreads) {
   public static final RunOptions NONE = new RunOptions(Set.of(), Map.of());
 
   public RunOptions {
@@ -42,8 +44,20 @@ public record RunOptions(
     });
   }
 
+  public RunOptions(
+      Set<ContainerFeature> features,
+      Map<String, String> secrets,
+      ContainerSetup setup,
+      VolumeAccess volume) {
+    this(features, secrets, setup, volume, false);
+  }
+
   public RunOptions(Set<ContainerFeature> features, Map<String, String> secrets) {
     this(features, secrets, ContainerSetup.NONE, VolumeAccess.NONE);
+  }
+
+  public RunOptions sizingThreads(boolean isOn) {
+    return new RunOptions(features, secrets, setup, volume, isOn);
   }
 
   public boolean has(ContainerFeature feature) {

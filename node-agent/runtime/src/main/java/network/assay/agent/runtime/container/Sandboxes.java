@@ -32,8 +32,12 @@ public final class Sandboxes {
   /** Podman by its command line. */
   public static Sandbox podman(ContainerHome home, Optional<EgressPolicy> egress)
       throws IOException, InterruptedException {
-    return new ContainerRuns(
-        home, new PodmanEngine(home, PodmanSetup.open(home), Cdi.standard()), egress);
+    return podman(home, PodmanSetup.open(home), egress);
+  }
+
+  private static Sandbox podman(
+      ContainerHome home, PodmanSetup setup, Optional<EgressPolicy> egress) throws IOException {
+    return new ContainerRuns(home, new PodmanEngine(home, setup, Cdi.standard()), egress);
   }
 
   /** Whether podman is installed, and this process may use it. */
@@ -92,9 +96,10 @@ public final class Sandboxes {
       case "bubblewrap" -> bubblewrap(home, egress);
       case "docker" -> docker(home);
       case "auto" -> {
-        Sandbox podman = podman(home, egress);
-        yield podman.unfit().isEmpty() || bubblewrap(home, egress).unfit().isPresent()
-            ? podman
+        PodmanSetup setup = PodmanSetup.open(home);
+        yield setup.unfit().or(setup::tooOld).isEmpty()
+                || bubblewrap(home, egress).unfit().isPresent()
+            ? podman(home, setup, egress)
             : bubblewrap(home, egress);
       }
       default ->

@@ -25,12 +25,7 @@ class Debian13Test {
   /** Boots Debian 13's own kernel instead, with systemd and cgroup v2. Emulation is slow. */
   private static final boolean QEMU = "1".equals(System.getenv("ASSAY_TEST_QEMU"));
 
-  /** Raise the number when make-root.sh changes what it installs. */
-  private static final Path ROOT =
-      Path.of(
-          System.getenv()
-              .getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"),
-          "assay/debian13-1");
+  private static String root = "";
 
   @TempDir Path folder = Path.of("unset");
 
@@ -42,7 +37,7 @@ class Debian13Test {
             && "amd64".equals(System.getProperty("os.arch"))
             && Files.readAllLines(Path.of("/etc/os-release")).contains("ID=debian"),
         "SKIPPED: needs root on Debian for x86-64");
-    String _ = Commands.must(TIMEOUT, "bash", SCRIPTS + "/make-root.sh", ROOT.toString());
+    root = Commands.must(TIMEOUT, "../../test-chain/hosts/make-debian13.sh").strip();
   }
 
   @Test
@@ -71,7 +66,7 @@ class Debian13Test {
             TIMEOUT,
             "bash",
             SCRIPTS + (QEMU ? "/run-guest.sh" : "/run-chroot.sh"),
-            ROOT.toString(),
+            root,
             folder.toString(),
             System.getProperty("java.home"),
             System.getProperty("java.class.path"),

@@ -3,12 +3,12 @@ package network.assay.agent.runtime.container;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.github.dockerjava.api.model.Container;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import network.assay.agent.execute.container.ContainerOutcome;
@@ -20,42 +20,37 @@ import network.assay.agent.runtime.container.docker.DockerSetup;
 import network.assay.agent.runtime.container.host.Commands;
 import network.assay.agent.runtime.container.host.ContainerHome;
 import network.assay.agent.runtime.container.host.ContainerUser;
-import network.assay.agent.runtime.container.podman.store.PodmanSetup;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * The adapter for Docker engines, tried against podman's service, which speaks Docker's interface:
- * no Docker engine was seen by it yet.
- */
+/** The sandbox on Debian's Docker Engine. */
 @Tag("deep")
 class DockerSandboxTest extends SandboxContract {
   private @Nullable Process service;
+  private DockerSetup docker;
 
   @Override
   Sandbox open(ContainerHome home) throws IOException, InterruptedException {
-    PodmanSetup podman = PodmanSetup.open(home);
-    Assumptions.assumeTrue(podman.unfit().isEmpty(), () -> "SKIPPED: " + podman.unfit().orElse(""));
-    Path socket = home.state().resolve("docker.sock");
-    ProcessBuilder builder =
-        new ProcessBuilder(
-            podman.command(List.of("system", "service", "--time=0", "unix://" + socket)));
-    builder.environment().putAll(podman.environment());
+    Assumptions.assumeTrue(
+        "root".equals(System.getProperty("user.name")) && Commands.find("apt-get").isPresent(),
+        "SKIPPED: needs root on Debian or Ubuntu");
+    Path engine = Files.createDirectory(folder.resolve("engine"));
+    Path socket = engine.resolve("socket");
     service =
-        builder
-            // Conmon leaves files in the folder that it was started in.
-            .directory(home.state().toFile())
+        new ProcessBuilder("../../test-chain/hosts/docker.sh", engine.toString())
             .redirectErrorStream(true)
-            .redirectOutput(home.state().resolve("service.log").toFile())
+            .redirectOutput(engine.resolve("log").toFile())
             .start();
     await("the socket of the Docker API")
         .atMost(Duration.ofMinutes(3))
         .pollInterval(Duration.ofMillis(20))
         .dontCatchUncaughtExceptions()
-        .until(() -> Files.exists(socket));
-    return Sandboxes.docker(home, DockerSetup.open(URI.create("unix://" + socket)));
+        .untilAsserted(() -> assertThat(engine.resolve("log")).content().contains("API listen on"));
+    docker = DockerSetup.open(URI.create("unix://" + socket));
+    assertThat(docker.unfit()).isEmpty();
+    return Sandboxes.docker(home, docker);
   }
 
   /** No users are mapped: it is the same nobody inside. */
@@ -100,9 +95,9 @@ class DockerSandboxTest extends SandboxContract {
     }
   }
 
-  /** Podman's service drops CDI devices without a word, and so does an old Docker. */
+  /** Docker before release 25 has no CDI. */
   @Test
-  void aJobWhoseDeviceTheInterfaceDroppedIsNotPaid() throws Exception {
+  void aJobWhoseDeviceTheEngineCannotGiveIsNotPaid() throws Exception {
     Path node = Path.of("/dev/assay-docker-card");
     Path file = Path.of("/var/run/cdi/assay-docker-" + ProcessHandle.current().pid() + ".yaml");
     Files.createDirectories(file.getParent());
@@ -132,15 +127,15 @@ class DockerSandboxTest extends SandboxContract {
 
   @Override
   List<String> leftovers() throws Exception {
-    return new ArrayList<>(
-        Stranger.podman(home, List.of("ps", "--all", "--quiet")).out().lines().toList());
+    return docker.client().listContainersCmd().withShowAll(true).exec().stream()
+        .map(Container::getId)
+        .toList();
   }
 
   @Override
   void tearDown() throws Exception {
     Process running = service;
     if (running != null) {
-      Sandboxes.dropImages(home);
       running.destroy();
       int _ = running.waitFor();
       Sandboxes.removeTraces(home);

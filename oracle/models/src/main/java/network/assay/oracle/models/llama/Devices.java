@@ -54,7 +54,7 @@ public final class Devices {
     }
     if (gpus.isEmpty() && DRIVERS.stream().anyMatch(Files::exists)) {
       LOG.warn(
-          "This machine has a GPU, but {} cannot use it. Chat models run on the CPU. Install a build of llama.cpp for the GPU, and set ASSAY_LLAMA_HOME.",
+          "This machine has a GPU, but {} cannot use it. Chat models run on the CPU. Check that this user can open the GPU. If so, install a build of llama.cpp for it, and set ASSAY_LLAMA_HOME.",
           installation.server());
     }
     return gpus;

@@ -5,8 +5,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.service.DiskHealth;
 import network.assay.contracts.service.network.DescribedOracles;
+import network.assay.contracts.service.preflight.DriverWatch;
 import network.assay.contracts.service.spring.HealthIndicators;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.dispute.Disputes;
@@ -90,6 +93,19 @@ class OracleApplication {
     engine.watch("signer", signer::health);
     signer.onError(() -> engine.metrics().count("signer_errors"));
     return watchdog;
+  }
+
+  /** Its engines choose their GPUs at their start. */
+  @Bean
+  @Nullable DriverWatch driverWatch(OracleEngine engine) throws InterruptedException {
+    if (config.inference().isEmpty()) {
+      return null;
+    }
+    DriverWatch watch = DriverWatch.start(Set::of);
+    engine.warn(
+        "gpu",
+        () -> watch.problem().map(HealthReading::degraded).orElse(HealthReading.up("no fault")));
+    return watch;
   }
 
   @Bean

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.preflight.DriverWatch;
 import network.assay.contracts.service.spring.ServiceApplication;
 import network.assay.contracts.wire.JobView;
 import network.assay.contracts.wire.OracleStatus;
@@ -156,7 +157,11 @@ public final class OracleNode implements AutoCloseable {
     Optional<String> failure =
         bean(Watchdog.class)
             .failure()
-            .or(() -> Optional.ofNullable(engine.haltedBy()).map(Throwable::toString));
+            .or(() -> Optional.ofNullable(engine.haltedBy()).map(Throwable::toString))
+            .or(() ->
+                context.getBeanProvider(DriverWatch.class).stream()
+                    .findFirst()
+                    .flatMap(DriverWatch::arrival));
     if (parts.isOneOfTwo()) {
       return failure
           .or(() -> parts.isLeaseLost() ? Optional.of("Its lease has ended.") : Optional.empty())

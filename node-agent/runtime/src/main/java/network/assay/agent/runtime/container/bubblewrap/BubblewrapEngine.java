@@ -390,15 +390,15 @@ public final class BubblewrapEngine implements Engine {
   private static SortedMap<String, String> environment(JsonNode config, ContainerSpec spec) {
     SortedMap<String, String> env = new TreeMap<>();
     env.put("PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
-    for (JsonNode entry : config.path("Env")) {
-      String text = entry.asString("");
+    List<String> imageEnv = RunEnvironment.listed(config.path("Env"));
+    for (String text : imageEnv) {
       int split = text.indexOf('=');
       // A NUL would end the value, and the rest would be options for bubblewrap.
       if (split > 0 && text.indexOf('\0') < 0) {
         env.put(text.substring(0, split), text.substring(split + 1));
       }
     }
-    env.putAll(RunEnvironment.of(spec, "root"));
+    env.putAll(RunEnvironment.of(spec, "root", imageEnv));
     return env;
   }
 

@@ -204,7 +204,7 @@ public final class DockerEngine implements Engine {
             .withUser(owner() + ":" + owner())
             .withNetworkDisabled(true)
             .withAttachStdin(false)
-            .withEnv(DockerSetup.environment(spec))
+            .withEnv(DockerSetup.environment(spec, docker.inspectImageCmd(image).exec()))
             .withHostConfig(DockerSetup.limits(spec, folder));
     if (!spec.argv().isEmpty() && spec.options().has(ContainerFeature.KEEP_ENTRYPOINT)) {
       command.withCmd(spec.argv());

@@ -1,10 +1,12 @@
 package network.assay.agent.runtime.container.docker;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.AccessMode;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Capability;
+import com.github.dockerjava.api.model.ContainerConfig;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Info;
 import com.github.dockerjava.api.model.LogConfig;
@@ -101,8 +103,13 @@ public record DockerSetup(DockerClient client, Optional<String> unfit, String de
         : Optional.of("Docker must support memory limits");
   }
 
-  static List<String> environment(ContainerSpec spec) {
-    return RunEnvironment.of(spec, USER).entrySet().stream()
+  static List<String> environment(ContainerSpec spec, InspectImageResponse image) {
+    List<String> imageEnv =
+        Optional.ofNullable(image.getConfig())
+            .map(ContainerConfig::getEnv)
+            .map(List::of)
+            .orElse(List.of());
+    return RunEnvironment.of(spec, USER, imageEnv).entrySet().stream()
         .map(variable -> variable.getKey() + "=" + variable.getValue())
         .toList();
   }

@@ -64,10 +64,11 @@ public record ContainerHome(
         state, journalId, imageFolders, imageBytesMax, cacheBytesMax, pulls, more);
   }
 
-  /** Opens or makes the folder, with its id. */
+  /** Opens or makes the folder, with its id. It also sets this process's {@link Umask}. */
   public static ContainerHome open(
       Path state, List<Path> imageFolders, long imageBytesMax, long cacheBytesMax)
       throws IOException {
+    int _ = Umask.set(Umask.USUAL);
     Files.createDirectories(state.resolve("runs"));
     Path real = state.toRealPath();
     for (Path folder : List.of(real, real.resolve("runs"))) {

@@ -114,25 +114,23 @@ public final class Disk {
 
   /** Whether no room is left, in bytes or in files. */
   public static boolean isFull(RunFolder folder) throws SandboxException, InterruptedException {
-    Commands.Answer answer =
+    Commands.Answer inodes =
         Commands.run(
-            Map.of(), PATIENCE, List.of("stat", "-f", "-c", "%a %S %d", folder.disk().toString()));
-    if (!answer.ok()) {
-      return false;
-    }
-    String[] parts = answer.out().strip().split(" ", -1);
-    long freeBytes = Long.parseLong(parts[0]) * Long.parseLong(parts[1]);
-    return freeBytes < FULL_BELOW_BYTES || Long.parseLong(parts[2]) == 0;
+            Map.of(), PATIENCE, List.of("stat", "-f", "-c", "%d", folder.disk().toString()));
+    return lacksBytes(folder) || (inodes.ok() && inodes.out().strip().equals("0"));
   }
 
   /** Notes a disk without free bytes, since the job may delete files before it ends. */
   public static void noteIfFull(RunFolder folder) throws IOException {
-    File disk = folder.disk().toFile();
-    // ext4 refuses a large write while up to 2 MiB are still free.
-    if (disk.getUsableSpace() < Math.min(disk.getTotalSpace() / 32, 2 << 20)
-        && !Files.exists(folder.diskWasFull())) {
+    if (lacksBytes(folder) && !Files.exists(folder.diskWasFull())) {
       AtomicWriter.STATE.write(folder.diskWasFull(), "");
     }
+  }
+
+  /** ext4 refuses a large write while up to 2 MiB are still free. */
+  private static boolean lacksBytes(RunFolder folder) {
+    File disk = folder.disk().toFile();
+    return disk.getUsableSpace() < Math.min(disk.getTotalSpace() / 32, 2 << 20);
   }
 
   /** Creates a folder that belongs to the container's root, and that all its users can write. */
@@ -146,8 +144,6 @@ public final class Disk {
     Files.setAttribute(path, "unix:gid", owner);
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
   }
-
-  private static final long FULL_BELOW_BYTES = 16 * 1024;
 
   public static void unmount(RunFolder folder)
       throws SandboxException, InterruptedException, IOException {

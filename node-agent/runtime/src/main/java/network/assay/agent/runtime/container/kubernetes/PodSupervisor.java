@@ -110,7 +110,7 @@ public final class PodSupervisor {
   /** Shell code that exports the environment, and sets the working directory and the command. */
   static String job(ContainerSpec spec, JsonNode imageDefaults) {
     StringBuilder code = new StringBuilder();
-    RunEnvironment.of(spec, DockerSetup.USER)
+    RunEnvironment.of(spec, DockerSetup.USER, RunEnvironment.listed(imageDefaults.path("Env")))
         .forEach((name, value) -> code.append("export " + quoted(name + "=" + value) + "\n"));
     List<String> command = BubblewrapEngine.command(imageDefaults, spec);
     String words = command.stream().map(PodSupervisor::quoted).collect(Collectors.joining(" "));

@@ -20,6 +20,7 @@ import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.cgroup.CgroupCounters;
 import network.assay.agent.runtime.container.engine.EndMessages;
 import network.assay.agent.runtime.container.engine.Engine;
+import network.assay.agent.runtime.container.engine.RunEnvironment;
 import network.assay.agent.runtime.container.host.Cdi;
 import network.assay.agent.runtime.container.host.Commands;
 import network.assay.agent.runtime.container.host.ContainerHome;
@@ -41,6 +42,7 @@ import network.assay.agent.runtime.image.ImageRefusedException;
 import network.assay.agent.runtime.image.OciImage;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.internal.ServiceOptions;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Containers by podman's command line with runc, in a store of our own. The command line, for the
@@ -62,8 +64,8 @@ public final class PodmanEngine implements Engine {
   private final Optional<RentedMachines> machines;
   private final Optional<RentalDisks> disks;
 
-  /** The name of each image's user, by the image's id. */
-  private final Map<String, String> users = new ConcurrentHashMap<>();
+  /** By id. */
+  private final Map<String, PodmanServices.Image> images = new ConcurrentHashMap<>();
 
   /** If one of these disappears, the host has a fault, and the job is not merely unsupported. */
   private final Set<String> devicesAtStart;
@@ -120,7 +122,7 @@ public final class PodmanEngine implements Engine {
     } catch (IOException e) {
       return Optional.of("the CDI files of this machine cannot be read: " + e.getMessage());
     }
-    return Optional.empty();
+    return setup.tooOld();
   }
 
   @Override
@@ -139,15 +141,22 @@ public final class PodmanEngine implements Engine {
     return id;
   }
 
-  /** Whether podman has the image of this id. Notes the name of its user. */
+  /** Whether podman has the image of this id. Notes its user's name and its variables. */
   private boolean inspect(String id) throws SandboxException, InterruptedException {
     Commands.Answer answer =
-        podman.run("image", "inspect", "--format={{.Id}} {{.Config.User}}", id);
+        podman.run(
+            "image", "inspect", "--format={{.Id}} {{.Config.User}}\n{{json .Config.Env}}", id);
     if (!answer.ok() || !answer.out().startsWith(id + " ")) {
       return false;
     }
-    String user = answer.out().substring(id.length()).strip().split(":", -1)[0];
-    users.put(id, user.matches("[\\w.-]{1,32}") && !user.equals("0") ? user : "root");
+    List<String> lines = answer.out().strip().lines().toList();
+    String user = lines.getFirst().substring(id.length()).strip().split(":", -1)[0];
+    images.put(
+        id,
+        new PodmanServices.Image(
+            id,
+            user.matches("[\\w.-]{1,32}") && !user.equals("0") ? user : "root",
+            RunEnvironment.listed(JsonMapper.shared().readTree(lines.getLast()))));
     return true;
   }
 
@@ -278,7 +287,11 @@ public final class PodmanEngine implements Engine {
     String id =
         cached(spec.image())
             .orElseThrow(() -> new SandboxException("The job's images do not fit the cache."));
-    return new PodmanServices.Image(id, users.getOrDefault(id, "root"));
+    return inspected(id);
+  }
+
+  private PodmanServices.Image inspected(String id) {
+    return images.getOrDefault(id, new PodmanServices.Image(id, "root", List.of()));
   }
 
   @Override
@@ -347,7 +360,7 @@ public final class PodmanEngine implements Engine {
             : new PodmanOptions(setup, spec, folder, ServiceOptions.NONE);
     List<String> words = new ArrayList<>(podman.identity(folder, ""));
     words.addAll(options.ofJob());
-    words.addAll(options.common(image, users.getOrDefault(image, "root")));
+    words.addAll(options.common(inspected(image)));
     return words;
   }
 

@@ -90,12 +90,8 @@ record PodmanOptions(
     return words;
   }
 
-  /**
-   * The other options, the image and the command.
-   *
-   * @param user the name of the image's user
-   */
-  List<String> common(String image, String user) throws IOException {
+  /** The other options, the image and the command. */
+  List<String> common(PodmanServices.Image image) throws IOException {
     List<String> words =
         new ArrayList<>(
             List.of(
@@ -115,8 +111,8 @@ record PodmanOptions(
     words.addAll(privileges());
     words.addAll(limits());
     words.addAll(serviceOptions());
-    String chosen = service.user().isEmpty() ? user : service.user().split(":", -1)[0];
-    words.addAll(environment(chosen.equals("0") ? "root" : chosen));
+    String chosen = service.user().isEmpty() ? image.user() : service.user().split(":", -1)[0];
+    words.addAll(environment(chosen.equals("0") ? "root" : chosen, image.env()));
     if (!spec.devices().isEmpty()) {
       words.add("--device=" + setup.devices(spec.run()).name());
     }
@@ -127,7 +123,7 @@ record PodmanOptions(
     if (!argv.isEmpty() && !spec.options().has(ContainerFeature.KEEP_ENTRYPOINT)) {
       words.add("--entrypoint=");
     }
-    words.add(image);
+    words.add(image.id());
     words.addAll(argv);
     return words;
   }
@@ -187,13 +183,13 @@ record PodmanOptions(
             + (service.shmBytes() > 0 ? service.shmBytes() : limits.memoryBytes()));
   }
 
-  private List<String> environment(String user) throws IOException {
+  private List<String> environment(String user, List<String> imageEnv) throws IOException {
     List<String> words = new ArrayList<>();
     StringBuilder secrets = new StringBuilder();
     Map<String, String> sealed = new TreeMap<>(service.env());
     sealed.keySet().removeAll(spec.env().keySet());
     sealed.putAll(spec.options().secretEnv());
-    Map<String, String> all = RunEnvironment.of(spec, user);
+    Map<String, String> all = RunEnvironment.of(spec, user, imageEnv);
     all.putAll(sealed);
     all.forEach((name, value) -> {
       if (sealed.containsKey(name)) {

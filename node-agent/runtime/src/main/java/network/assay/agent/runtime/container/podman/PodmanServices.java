@@ -27,7 +27,7 @@ import network.assay.contracts.support.AtomicWriter;
  * never starts, so that every service can wait and restart under a {@link ServiceSupervisor}.
  */
 record PodmanServices(Podman podman, ContainerSpec spec, RunFolder folder, long jobPid) {
-  record Image(String id, String user) {}
+  record Image(String id, String user, List<String> env) {}
 
   interface Images {
     Image of(ContainerSpec spec) throws SandboxException, IOException, InterruptedException;
@@ -100,7 +100,7 @@ record PodmanServices(Podman podman, ContainerSpec spec, RunFolder folder, long 
     List<String> words = new ArrayList<>(List.of("create"));
     words.addAll(podman.identity(folder, "-" + service.number()));
     words.addAll(options.ofService(jobPid, service.idFile(), service.mounts()));
-    words.addAll(options.common(image.id(), image.user()));
+    words.addAll(options.common(image));
     String _ = podman.must(words.toArray(String[]::new));
     String id = service.id();
     WritableRoot.move(folder, podman.upper(id));

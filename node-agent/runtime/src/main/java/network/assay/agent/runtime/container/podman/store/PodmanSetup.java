@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.cgroup.CgroupCounters;
@@ -40,6 +41,10 @@ public final class PodmanSetup {
   public static final long FILES_MAX = 1 << 20;
   public static final long PROCESSES_MAX = 32_768;
   private static final Set<String> CONTROLLERS = Set.of("cpu", "memory", "pids");
+
+  private static final Map<String, String> PACKAGES =
+      Map.of("stdbuf", "coreutils", "mkfs.ext4", "e2fsprogs");
+  private static final Pattern BEFORE_4_3 = Pattern.compile("^podman ([0-3]\\.|4\\.[0-2]\\.)\\S+");
 
   private final ContainerHome home;
   private final Path volatileFolder;
@@ -81,7 +86,9 @@ public final class PodmanSetup {
   public static Optional<String> missing() {
     for (String program : List.of("podman", "runc", "conmon", "stdbuf", "mkfs.ext4")) {
       if (Commands.find(program).isEmpty()) {
-        return Optional.of(program + " is missing: install the packages podman and runc");
+        // Installing the package runc beside Docker's own would remove Docker.
+        String wanted = PACKAGES.getOrDefault(program, program);
+        return Optional.of(program + " is missing: install the package " + wanted);
       }
     }
     if (!Files.isReadable(SECCOMP)) {
@@ -269,6 +276,18 @@ public final class PodmanSetup {
     }
     command.addAll(words);
     return command;
+  }
+
+  /** Such a podman runs no container, but must not stop an agent that also sells models. */
+  public Optional<String> tooOld() {
+    return BEFORE_4_3
+        .matcher(description)
+        .results()
+        .findFirst()
+        .map(found ->
+            found.group()
+                + " is too old. Rentals, GPUs, a writable root and an open network need podman 4.3."
+                + " Other containers also run with the engine docker or bubblewrap.");
   }
 
   public Optional<String> unfit() {

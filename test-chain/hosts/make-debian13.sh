@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Usage: make-root.sh FOLDER
-# Writes a Debian 13 disk with a provider's packages and its kernel, unless FOLDER exists.
+# Writes a Debian 13 disk with a provider's packages and its kernel into the cache, once. Prints their folder.
 set -euo pipefail
 
-folder=$1
+# Raise the number when this script changes what it installs.
+folder=${XDG_CACHE_HOME:-$HOME/.cache}/assay/debian13-2
 mkdir -p "$(dirname "$folder")"
 exec 9>"$folder.lock"
 flock 9
-[[ -d $folder ]] && exit 0
+[[ ! -d $folder ]] || exec echo "$folder"
 
 # shellcheck disable=SC2016 # apt expands it.
 mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
@@ -26,11 +26,12 @@ apt-config dump | sed -nE '/^Acquire::https?::/p' >"$part/apt.conf"
 unshare --mount --propagation=private mmdebstrap --variant=essential \
   --aptopt="$part/apt.conf" --dpkgopt=force-unsafe-io \
   --include=linux-image-cloud-amd64,tiny-initramfs,systemd-sysv,udev,apparmor,e2fsprogs,procps,busybox-static \
-  --include=podman,runc,slirp4netns,nftables,iproute2,openssh-server,libnss-wrapper,rsync,restic \
+  --include=podman,runc,slirp4netns,nftables,iproute2,openssh-server,libnss-wrapper,rsync,restic,sudo,curl,kmod,dbus \
   --customize-hook='rm "$1/etc/apt/apt.conf.d/99mmdebstrap"' \
-  trixie "$part/root" "deb $mirror trixie main"
+  trixie "$part/root" "deb $mirror trixie main" >&2
 
 cp "$part"/root/boot/vmlinuz-* "$part/kernel"
-/usr/sbin/mkfs.ext4 -q -d "$part/root" "$part/root.img" 4G
+/usr/sbin/mkfs.ext4 -q -d "$part/root" "$part/root.img" 12G >&2
 rm -rf --one-file-system "$part/root" "$part/apt.conf"
 mv "$part" "$folder"
+echo "$folder"
