@@ -1,5 +1,6 @@
 package network.assay.agent.app.job;
 
+import network.assay.contracts.protocol.JobSpec;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -345,14 +346,18 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     if (!setup.equals(ContainerSetup.NONE)) {
       inputs.removeIf(input -> input.path().equals(ContainerSetup.PATH));
     }
-    // Its result must then equal that of other nodes, which may be of an older release.
-    boolean isRepeated = ticket.spec().replicas().isPresent() || job.has(ContainerFeature.REPLAYED);
     ContainerSpec plain = Containers.of(run, container());
     return plain
         .withFiles(inputs, plain.outputs())
         .withDevices(lent.cards().stream().map(GpuPool.Card::device).toList())
         .withServe(lent.ports())
-        .withOptions(new RunOptions(job.features(), secrets, setup, volume(), !isRepeated));
+        .withOptions(new RunOptions(job.features(), secrets, setup, volume(), !isRepeated(ticket.spec())));
+  }
+
+  /** Its result must then equal that of other nodes, which may be of an older release. */
+  static boolean isRepeated(JobSpec spec) {
+    return spec.replicas().isPresent()
+        || spec.container().orElseThrow().has(ContainerFeature.REPLAYED);
   }
 
   private void keep(Sandbox sandbox, ContainerOutcome outcome, Lent lent)

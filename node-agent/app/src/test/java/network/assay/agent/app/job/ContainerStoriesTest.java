@@ -1,5 +1,8 @@
 package network.assay.agent.app.job;
 
+import network.assay.contracts.protocol.Replicas;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -109,6 +112,23 @@ class ContainerStoriesTest {
       assertThat(note(life)).contains("SANDBOX_FAILED: 5 times").contains("no space left");
       assertThat(broken.ran).hasSize(5);
     }
+  }
+
+  @Test
+  void onlyAJobThatNoOtherNodeRepeatsIsToldItsCores() {
+    order(0);
+    PaperSandbox sandbox = new PaperSandbox(0);
+    try (Agents.Life _ = agent(sandbox)) {
+      net.assignments.add(net.assignment());
+      Agents.await("the run", () -> !sandbox.ran.isEmpty());
+    }
+    assertThat(sandbox.ran.getFirst().options().sizesThreads()).isTrue();
+
+    var offers = new TreeMap<Address, Bytes32>();
+    List.of("a", "b").forEach(name -> offers.put(FakeNet.key(name).address(), Bytes32.ZERO));
+    var signature = FakeNet.key("matcher").sign(Replicas.listDigest(offers, 1));
+    var replicas = new Replicas(2, offers, 1, signature, Optional.empty());
+    assertThat(ContainerWork.isRepeated(net.spec.replicated(replicas))).isTrue();
   }
 
   @Test

@@ -9,8 +9,8 @@ import network.assay.contracts.service.CacheFiles;
 import network.assay.testchain.devnet.AssayHome;
 
 /**
- * Gives a terminal the command {@code docker}: Docker's own Compose, on a Podman with a store of
- * its own. Debian's programs replace the images of Caddy and Prometheus.
+ * Gives a terminal the command {@code docker}: Docker's own Compose, on an engine with a store of its
+ * own. Debian's programs replace the images of Caddy and Prometheus.
  */
 final class ComposeHost implements AutoCloseable {
   /** Grafana is in no package repository that the tests use, so it does not run. */
@@ -37,27 +37,63 @@ final class ComposeHost implements AutoCloseable {
       DOCKER_HOST="unix://$ENGINE/socket" exec "$COMPOSE" "$@"
       """;
 
+  private static final String REAL_DOCKER =
+      """
+      #!/bin/sh
+      export DOCKER_HOST="unix://$ENGINE/socket"
+      [ "$1" = compose ] || exec "$DOCKER_PATH/docker" "$@"
+      shift
+      exec "$COMPOSE" "$@"
+      """;
+
   /** Podman's defaults are above the hard limits of some machines. */
   private static final String LIMITS =
       "[containers]\ndefault_ulimits = [\"nofile=4096:4096\", \"nproc=8192:8192\"]\n";
 
+  enum Engine {
+    PODMAN,
+    DOCKER
+  }
+
   private final Terminal shell;
 
-  ComposeHost(Terminal shell) throws Exception {
+  ComposeHost(Terminal shell, Engine kind) throws Exception {
     this.shell = shell;
     Path engine = Files.createDirectories(shell.file("engine"));
-    assertThat(Files.writeString(engine.resolve("docker"), DOCKER).toFile().setExecutable(true))
-        .isTrue();
+    Path command =
+        Files.writeString(engine.resolve("docker"), kind == Engine.DOCKER ? REAL_DOCKER : DOCKER);
+    assertThat(command.toFile().setExecutable(true)).isTrue();
     shell
         .set("ENGINE", engine)
         .set("CONTAINERS_CONF", Files.writeString(engine.resolve("containers.conf"), LIMITS))
         .set("PATH", engine + ":" + System.getenv("PATH"))
-        .set("SCRIPT", AssayHome.find().resolve("docs/examples/image.sh"))
-        .run(
-            """
-            "$SCRIPT" monitoring /usr/bin/caddy /usr/bin/prometheus
-            docker tag "$(docker pull -q oci:monitoring)" localhost/monitoring
-            """);
+        .set("CHECKOUT", AssayHome.find())
+        .run("\"$CHECKOUT/docs/examples/image.sh\" monitoring /usr/bin/caddy /usr/bin/prometheus");
+    if (kind == Engine.DOCKER) {
+      startDocker();
+    } else {
+      startPodman();
+    }
+  }
+
+  private void startDocker() throws Exception {
+    // The shell's own network namespace may not reach Debian's packages.
+    String script = AssayHome.find().resolve("test-chain/hosts/docker.sh").toString();
+    Process install =
+        new ProcessBuilder(script, "--path").redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    shell.set("DOCKER_PATH", install.inputReader().readAllAsString().strip());
+    assertThat(install.waitFor()).as("the download of Docker Engine").isZero();
+    shell.start("'" + script + "' \"$ENGINE\"", "API listen on");
+    // The image has one layer, which is its largest blob.
+    shell.run(
+        """
+        layers=monitoring/blobs/sha256
+        docker import "$layers/$(ls -S $layers | sed -n 1p)" localhost/monitoring
+        """);
+  }
+
+  private void startPodman() throws Exception {
+    shell.run("docker tag \"$(docker pull -q oci:monitoring)\" localhost/monitoring");
     shell.start(
         "docker --log-level info system service --time 0 unix://$ENGINE/socket",
         "API service listening");
@@ -99,7 +135,8 @@ final class ComposeHost implements AutoCloseable {
       shell.run(
           """
           for name in $(docker ps -a --format '{{.Names}}'); do docker logs "$name" >"$name.log" 2>&1; done
-          docker rm -af -t 0; docker rmi -af; umount "$ENGINE/root/overlay" || true
+          docker rm -af -t 0 || docker ps -aq | xargs -r docker rm -f
+          docker rmi -af || true; umount "$ENGINE/root/overlay" || true
           """);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -49,7 +49,7 @@ class FirstYearTest {
         Hosts hosts = new Hosts(folder, launcher)) {
       hosts.connect(List.of(chain.rpc()));
       Terminal shell = shell(hosts, launcher);
-      try (var _ = new ComposeHost(shell)) {
+      try (var _ = new ComposeHost(shell, ComposeHost.Engine.PODMAN)) {
         TeamMachine machine = new TeamMachine(shell, Clocks.install(shell, chain));
         machine.startEndpoint(shell.get("PUBLIC_RPC"));
         run(new Step("Set up", () -> new FirstDay(machine).setUp()), machine.clocks());

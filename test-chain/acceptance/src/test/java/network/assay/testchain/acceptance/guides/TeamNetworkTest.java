@@ -55,7 +55,7 @@ class TeamNetworkTest {
       System.out.println("The chain is " + chain.version());
       hosts.connect(List.of(chain.rpc()));
       Terminal team = team(hosts, launcher);
-      try (var _ = new ComposeHost(team)) {
+      try (var _ = new ComposeHost(team, ComposeHost.Engine.DOCKER)) {
         setUp(team);
         buy(team);
         assertMonitored(team);
