@@ -1,6 +1,5 @@
 package network.assay.agent.app.job;
 
-import network.assay.contracts.protocol.JobSpec;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,6 +41,7 @@ import network.assay.contracts.protocol.ContainerSecrets;
 import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Merkle;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.ResultSealing;
@@ -351,7 +351,8 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
         .withFiles(inputs, plain.outputs())
         .withDevices(lent.cards().stream().map(GpuPool.Card::device).toList())
         .withServe(lent.ports())
-        .withOptions(new RunOptions(job.features(), secrets, setup, volume(), !isRepeated(ticket.spec())));
+        .withOptions(
+            new RunOptions(job.features(), secrets, setup, volume(), !isRepeated(ticket.spec())));
   }
 
   /** Its result must then equal that of other nodes, which may be of an older release. */

@@ -1,8 +1,5 @@
 package network.assay.agent.app.job;
 
-import network.assay.contracts.protocol.Replicas;
-import network.assay.contracts.protocol.Address;
-import network.assay.contracts.protocol.Bytes32;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,6 +24,8 @@ import network.assay.agent.execute.container.Containers;
 import network.assay.agent.execute.container.EndReason;
 import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.execute.container.SharedCards;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerEvidence;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
@@ -34,6 +33,7 @@ import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.Order;
+import network.assay.contracts.protocol.Replicas;
 import network.assay.oracle.verify.fixture.Structs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

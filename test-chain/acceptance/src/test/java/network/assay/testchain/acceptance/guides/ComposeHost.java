@@ -9,8 +9,8 @@ import network.assay.contracts.service.CacheFiles;
 import network.assay.testchain.devnet.AssayHome;
 
 /**
- * Gives a terminal the command {@code docker}: Docker's own Compose, on an engine with a store of its
- * own. Debian's programs replace the images of Caddy and Prometheus.
+ * Gives a terminal the command {@code docker}: Docker's own Compose, on an engine with a store of
+ * its own. Debian's programs replace the images of Caddy and Prometheus.
  */
 final class ComposeHost implements AutoCloseable {
   /** Grafana is in no package repository that the tests use, so it does not run. */
