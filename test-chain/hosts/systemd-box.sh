@@ -24,6 +24,7 @@ boot() {
   mount -t proc proc proc
   mount --bind -o ro proc/sys proc/sys
   mount -t tmpfs -o mode=755 sys sys
+  mount --mkdir --bind -o ro /sys/devices sys/devices
   mount --mkdir -t cgroup2 cgroup2 sys/fs/cgroup
   mount -t tmpfs -o mode=755 run run
   mount -t tmpfs tmp tmp

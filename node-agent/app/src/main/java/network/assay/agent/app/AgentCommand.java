@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import network.assay.agent.app.program.CheckProgramCommand;
 import network.assay.agent.app.program.MeasureLoraCommand;
 import network.assay.agent.app.program.WorkerCommand;
@@ -49,6 +51,12 @@ import tools.jackson.databind.json.JsonMapper;
     mixinStandardHelpOptions = true)
 public final class AgentCommand {
   static final String DEFAULT_CONFIG = "assay-agent/agent.json";
+
+  /** Nothing is sold meanwhile, and any consumer can ask for a long answer. */
+  private static final Duration RESTART_DRAIN = Duration.ofSeconds(30);
+
+  /** EX_TEMPFAIL of sysexits.h. */
+  private static final int RESTART_STATUS = 75;
 
   private AgentCommand() {}
 
@@ -126,8 +134,8 @@ public final class AgentCommand {
         }
       }
       LoggerFactory.getLogger(AgentCommand.class)
-          .info("{} Restarting after the running answers.", restart.get().orElseThrow());
-      node.drain(StopSignals.DRAIN_MAX);
+          .info("{} Restarting.", restart.get().orElseThrow());
+      node.drain(RESTART_DRAIN);
     }
     try {
       return Runtime.getRuntime().removeShutdownHook(hook);
@@ -204,7 +212,7 @@ public final class AgentCommand {
       LoadedAgent loaded = AgentSettings.load(config, System.getenv());
       startLogging();
       Supplier<Set<String>> cdi =
-          loaded.settings().containers().isPresent() ? AgentService::cdiNames : Set::of;
+          loaded.settings().containers().isPresent() ? Up::cdiGpus : Set::of;
       // The agent divides its GPUs at its start. Jobs and rentals outlast a new one.
       while (true) {
         try (DriverWatch watch = DriverWatch.start(cdi)) {
@@ -212,7 +220,18 @@ public final class AgentCommand {
             return 0;
           }
         }
+        // A new process also gets the driver's current libraries, and the unit's ExecStartPre.
+        if (Long.toString(ProcessHandle.current().pid())
+            .equals(System.getenv("SYSTEMD_EXEC_PID"))) {
+          return RESTART_STATUS;
+        }
       }
+    }
+
+    private static Set<String> cdiGpus() {
+      return AgentService.cdiNames().stream()
+          .filter(name -> name.contains("nvidia.com/gpu="))
+          .collect(Collectors.toSet());
     }
 
     private boolean run(LoadedAgent loaded, DriverWatch watch) throws InterruptedException {

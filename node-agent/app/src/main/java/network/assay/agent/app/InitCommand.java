@@ -9,6 +9,7 @@ import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +94,10 @@ final class InitCommand implements Callable<Integer> {
             folder,
             checked.flatMap(each -> each.description().coordinator()),
             () -> windowMaxS(checked.orElseThrow()));
+    if (!Files.exists(folder)) {
+      Files.setPosixFilePermissions(
+          Files.createDirectories(folder), PosixFilePermissions.fromString("rwx------"));
+    }
     Address device = key("device.key");
     Address provider = key("provider.key");
     if (checked.isPresent()) {

@@ -56,8 +56,7 @@ public final class DriverWatch implements AutoCloseable {
   void check() throws InterruptedException {
     Set<String> devices = look();
     devices.removeAll(atStart);
-    // A CDI file that comes before its driver is not worth a start.
-    if (problem.isEmpty() && !devices.isEmpty()) {
+    if (!devices.isEmpty()) {
       arrival = Optional.of(String.join(", ", devices) + " became available after the start.");
     }
   }
@@ -69,7 +68,10 @@ public final class DriverWatch implements AutoCloseable {
     }
     problem = view.problem();
     Set<String> devices = new TreeSet<>(view.gpus());
-    devices.addAll(otherDevices.get());
+    // A CDI file that comes before its driver is not worth a start.
+    if (!devices.isEmpty() || problem.isEmpty()) {
+      devices.addAll(otherDevices.get());
+    }
     return devices;
   }
 

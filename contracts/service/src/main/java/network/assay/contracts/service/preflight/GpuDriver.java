@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,9 +31,9 @@ public final class GpuDriver {
   private @Nullable Process listing;
 
   /**
-   * The usable GPUs.
+   * The GPUs that the driver lists.
    *
-   * @param problem why a GPU whose software is installed is not among them
+   * @param problem why a GPU whose software is installed cannot be used
    */
   public record View(Set<String> gpus, Optional<String> problem) {
     static View failed(String problem) {
@@ -76,18 +77,22 @@ public final class GpuDriver {
     }
     String output = new String(listing.getInputStream().readNBytes(OUTPUT_BYTES_MAX), UTF_8);
     Set<String> gpus =
-        UUID.matcher(output).results().map(MatchResult::group).collect(Collectors.toSet());
+        UUID.matcher(output)
+            .results()
+            .map(MatchResult::group)
+            .collect(Collectors.toCollection(HashSet::new));
     if (gpus.isEmpty() && hasNvidiaCard()) {
       return View.failed(
           "NVIDIA's driver lists no GPU. Load it, or reboot after its update. nvidia-smi says: "
               + PrintableText.of(output.lines().findFirst().orElse("nothing"), " "));
     }
     // CUDA creates this node with a set-user-id program, which a hardened unit disables.
-    if (!gpus.isEmpty()
-        && !exists("dev/nvidia-uvm")
-        && !exists("dev/dxg")
-        && hasNoNewPrivileges()) {
-      return View.failed("CUDA needs /dev/nvidia-uvm. Run sudo nvidia-modprobe -u -c 0.");
+    if (!gpus.isEmpty() && !exists("dev/dxg") && hasNoNewPrivileges()) {
+      if (!exists("dev/nvidia-uvm")) {
+        return new View(
+            gpus, Optional.of("CUDA needs /dev/nvidia-uvm. Run sudo nvidia-modprobe -u -c 0."));
+      }
+      gpus.add("/dev/nvidia-uvm");
     }
     return new View(gpus, Optional.empty());
   }

@@ -72,8 +72,12 @@ class DriverWatchTest {
 
   @Test
   void aHardenedServiceWaitsForTheNodeThatCudaCannotCreate() throws Exception {
-    nvidiaSmi(LISTED);
     write("proc/self/status", "Name:\tjava\nNoNewPrivs:\t1\n");
+    DriverWatch early = watch();
+    nvidiaSmi(LISTED);
+    early.check();
+    assertThat(early.arrival()).as("so that the unit creates the node").isPresent();
+
     DriverWatch watch = watch();
     assertThat(watch.problem().orElseThrow()).contains("nvidia-modprobe");
 

@@ -97,8 +97,8 @@ public final class Sandboxes {
       case "docker" -> docker(home);
       case "auto" -> {
         PodmanSetup setup = PodmanSetup.open(home);
-        yield setup.unfit().or(setup::tooOld).isEmpty()
-                || bubblewrap(home, egress).unfit().isPresent()
+        boolean isTooOld = setup.tooOld().isPresent() && home.optIns().features().isEmpty();
+        yield (setup.unfit().isEmpty() && !isTooOld) || bubblewrap(home, egress).unfit().isPresent()
             ? podman(home, setup, egress)
             : bubblewrap(home, egress);
       }

@@ -31,6 +31,7 @@ class SystemdUnitsTest {
   private static final String UNITS = "/opt/assay/share/systemd/";
   private static final String AGENT_FOLDER = "/var/lib/assay-agent";
   private static final String GPU = "GPU-11111111-2222-3333-4444-555555555555";
+  private static final String UP = "\"up\":true";
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   static Path folder;
@@ -72,8 +73,11 @@ class SystemdUnitsTest {
             .through(List.of(script, folder.toString(), "runuser", "-u", "provider", "--"));
     provider.run("export ASSAY_NETWORK=" + devnet.coordinatorUrl() + "; cd ~/'my package'");
     agentCommands = initAgent();
-    // The first two of them install the package, which every unit needs.
-    provider.run(String.join("", agentCommands.lines().limit(2).toList()) + " true");
+    // The first three of them install the package, which every unit needs.
+    provider.run(String.join("", agentCommands.lines().limit(3).toList()) + " true");
+    assertThat(box.run("ls /opt/assay"))
+        .as("the whole package, and no folder with keys")
+        .isEqualTo(box.run("ls /run/shared/assay-*"));
   }
 
   private static String initAgent() throws Exception {
@@ -101,26 +105,39 @@ class SystemdUnitsTest {
     String health = "curl -sS http://127.0.0.1:%d/health || true".formatted(port);
     box.run("echo ASSAY_AGENT_HEALTH_PORT=%d >/etc/assay/agent.env".formatted(port));
     withoutDriver();
-    provider.run(agentCommands);
+    provider.run(String.join("", agentCommands.lines().skip(3).toList()));
     eventually(health, "DEGRADED", "cannot reach the driver");
     assertRunsAs("assay-agent", "assay-agent");
     assertThat(box.run("id -Gn assay-agent")).contains("render", "video");
 
     box.run("sh /run/shared/stand-in-gpu driver");
     eventually("curl -sS http://127.0.0.1:%d/status || true".formatted(port), GPU);
-    eventually(health, "\"status\":\"UP\"");
-    assertThat(box.run("systemctl show -p NRestarts assay-agent")).contains("NRestarts=0");
+    eventually(health, UP);
+    assertThat(box.run("systemctl show -p NRestarts assay-agent")).contains("NRestarts=1");
     assertCheckComparesViews(port);
 
     box.run(
         "install -m 644 %sassay-agent-containers.service /etc/systemd/system/assay-agent.service"
             .formatted(UNITS));
     box.run("systemctl daemon-reload; systemctl restart assay-agent");
-    eventually(health, "\"status\":\"UP\"");
+    eventually(health, UP);
     assertRunsAs("assay-agent", "root");
+    assertThat(box.run("stat -c %a " + AGENT_FOLDER)).isEqualTo("700\n");
     assertThat(provider.run("! ./assay agent status --config " + AGENT_FOLDER + "/agent.json"))
         .contains("permission denied");
     stop("assay-agent");
+    assertRestartsWithoutSystemd(port);
+  }
+
+  private static void assertRestartsWithoutSystemd(int port) throws Exception {
+    withoutDriver();
+    box.start(
+        "env ASSAY_AGENT_HEALTH_PORT=%d /opt/assay/bin/assay agent up --config %s/agent.json"
+            .formatted(port, AGENT_FOLDER),
+        "is up");
+    box.run("sh /run/shared/stand-in-gpu driver");
+    eventually("curl -sS http://127.0.0.1:%d/status || true".formatted(port), "RTX 4090");
+    box.close();
   }
 
   private static void assertCheckComparesViews(int port) throws Exception {

@@ -28,6 +28,7 @@ class ProviderHostTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final String HEALTH = "curl -sS http://127.0.0.1:7371/health";
   private static final long RENT_PER_MINUTE = 60 * ContainerMarket.PER_SECOND.longValue();
+  private static final String UP = "\"up\":true";
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
@@ -70,7 +71,7 @@ class ProviderHostTest {
   private void install() {
     step("Installing");
     guest.run("sudo stand-in-gpu driver; sudo stand-in-gpu cdi; sudo mv images /srv");
-    // Under emulation, the optimising compiler and the built-in model would take minutes.
+    // Under emulation, the optimising compiler would take minutes.
     String java = "ASSAY_JAVA_OPTS=-XX:TieredStopAtLevel=1";
     guest.run("sudo mkdir /etc/assay; echo %s | sudo tee /etc/assay/agent.env".formatted(java));
     String shell =
@@ -82,11 +83,11 @@ class ProviderHostTest {
         shell
             + """
             sed -i -e 's|"imageFolders":\\[\\]|"imageFolders":["/srv/images"]|' -e 's|"cpu/x86-64"|"gpu/rtx-4090"|' \
-              -e 's|^  "models": .*|  "models": [],|' -e 's|"measureConnection": true|"measureConnection": false|' \
+              -e 's|"measureConnection": true|"measureConnection": false|' \
               assay-agent/agent.json
             """);
     guest.run(shell + printed.substring(printed.indexOf("\n  sudo ")));
-    awaitHealth("\"status\":\"UP\"");
+    awaitHealth(UP);
     assertThat(guest.run("stat -f -c %T /sys/fs/cgroup")).contains("cgroup2fs");
     assertThat(
             guest.run("cd /var/lib/assay-agent; sudo sh -c 'stat -c %a *.key data/*.db*'").lines())
@@ -139,7 +140,7 @@ class ProviderHostTest {
     step("Restarting the agent");
     rental.machine().ssh("echo alive >/tmp/mark");
     guest.run("sudo systemctl daemon-reload; sudo systemctl restart assay-agent");
-    awaitHealth("\"status\":\"UP\"");
+    awaitHealth(UP);
     await("SSH")
         .atMost(TIMEOUT)
         .untilAsserted(() ->
@@ -160,7 +161,7 @@ class ProviderHostTest {
     awaitHealth("needs a CDI name");
     step("Writing the CDI file");
     guest.run("sudo stand-in-gpu cdi");
-    awaitHealth("\"status\":\"UP\"");
+    awaitHealth(UP);
     Rental next = rent();
     assertThat(next.machine().ssh("cat /workspace/file")).contains("saved");
     return next;
@@ -172,7 +173,7 @@ class ProviderHostTest {
     Instant downAt = Instant.now();
     guest.boot();
     guest.run("sudo stand-in-gpu driver; sudo stand-in-gpu cdi");
-    awaitHealth("\"status\":\"UP\"");
+    awaitHealth(UP);
     settle(running, downAt);
     sellAJob();
     Rental next = rent();
@@ -190,7 +191,8 @@ class ProviderHostTest {
         .until(() -> market.receipt(rental.machine()).has("paid"));
     long paid = market.receipt(rental.machine()).path("paid").asLong();
     long minutes = Duration.between(rental.orderedAt(), endedAt).toMinutes();
-    assertThat(paid).isBetween(0L, (minutes + 2) * RENT_PER_MINUTE);
+    step("Paid %d for %s".formatted(paid, Duration.between(rental.orderedAt(), endedAt)));
+    assertThat(paid).isBetween(1L, (minutes + 2) * RENT_PER_MINUTE);
     billed = billed.add(BigInteger.valueOf(paid));
   }
 

@@ -99,7 +99,7 @@ public final class BubblewrapEngine implements Engine {
       try {
         if (!Files.getPosixFilePermissions(folder).contains(PosixFilePermission.OTHERS_EXECUTE)) {
           return Optional.of(
-              "bubblewrap runs as the user nobody, which cannot enter %s: run chmod o+x on it"
+              "bubblewrap runs as the user nobody, which cannot enter %s: set containers.stateFolder to a folder that it can, or run chmod o+x on this one"
                   .formatted(folder));
         }
       } catch (IOException e) {

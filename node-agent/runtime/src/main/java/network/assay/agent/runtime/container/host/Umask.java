@@ -8,7 +8,8 @@ import java.lang.invoke.MethodHandle;
 
 /**
  * This process's umask. It would otherwise reach containers, through the files that the agent gives
- * them and through {@code runc exec}. Keys, journals and secrets set their own modes.
+ * them and through {@code runc exec}. Keys and journals set their own modes, and the agent's folder
+ * protects the rest.
  */
 public final class Umask {
   static final int USUAL = 0022;
