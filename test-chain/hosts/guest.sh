@@ -17,6 +17,8 @@ configure() {
   cat >etc/boot.sh <<'END'
 modprobe -a virtio_net loop
 stand-in-gpu card
+# The card hides a part of /sys, and the kernel gives a container a sysfs only if a complete one is mounted.
+mount --mkdir -t sysfs sysfs /run/sysfs
 until ip link set eth0 up; do sleep 1; done
 ip address add 10.0.2.15/24 dev eth0
 sysctl -qw net.ipv4.conf.eth0.route_localnet=1

@@ -26,7 +26,7 @@ apt-config dump | sed -nE '/^Acquire::https?::/p' >"$part/apt.conf"
 unshare --mount --propagation=private mmdebstrap --variant=essential \
   --aptopt="$part/apt.conf" --dpkgopt=force-unsafe-io \
   --include=linux-image-cloud-amd64,tiny-initramfs,systemd-sysv,udev,apparmor,e2fsprogs,procps,busybox-static \
-  --include=podman,runc,slirp4netns,nftables,iproute2,openssh-server,libnss-wrapper,rsync,restic,sudo,curl,kmod,dbus \
+  --include=podman,runc,slirp4netns,nftables,iproute2,openssh-server,libnss-wrapper,rsync,restic,sudo,curl,kmod,dbus,libstdc++6 \
   --customize-hook='rm "$1/etc/apt/apt.conf.d/99mmdebstrap"' \
   trixie "$part/root" "deb $mirror trixie main" >&2
 
