@@ -3,9 +3,11 @@ package network.assay.agent.runtime.image;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +36,8 @@ public final class DockerArchive {
           tar,
           image.config().hex() + ".json",
           OciImage.blob(image.folder(), image.config().text()));
-      for (String layer :
-          image.layers().stream().map(ImageManifest.Blob::digest).distinct().toList()) {
-        put(tar, place(layer), OciImage.blob(image.folder(), layer));
+      for (ImageManifest.Blob layer : image.layers().stream().distinct().toList()) {
+        putLayer(tar, image.folder(), layer);
       }
       byte[] bytes = JsonMapper.shared().writeValueAsBytes(List.of(manifest));
       TarArchiveEntry entry = new TarArchiveEntry("manifest.json");
@@ -44,6 +45,22 @@ public final class DockerArchive {
       tar.putArchiveEntry(entry);
       tar.write(bytes);
       tar.closeArchiveEntry();
+    }
+  }
+
+  /** Docker reads zstd only from release 23 on. */
+  private static void putLayer(TarArchiveOutputStream tar, Path layout, ImageManifest.Blob layer)
+      throws IOException {
+    if (layer.compression() != ImageManifest.Compression.ZSTD) {
+      put(tar, place(layer.digest()), OciImage.blob(layout, layer.digest()));
+      return;
+    }
+    Path plain = layout.resolve("layer.tar");
+    try (InputStream in = OciImage.open(layout, layer)) {
+      long _ = Files.copy(in, plain, StandardCopyOption.REPLACE_EXISTING);
+      put(tar, place(layer.digest()), plain);
+    } finally {
+      Files.deleteIfExists(plain);
     }
   }
 

@@ -1,6 +1,7 @@
 package network.assay.agent.runtime.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.github.dockerjava.api.model.Container;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
-import network.assay.agent.execute.container.EndReason;
+import network.assay.agent.execute.container.HostFaultException;
 import network.assay.agent.execute.container.OutputRule;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.runtime.container.docker.DockerSetup;
@@ -97,7 +98,7 @@ class DockerSandboxTest extends SandboxContract {
 
   /** Docker before release 25 has no CDI. */
   @Test
-  void aJobWhoseDeviceTheEngineCannotGiveIsNotPaid() throws Exception {
+  void aJobWhoseDeviceTheEngineCannotGiveIsTheHostsFault() throws Exception {
     Path node = Path.of("/dev/assay-docker-card");
     Path file = Path.of("/var/run/cdi/assay-docker-" + ProcessHandle.current().pid() + ".yaml");
     Files.createDirectories(file.getParent());
@@ -117,8 +118,9 @@ class DockerSandboxTest extends SandboxContract {
               .ok(),
           "SKIPPED: want the right to make a device node");
       ContainerSpec spec = shell(small(), "sleep 10").withDevices(List.of("assay.docker/card=0"));
-      assertThat(sandbox.run(spec, Sandbox.InputSource.none()).reason())
-          .isEqualTo(EndReason.DEVICE_MISSING);
+      assertThatThrownBy(() -> sandbox.run(spec, Sandbox.InputSource.none()))
+          .isInstanceOf(HostFaultException.class)
+          .hasMessageContaining("assay.docker/card=0");
     } finally {
       Files.deleteIfExists(file);
       Files.deleteIfExists(node);

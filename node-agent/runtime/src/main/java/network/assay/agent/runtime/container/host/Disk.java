@@ -130,7 +130,7 @@ public final class Disk {
   /** ext4 refuses a large write while up to 2 MiB are still free. */
   private static boolean lacksBytes(RunFolder folder) {
     File disk = folder.disk().toFile();
-    return disk.getUsableSpace() < Math.min(disk.getTotalSpace() / 32, 2 << 20);
+    return disk.getUsableSpace() < Math.min(disk.getTotalSpace() / 8, 2 << 20);
   }
 
   /** Creates a folder that belongs to the container's root, and that all its users can write. */
