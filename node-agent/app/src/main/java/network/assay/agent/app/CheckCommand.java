@@ -90,6 +90,10 @@ final class CheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    if (!Files.isReadable(file) && !Files.notExists(file)) {
+      throw new ConfigProblem(
+          "Cannot read " + file + ": permission denied. Run this as its owner.");
+    }
     if (!Files.isRegularFile(file)) {
       throw new ConfigProblem(
           "There is no file " + file + ". Run assay agent init first, or give --config.");

@@ -252,8 +252,10 @@ final class InitCommand implements Callable<Integer> {
             .formatted(Amounts.dollars(stake.add(TrialCost.ADVISED_BALANCE)), file));
     if (!service.isEmpty()) {
       out.printf(
-          "To start it at every boot, run this in place of agent up. Its folder is then %s.%n  %s%n",
-          UnitCommands.FOLDER, String.join(" &&\n  ", service));
+          "The lines below install it as a service, in place of agent up, and move its folder. Its commands then look like: sudo -u %s /opt/assay/bin/assay agent earnings --config %s/agent.json%n  %s%n",
+          containers.isWanted() ? "root" : "assay-agent",
+          UnitCommands.FOLDER,
+          String.join(" &&\n  ", service));
     }
   }
 }

@@ -146,6 +146,24 @@ class TryCommandTest {
   }
 
   @Test
+  void theStateFolderCanBeMoved() throws Exception {
+    assertThat(tryIt("exit 3")).isEqualTo(4);
+    Path moved = Files.move(folder.resolve("state"), folder.resolve("moved"));
+    out.getBuffer().setLength(0);
+
+    int code =
+        assay(
+            "agent",
+            "try",
+            folder + "/spec.json",
+            "--images=" + folder + "/images",
+            "--state=" + moved);
+    Files.move(moved, folder.resolve("state"));
+    assertThat(code).as("%s", err).isEqualTo(4);
+    assertThat(out.toString()).contains("exit code 3");
+  }
+
+  @Test
   void anOldPodmanIsNamed() throws Exception {
     Assumptions.assumeTrue(Sandboxes.hasPodman(), "SKIPPED: install podman, and run as root");
     assertThat(tryIt("exit 3")).isEqualTo(4);

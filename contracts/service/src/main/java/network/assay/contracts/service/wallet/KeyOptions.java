@@ -87,6 +87,10 @@ public final class KeyOptions {
       throw new ConfigProblem(
           "This command does not read $ASSAY_SIGNER. Give --key a file with {\"web3signer\": \"URL\", \"address\": \"0x…\"}.");
     }
+    if (!Files.isReadable(file()) && !Files.notExists(file())) {
+      throw new ConfigProblem(
+          "Cannot read " + file() + ": permission denied. Run this as its owner.");
+    }
     if (!Files.exists(file())) {
       throw new ConfigProblem(
           "There is no key file %s. Name yours with --key, or create one with assay wallet new."

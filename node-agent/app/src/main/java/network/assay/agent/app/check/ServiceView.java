@@ -18,12 +18,18 @@ public final class ServiceView {
   public static Finding compare(JsonNode status, List<String> uuids) {
     List<String> its =
         status.path("cards").valueStream().map(card -> card.path("uuid").asString("")).toList();
-    if (!its.equals(uuids)) {
+    if (!its.containsAll(uuids)) {
       return Finding.stop(
           CHECK,
           "it has the GPUs %s, but this check sees %s. It reports %s"
               .formatted(its, uuids, status.path("gpu").asString("")),
           "give its user access to the GPUs, as the package's units do, and restart it");
+    }
+    if (!uuids.containsAll(its)) {
+      return Finding.look(
+          CHECK,
+          "it started with the GPUs %s, but this check sees %s".formatted(its, uuids),
+          "see the line driver");
     }
     String trouble = status.path("trouble").asString("");
     return trouble.isEmpty()

@@ -143,7 +143,7 @@ final class ControlRuns {
   private Optional<String> start(ContainerSpec spec, RunFolder folder)
       throws SandboxException, IOException, ImageRefusedException, InterruptedException {
     String loaded = images.prepare(spec, engine, new StagingProgress());
-    folder.make();
+    folder.make(engine.owner());
     Files.createDirectories(folder.inputs());
     Files.createDirectories(folder.access());
     Disk.mount(folder, spec.limits(), engine.owner());

@@ -3,6 +3,7 @@ package network.assay.agent.runtime.container;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -163,7 +164,8 @@ final class ImageSource {
           "This machine accepts images of at most %s bytes, but this one has %s."
               .formatted(home.imageBytesMax(), manifest.downloadBytes()));
     }
-    Files.createDirectories(staged);
+    Files.setPosixFilePermissions(
+        Files.createDirectories(staged), PosixFilePermissions.fromString("rwx------"));
     removeAbandoned(layout);
     Path sourceFile = layout.resolve("source");
     if (!StateFiles.read(sourceFile).equals(Optional.of(source))) {

@@ -98,7 +98,7 @@ final class RunStarter {
         String _ = images.prepare(spec.of(service), engine, progress);
       }
       image = images.prepare(spec, engine, progress);
-      folder.make();
+      folder.make(engine.owner());
       StartRecord.write(folder, spec);
       progress.check();
     } catch (SandboxException e) {

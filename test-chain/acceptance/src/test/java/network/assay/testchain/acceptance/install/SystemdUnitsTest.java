@@ -83,7 +83,7 @@ class SystemdUnitsTest {
   private static String initAgent() throws Exception {
     String printed = provider.run("./assay agent init");
     provider.run("./assay wallet faucet --key assay-agent/provider.key");
-    return printed.substring(printed.indexOf("  sudo "));
+    return printed.substring(printed.indexOf("\n  sudo ") + 1);
   }
 
   @AfterAll
@@ -115,6 +115,9 @@ class SystemdUnitsTest {
     eventually(health, UP);
     assertThat(box.run("systemctl show -p NRestarts assay-agent")).contains("NRestarts=1");
     assertCheckComparesViews(port);
+    provider.run(
+        "sudo -u assay-agent /opt/assay/bin/assay wallet withdraw --network $ASSAY_NETWORK --key %s/provider.key"
+            .formatted(AGENT_FOLDER));
 
     box.run(
         "install -m 644 %sassay-agent-containers.service /etc/systemd/system/assay-agent.service"
@@ -124,6 +127,8 @@ class SystemdUnitsTest {
     assertRunsAs("assay-agent", "root");
     assertThat(box.run("stat -c %a " + AGENT_FOLDER)).isEqualTo("700\n");
     assertThat(provider.run("! ./assay agent status --config " + AGENT_FOLDER + "/agent.json"))
+        .contains("permission denied");
+    assertThat(provider.run("! ./assay wallet withdraw --key " + AGENT_FOLDER + "/provider.key"))
         .contains("permission denied");
     stop("assay-agent");
     assertRestartsWithoutSystemd(port);
@@ -145,7 +150,7 @@ class SystemdUnitsTest {
         "sudo -u assay-agent env ASSAY_AGENT_HEALTH_PORT=%d PATH=%%s /opt/assay/bin/assay agent check --config %s/agent.json || true"
             .formatted(port, AGENT_FOLDER);
     assertThat(box.run(check.formatted("/usr/local/bin:/usr/bin"))).contains("GOOD  running agent");
-    assertThat(box.run(check.formatted("/usr/bin"))).contains("STOP  running agent", GPU);
+    assertThat(box.run(check.formatted("/usr/bin"))).contains("LOOK  running agent", GPU);
   }
 
   @Test

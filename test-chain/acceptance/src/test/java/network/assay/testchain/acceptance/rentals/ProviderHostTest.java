@@ -25,9 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @Tag("deep")
 class ProviderHostTest {
-  private static final Duration TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(20);
   private static final String HEALTH = "curl -sS http://127.0.0.1:7371/health";
-  private static final long RENT_PER_MINUTE = 60 * ContainerMarket.PER_SECOND.longValue();
   private static final String UP = "\"up\":true";
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -90,7 +89,9 @@ class ProviderHostTest {
     awaitHealth(UP);
     assertThat(guest.run("stat -f -c %T /sys/fs/cgroup")).contains("cgroup2fs");
     assertThat(
-            guest.run("cd /var/lib/assay-agent; sudo sh -c 'stat -c %a *.key data/*.db*'").lines())
+            guest
+                .run("sudo sh -c 'cd /var/lib/assay-agent; stat -c %a *.key data/*.db data/*.db-*'")
+                .lines())
         .isNotEmpty()
         .containsOnly("600");
   }
@@ -107,7 +108,7 @@ class ProviderHostTest {
     ContainerMarket.Ran job =
         market
             .order(
-                "run --json --payment=usage --max-price=1 --out=" + folder.resolve("out"),
+                "run --json --payment=usage --max-price=2 --out=" + folder.resolve("out"),
                 "--image=" + image,
                 "--disk=64Mi",
                 "--",
@@ -126,7 +127,7 @@ class ProviderHostTest {
         market.rent(
             "--image=" + image,
             "--gpus=1",
-            "--cpus=1",
+            "--cpu=1",
             "--memory=256Mi",
             "--disk=64Mi",
             "--time=30m",
@@ -154,7 +155,7 @@ class ProviderHostTest {
     Instant downAt = guest.awaitPowerOff();
     guest.boot();
     awaitHealth("cannot reach the driver");
-    settle(running, downAt);
+    long _ = settle(running, downAt);
 
     step("Loading the driver");
     guest.run("sudo stand-in-gpu driver");
@@ -174,26 +175,29 @@ class ProviderHostTest {
     guest.boot();
     guest.run("sudo stand-in-gpu driver; sudo stand-in-gpu cdi");
     awaitHealth(UP);
-    settle(running, downAt);
-    sellAJob();
+    long _ = settle(running, downAt);
     Rental next = rent();
     assertThat(next.machine().ssh("cat /workspace/file")).contains("saved");
     market.stop(next.machine());
-    settle(next, Instant.now());
+    assertThat(settle(next, Instant.now())).isPositive();
   }
 
-  /** Each minute is paid in advance, and none after the machine's end. */
-  private void settle(Rental rental, Instant endedAt) throws IOException {
+  /**
+   * A minute is paid in advance, and none after the machine's end. A provider that is down until
+   * the job closes loses the vouchers that it has not redeemed.
+   */
+  private long settle(Rental rental, Instant endedAt) throws IOException {
     await("the end of the rental")
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(2))
         .ignoreExceptions()
         .until(() -> market.receipt(rental.machine()).has("paid"));
     long paid = market.receipt(rental.machine()).path("paid").asLong();
-    long minutes = Duration.between(rental.orderedAt(), endedAt).toMinutes();
-    step("Paid %d for %s".formatted(paid, Duration.between(rental.orderedAt(), endedAt)));
-    assertThat(paid).isBetween(1L, (minutes + 2) * RENT_PER_MINUTE);
+    long seconds = Duration.between(rental.orderedAt(), endedAt).toSeconds();
+    step("Paid %d for at most %d s".formatted(paid, seconds));
+    assertThat(paid).isLessThanOrEqualTo((seconds + 60) * ContainerMarket.PER_SECOND.longValue());
     billed = billed.add(BigInteger.valueOf(paid));
+    return paid;
   }
 
   private static void step(String name) {

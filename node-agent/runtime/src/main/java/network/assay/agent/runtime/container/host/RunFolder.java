@@ -184,9 +184,15 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("kept");
   }
 
-  public void make() throws IOException {
+  /**
+   * Other local users cannot enter it. No folder above can keep them out, because podman before 5.2
+   * opens every parent of its store.
+   *
+   * @param owner the container's root as the host sees it, which must reach what is mounted for it
+   */
+  public void make(int owner) throws IOException {
     Files.createDirectories(path);
-    // The container's root is another user outside and must reach what is mounted for it.
-    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx--x--x"));
+    Files.setAttribute(path, "unix:gid", owner);
+    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx--x---"));
   }
 }

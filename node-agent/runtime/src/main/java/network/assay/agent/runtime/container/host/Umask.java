@@ -8,8 +8,7 @@ import java.lang.invoke.MethodHandle;
 
 /**
  * This process's umask. It would otherwise reach containers, through the files that the agent gives
- * them and through {@code runc exec}. Keys and journals set their own modes, and the agent's folder
- * protects the rest.
+ * them and through {@code runc exec}. Keys, journals and runs' folders set their own modes.
  */
 public final class Umask {
   static final int USUAL = 0022;

@@ -3,6 +3,7 @@ package network.assay.agent.runtime.container.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +49,7 @@ class CommandsTest {
     ImageDigest image = new ImageDigest("sha256:" + "0".repeat(64));
     ContainerSpec spec = ContainerSpec.of(new RunId("late"), image, ContainerLimits.small());
     RunFolder folder = RunFolder.of(runs, spec.run());
-    folder.make();
+    Files.createDirectories(folder.path());
     List<String> late = List.of("sh", "-c", "(sleep 0.3; echo late) &");
     assertThat(Commands.run(Map.of(), TIMEOUT, Logs.piped(folder, spec, 0, late)).ok()).isTrue();
     assertThat(Logs.complaint(folder)).isEqualTo("late");

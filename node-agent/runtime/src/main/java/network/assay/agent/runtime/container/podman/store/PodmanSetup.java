@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.cgroup.CgroupCounters;
@@ -21,7 +22,9 @@ import network.assay.agent.runtime.container.host.ContainerHome;
 import network.assay.agent.runtime.container.host.ContainerUser;
 import network.assay.agent.runtime.container.host.ProcessLimits;
 import network.assay.agent.runtime.container.host.RentalTools;
+import network.assay.agent.runtime.container.host.RunFolder;
 import network.assay.agent.runtime.container.network.Overlay;
+import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.support.AtomicWriter;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -105,9 +108,13 @@ public final class PodmanSetup {
     return Optional.empty();
   }
 
-  private PodmanSetup judged() throws SandboxException, InterruptedException {
-    Commands.Answer answer =
-        Commands.run(environment(), PATIENCE, command(List.of("info", "--format=json")));
+  private PodmanSetup judged() throws SandboxException, IOException, InterruptedException {
+    List<String> ask = command(List.of("info", "--format=json"));
+    Commands.Answer answer = Commands.run(environment(), PATIENCE, ask);
+    if (answer.err().contains("database configuration mismatch")) {
+      forgetOldPath();
+      answer = Commands.run(environment(), PATIENCE, ask);
+    }
     if (!answer.ok()) {
       throw new SandboxException(answer.complaint());
     }
@@ -117,6 +124,22 @@ public final class PodmanSetup {
     String described =
         "podman " + version + " with runc, cgroups " + host.path("cgroupVersion").asString("?");
     return new PodmanSetup(home, volatileFolder, wrong(host), described);
+  }
+
+  /** Podman's list of containers names its store's path. The images survive a move. */
+  private void forgetOldPath() throws SandboxException, IOException {
+    try (Stream<Path> runs = Files.list(home.runs())) {
+      if (runs.anyMatch(
+          run ->
+              Files.exists(
+                  RunFolder.of(home.runs(), new RunId(run.getFileName().toString()))
+                      .diskImage()))) {
+        throw new SandboxException(
+            "its folder was moved while containers ran. Move it back, and drain the agent first");
+      }
+    }
+    StateFiles.removeAll(home.state().resolve("podman/libpod"));
+    Files.deleteIfExists(home.state().resolve("podman/db.sql"));
   }
 
   private static Optional<String> wrong(JsonNode host) {
