@@ -136,7 +136,7 @@ final class ComposeHost implements AutoCloseable {
           """
           for name in $(docker ps -a --format '{{.Names}}'); do docker logs "$name" >"$name.log" 2>&1; done
           docker rm -af -t 0 || docker ps -aq | xargs -r docker rm -f
-          docker rmi -af || true; umount "$ENGINE/root/overlay" || true
+          docker rmi -af || true; umount "$ENGINE/root/overlay" "$ENGINE/run/netns/default" || true
           """);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
