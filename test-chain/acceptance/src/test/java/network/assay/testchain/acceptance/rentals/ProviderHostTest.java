@@ -111,6 +111,7 @@ class ProviderHostTest {
                 "run --json --payment=usage --max-price=2 --out=" + folder.resolve("out"),
                 "--image=" + image,
                 "--disk=64Mi",
+                "--time=15m",
                 "--",
                 "/bin/sh",
                 "-c",
