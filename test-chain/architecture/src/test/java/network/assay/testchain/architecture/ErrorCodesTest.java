@@ -41,7 +41,7 @@ class ErrorCodesTest {
               // Fields of a GPU's readings, and the outcomes of a stop request.
               "DCGM_FI_DEV_.*|REFUND_UNLESS_ACCEPTED|RUNS_ON",
               // Environment variables and system properties.
-              "LC_ALL|COMPOSE_PROFILES|COMPOSE_PROJECT_NAME",
+              "LC_ALL|COMPOSE_PROFILES|COMPOSE_PROJECT_NAME|SYSTEMD_EXEC_PID",
               "PYTORCH_ALLOC_CONF|THP_MEM_ALLOC_ENABLE",
               "NVIDIA_DRIVER_ROOT|MALLOC_ARENA_MAX|GLIBC_TUNABLES|(GLOO|NCCL)_SOCKET_IFNAME",
               "(ASSAY|HF|HUGGING|HUGGINGFACE|TRANSFORMERS|XDG|LLAMA|OMP|DOCKER|CONTAINERS|RESTIC)_.*",
