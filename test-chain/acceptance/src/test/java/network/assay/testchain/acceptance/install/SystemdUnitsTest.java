@@ -116,7 +116,7 @@ class SystemdUnitsTest {
     assertThat(box.run("systemctl show -p NRestarts assay-agent")).contains("NRestarts=1");
     assertCheckComparesViews(port);
     provider.run(
-        "sudo -u assay-agent /opt/assay/bin/assay wallet withdraw --network $ASSAY_NETWORK --key %s/provider.key"
+        "sudo -u assay-agent env -C %s /opt/assay/bin/assay wallet withdraw --key provider.key --network $ASSAY_NETWORK"
             .formatted(AGENT_FOLDER));
 
     box.run(
