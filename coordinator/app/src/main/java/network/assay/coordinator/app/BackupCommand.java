@@ -147,8 +147,8 @@ final class BackupCommand implements Callable<Integer> {
   private void addFiles(CoordinatorFolder folder, Path path, ZipOutputStream zip)
       throws IOException {
     // The coordinator can write there, and a link could lead to files that it may not read.
-    if (path.getParent().startsWith(folder.config().dataFolder().normalize())
-        && Files.isSymbolicLink(path)) {
+    Path data = folder.config().dataFolder().normalize();
+    if (path.startsWith(data) && !path.equals(data) && Files.isSymbolicLink(path)) {
       omitted.add("the target of the link " + path);
     } else if (Files.isDirectory(path)) {
       try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {

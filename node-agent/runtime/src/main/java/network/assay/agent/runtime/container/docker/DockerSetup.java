@@ -104,11 +104,9 @@ public record DockerSetup(DockerClient client, Optional<String> unfit, String de
   }
 
   static List<String> environment(ContainerSpec spec, InspectImageResponse image) {
-    List<String> imageEnv =
-        Optional.ofNullable(image.getConfig())
-            .map(ContainerConfig::getEnv)
-            .map(List::of)
-            .orElse(List.of());
+    ContainerConfig config = image.getConfig();
+    String[] variables = config == null ? null : config.getEnv();
+    List<String> imageEnv = variables == null ? List.of() : List.of(variables);
     return RunEnvironment.of(spec, USER, imageEnv).entrySet().stream()
         .map(variable -> variable.getKey() + "=" + variable.getValue())
         .toList();
