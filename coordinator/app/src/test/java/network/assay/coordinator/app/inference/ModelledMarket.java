@@ -128,9 +128,12 @@ final class ModelledMarket implements InferenceChain {
     model.join(device, time.get());
   }
 
-  /** The device contradicts itself in a session of its own. */
   synchronized void pauseSessions() {
     model.pause(time.get());
+  }
+
+  synchronized void resumeSessions() {
+    model.resume(time.get());
   }
 
   @Override
@@ -140,6 +143,7 @@ final class ModelledMarket implements InferenceChain {
         .notice(Pauses.Market.SESSIONS);
   }
 
+  /** The device contradicts itself in a session of its own. */
   synchronized void suspend(Address device) {
     long nowS = time.get();
     var session =

@@ -323,8 +323,11 @@ class PurchasesTest extends X402Test {
     rig.market.pauseSessions();
     String end = "paused until " + Instant.ofEpochSecond(rig.market.nowS() + 7 * 86_400);
 
-    for (Reply reply :
-        List.of(pay(WHOLE, payment), rig.send(request(WHOLE)), buyer.open(buyer.signer))) {
+    List<Reply> replies =
+        List.of(pay(WHOLE, payment), rig.send(request(WHOLE)), buyer.open(buyer.signer));
+    rig.market.resumeSessions(); // The other tests share this market.
+
+    for (Reply reply : replies) {
       reply.assertError(409, "SESSION_REFUSED");
       assertThat(reply.error().path("message").asString()).contains(end);
     }
