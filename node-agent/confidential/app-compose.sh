@@ -1,8 +1,9 @@
 #!/bin/sh
 # Prints the app-compose.json that dstack measures. Needs jq.
-#   app-compose.sh IMAGE@sha256:DIGEST KEY_PROVIDER
-# KEY_PROVIDER is the MRENCLAVE of dstack's local key provider.
+#   app-compose.sh IMAGE@sha256:DIGEST [KEY_PROVIDER]
+# KEY_PROVIDER is the MRENCLAVE of dstack's local key provider. The default is the one in host.json.
 set -eu
+[ $# != 1 ] || set -- "$1" "$(jq --raw-output .keyProvider "$(dirname "$0")/host.json")"
 if [ $# != 2 ] || ! printf '%s %s' "$@" | grep -Eqzx '[a-z0-9][A-Za-z0-9./:_-]*@sha256:[0-9a-f]{64} [0-9a-f]{64}'; then
   sed -n '2,4s/^# //p' "$0" >&2
   exit 2
