@@ -50,6 +50,14 @@ public interface Tee {
     return Optional.empty();
   }
 
+  /**
+   * The same hardware as it attests a model's enclave. Its obstacle ignores whether the oracles'
+   * policies are equal, because a window names no policy.
+   */
+  default Tee inference() {
+    return this;
+  }
+
   /** What stands in the bundle where there is no evidence, or none was ordered. */
   static Attestation nothing() {
     return new Attestation(FAMILY_NONE, new byte[0]);

@@ -69,7 +69,7 @@ final class HostedModels implements AutoCloseable {
     this.context = context;
     this.config = config;
     this.source = source;
-    this.tee = tee;
+    this.tee = tee.inference();
   }
 
   List<Wanted> wanted() {

@@ -43,8 +43,16 @@ final class ModelEnclave {
     this.id = statement.digest(context.domain());
   }
 
-  /** Asks the hardware for new evidence if there is none from the last hour. */
+  /**
+   * Asks the hardware for new evidence if there is none from the last hour. Evidence from before or
+   * during a refusal may have the refusal's cause, such as a missing manifest, so it is not
+   * offered.
+   */
   void attest() throws PortException {
+    if (tee.obstacle().isPresent()) {
+      attestedAtMs = 0;
+      return;
+    }
     long nowMs = context.clock().wallMs();
     if (nowMs - attestedAtMs < EVIDENCE_RENEWAL_MS) {
       return;

@@ -8,12 +8,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import network.assay.agent.app.schedule.TaskGroup;
 import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.Tee;
@@ -24,13 +27,16 @@ import network.assay.contracts.support.PrintableText;
 import network.assay.contracts.wire.EvidenceProbeRequest;
 import network.assay.contracts.wire.EvidenceProbeResponse;
 import network.assay.contracts.wire.OracleAttestationGrpc;
+import network.assay.oracle.verify.attest.Attestation;
+import network.assay.oracle.verify.attest.job.EvidencePackage;
 import network.assay.oracle.verify.attest.job.EvidenceProbe;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A TEE whose evidence is shown to the committee regularly. Attested work is paid only if 2f+1
- * oracles accept the evidence under one policy, so it is sold only while they say that they do.
+ * oracles accept the evidence, so it is sold only while they say that they do. A job's verdict
+ * names the policy, so jobs also need those oracles to have the same one.
  */
 public final class ApprovedTee implements Tee, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ApprovedTee.class);
@@ -55,15 +61,22 @@ public final class ApprovedTee implements Tee, AutoCloseable {
 
   private record Answer(EvidenceProbeResponse response, long atMs) {}
 
+  /** Why the oracles would not pay for inference, and why not for jobs. */
+  private record Obstacles(Optional<String> inference, Optional<String> jobs) {
+    static Obstacles both(String why) {
+      return new Obstacles(Optional.of(why), Optional.of(why));
+    }
+  }
+
   private final Tee tee;
   private final boolean isForContainers;
-  private final String work;
   private final Supplier<Committee> committees;
   private final Connector connector;
   private final LongSupplier monotonicMs;
   private final Map<Address, Answer> answers = new ConcurrentHashMap<>();
   private final TaskGroup tasks = new TaskGroup("attestation");
-  private volatile Optional<String> obstacle = Optional.of("The oracles have not been asked yet.");
+  private volatile Obstacles obstacles = Obstacles.both("The oracles have not been asked yet.");
+  private volatile Set<String> acceptedCollateral = Set.of();
   private Optional<Committee> committee = Optional.empty();
   private volatile Optional<ApprovedTee> containers = Optional.empty();
 
@@ -79,7 +92,6 @@ public final class ApprovedTee implements Tee, AutoCloseable {
       LongSupplier monotonicMs,
       boolean isForContainers) {
     this.isForContainers = isForContainers;
-    this.work = isForContainers ? "Attested container work" : "Attested work";
     this.tee = tee;
     this.committees = committees;
     this.connector = connector;
@@ -101,13 +113,13 @@ public final class ApprovedTee implements Tee, AutoCloseable {
 
   private void repeat(long retryMs) {
     refresh();
-    long delayMs = obstacle.isEmpty() ? RENEW_MS : retryMs;
+    long delayMs = obstacle().isEmpty() ? RENEW_MS : retryMs;
     tasks.after(Duration.ofMillis(delayMs), () -> repeat(Math.min(2 * retryMs, RENEW_MS)));
   }
 
   /** Shows fresh evidence to every oracle, and waits for the answers. */
   public synchronized void refresh() {
-    Optional<String> found;
+    Obstacles found;
     try {
       byte[] evidence = tee.attest(EvidenceProbe.REPORT_DATA, 0).evidence();
       Committee current = currentCommittee();
@@ -118,15 +130,25 @@ public final class ApprovedTee implements Tee, AutoCloseable {
               .setContainers(isForContainers)
               .build());
       found = tally(current);
+      if (found.inference().isEmpty()) {
+        acceptedCollateral = collateralOf(evidence);
+      }
     } catch (PortException | RuntimeException e) {
-      found = Optional.of("The evidence could not be shown to the oracles: " + e.getMessage());
+      found = Obstacles.both("The evidence could not be shown to the oracles: " + e.getMessage());
     }
-    if (!found.equals(obstacle)) {
-      found.ifPresentOrElse(
-          why -> LOG.warn("{} is not offered. {}", work, why),
-          () -> LOG.info("The oracles accept this machine's evidence. {} is offered.", work));
+    if (!found.equals(obstacles)) {
+      obstacles = found;
+      notice()
+          .ifPresentOrElse(
+              LOG::warn,
+              () -> LOG.info("The oracles accept this machine's evidence. {} is offered.", work()));
     }
-    obstacle = found;
+  }
+
+  private static Set<String> collateralOf(byte[] evidence) {
+    return EvidencePackage.parse(evidence).collateral().stream()
+        .map(item -> item.kind() + " " + item.key())
+        .collect(Collectors.toSet());
   }
 
   /** The last known committee stands in while the RPC endpoint is down. */
@@ -175,7 +197,7 @@ public final class ApprovedTee implements Tee, AutoCloseable {
     }
   }
 
-  private Optional<String> tally(Committee current) {
+  private Obstacles tally(Committee current) {
     List<EvidenceProbeResponse> all = answers.values().stream().map(Answer::response).toList();
     List<ByteString> policies =
         all.stream()
@@ -188,21 +210,23 @@ public final class ApprovedTee implements Tee, AutoCloseable {
                 policies.stream().filter(other -> other.isEmpty() || other.equals(policy)).count())
             .max()
             .orElse(0);
-    if (agreeing >= current.quorum()) {
-      return Optional.empty();
-    }
-    String cause =
+    String refusal =
         all.stream()
             .filter(response -> !response.getAccepted())
             .map(response -> printable(response.getReason()))
             .findFirst()
-            .orElse(
-                agreeing < policies.size()
-                    ? "Their policies differ."
-                    : "The others did not respond.");
-    return Optional.of(
-        "Only %d of the %d required oracles accept this machine's evidence. %s"
-            .formatted(agreeing, current.quorum(), cause));
+            .orElse("The others did not respond.");
+    Optional<String> tooFew = shortfall(policies.size(), current, refusal);
+    return new Obstacles(
+        tooFew, tooFew.or(() -> shortfall(agreeing, current, "Their policies differ.")));
+  }
+
+  private static Optional<String> shortfall(long accepting, Committee current, String cause) {
+    return accepting >= current.quorum()
+        ? Optional.empty()
+        : Optional.of(
+            "Only %d of the %d required oracles accept this machine's evidence. %s"
+                .formatted(accepting, current.quorum(), cause));
   }
 
   private static String printable(String text) {
@@ -211,7 +235,12 @@ public final class ApprovedTee implements Tee, AutoCloseable {
 
   @Override
   public Optional<String> obstacle() {
-    return obstacle;
+    return obstacles.jobs();
+  }
+
+  @Override
+  public Tee inference() {
+    return new ForInference();
   }
 
   @Override
@@ -236,16 +265,55 @@ public final class ApprovedTee implements Tee, AutoCloseable {
 
   @Override
   public String describe() {
-    return tee.describe() + notice().or(() -> containers.flatMap(ApprovedTee::notice)).orElse("");
+    Optional<String> notice = notice().or(() -> containers.flatMap(ApprovedTee::notice));
+    return tee.describe() + notice.map(text -> ". " + text).orElse("");
+  }
+
+  private String work() {
+    if (isForContainers) {
+      return "Attested container work";
+    }
+    return obstacles.inference().isEmpty() && obstacles.jobs().isPresent()
+        ? "Attested work other than inference"
+        : "Attested work";
   }
 
   private Optional<String> notice() {
-    return obstacle.map(why -> ". " + work + " is not offered. " + why);
+    return obstacle().map(why -> work() + " is not offered. " + why);
   }
 
   @Override
   public void close() {
     tasks.close();
     containers.ifPresent(ApprovedTee::close);
+  }
+
+  private final class ForInference implements Tee {
+    /** An item can expire after the last probe, and its renewal can fail. */
+    @Override
+    public Attestation attest(Bytes32 reportData, long notBeforeS) throws PortException {
+      Attestation attestation = tee.attest(reportData, notBeforeS);
+      Set<String> missing = new TreeSet<>(acceptedCollateral);
+      missing.removeAll(collateralOf(attestation.evidence()));
+      if (!missing.isEmpty()) {
+        throw new PortException("The TEE's evidence lacks this collateral: " + missing);
+      }
+      return attestation;
+    }
+
+    @Override
+    public boolean attests() {
+      return tee.attests();
+    }
+
+    @Override
+    public Optional<String> obstacle() {
+      return obstacles.inference();
+    }
+
+    @Override
+    public String describe() {
+      return tee.describe();
+    }
   }
 }

@@ -11,13 +11,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import network.assay.agent.app.inference.FakeCoordinator.Exchange;
 import network.assay.agent.app.link.ApprovedTee;
 import network.assay.agent.evidence.tee.AttestingTee;
 import network.assay.agent.evidence.tee.simulator.SimulatedTdx;
 import network.assay.agent.evidence.tee.simulator.TdxSimulator;
+import network.assay.agent.execute.Clock;
 import network.assay.agent.execute.PortException;
+import network.assay.agent.execute.Tee;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
@@ -39,9 +42,11 @@ import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.attest.Anchor;
+import network.assay.oracle.verify.attest.Attestation;
 import network.assay.oracle.verify.attest.TrustAnchors;
 import network.assay.oracle.verify.attest.compose.Verifiers;
 import network.assay.oracle.verify.attest.job.DocumentRules;
+import network.assay.oracle.verify.attest.job.EvidencePackage;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 import network.assay.oracle.verify.attest.job.Simulator;
 import network.assay.oracle.verify.attest.policy.PolicyParser;
@@ -262,6 +267,53 @@ class AttestedInferenceTest extends ProviderTestBase {
           () -> coordinator.offers.stream().anyMatch(offer -> !offer.hasEnclave()));
       assertThat(provider.ask(session, "plain").result().getEnclaveSignature().isEmpty()).isTrue();
     }
+  }
+
+  /** The oracles accept its probe exactly while the vendor's collateral can be fetched. */
+  private static final class VendorOutage implements Tee {
+    private final Tee hardware;
+    volatile boolean isDown = true;
+
+    VendorOutage(Clock clock) {
+      SimulatedTdx tdx = SimulatedTdx.start(SECRET, Simulator.SENTENCE, 31_337);
+      hardware =
+          new AttestingTee(tdx, at -> isDown ? List.of() : tdx.collateral(at), clock, List.of());
+    }
+
+    @Override
+    public Attestation attest(Bytes32 reportData, long notBeforeS) throws PortException {
+      return hardware.attest(reportData, notBeforeS);
+    }
+
+    @Override
+    public boolean attests() {
+      return true;
+    }
+
+    @Override
+    public Optional<String> obstacle() {
+      return Optional.of("The collateral is missing.").filter(_ -> isDown);
+    }
+
+    @Override
+    public String describe() {
+      return hardware.describe();
+    }
+  }
+
+  @Test
+  void evidenceFromAVendorsOutageIsNeverOffered() {
+    provider.kill();
+    var vendor = new VendorOutage(market);
+    provider.tee = vendor;
+    provider.start();
+    until("no enclave", () -> coordinator.offers.stream().anyMatch(offer -> !offer.hasEnclave()));
+
+    vendor.isDown = false;
+
+    until("an enclave", () -> coordinator.offers.stream().anyMatch(offer -> offer.hasEnclave()));
+    byte[] evidence = coordinator.offers.getFirst().getEnclave().getEvidence().toByteArray();
+    assertThat(EvidencePackage.parse(evidence).collateral()).isNotEmpty();
   }
 
   @Test

@@ -2,6 +2,7 @@ package network.assay.agent.app.job;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -18,11 +19,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import network.assay.agent.app.link.ApprovedTee;
 import network.assay.agent.evidence.SystemClock;
 import network.assay.agent.evidence.tee.AttestingTee;
@@ -53,6 +56,8 @@ import network.assay.oracle.verify.attest.policy.PolicyParser;
 import network.assay.oracle.verify.attest.x509.Cert;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The agent sells attested work only while 2f+1 oracles accept its evidence under one policy. */
 class ApprovedTeeTest {
@@ -61,13 +66,18 @@ class ApprovedTeeTest {
   private static final String PINNED = "[{\"mrtd\":\"" + TdxSimulator.MRTD + "\"}]";
 
   private final FakeNet net = new FakeNet(new WordRuntime(), WordRuntime.MODEL);
-  private final Committee committee = net.committee(1);
+  private Committee committee = net.committee(1);
   private final Map<Address, Channel> channels = new ConcurrentHashMap<>();
   private final List<Runnable> stops = new ArrayList<>();
   private final AtomicLong nowMs = new AtomicLong();
   private final SimulatedTdx tdx = SimulatedTdx.start(SECRET, Simulator.SENTENCE, 31_337);
+  private volatile int expiredItems;
   private final AttestingTee hardware =
-      new AttestingTee(tdx, tdx::collateral, new SystemClock(), List.of());
+      new AttestingTee(
+          tdx,
+          at -> tdx.collateral(at).stream().skip(expiredItems).toList(),
+          new SystemClock(),
+          List.of());
   private final ApprovedTee tee =
       new ApprovedTee(hardware, () -> committee, this::channel, nowMs::get);
 
@@ -230,6 +240,51 @@ class ApprovedTeeTest {
     ask(oracle(PINNED), oracle(PINNED), oracle(PINNED + " "), oracle(PINNED + " "));
 
     awaitObstacle("Their policies differ.");
+    assertThat(tee.describe()).contains("Attested work other than inference is not offered.");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 7})
+  void inferenceSellsWhileAnotherMachineIsAddedAndRemovedWithFOraclesDown(int size)
+      throws IOException {
+    List<Address> keys =
+        IntStream.rangeClosed(1, size)
+            .mapToObj(i -> Address.fromHex("0x%040x".formatted(i)))
+            .toList();
+    committee =
+        new Committee(1, keys, keys.stream().map(key -> Keccak.hashUtf8(key.hex())).toList());
+    BindableService[] running = new BindableService[committee.quorum()];
+    Arrays.fill(running, oracle(PINNED));
+    ask(running);
+    awaitObstacle("No obstacle.");
+
+    String both = PINNED.replace("]", ",{\"mrtd\":\"" + "77".repeat(48) + "\"}]");
+    for (String entries : List.of(both, PINNED)) {
+      for (int updated = 0; updated < running.length; updated++) {
+        ask(Arrays.copyOf(running, updated));
+        assertThat(tee.inference().obstacle()).as("while oracle %d restarts", updated).isEmpty();
+        running[updated] = oracle(entries);
+        ask(running);
+        assertThat(tee.inference().obstacle()).as("after oracle %d", updated).isEmpty();
+        awaitObstacle(updated < running.length - 1 ? "Their policies differ." : "No obstacle.");
+      }
+    }
+
+    ask(oracle(UNPINNED));
+    awaitObstacle("no measurement is pinned");
+    assertThat(tee.inference().obstacle()).isPresent();
+  }
+
+  @Test
+  void anEnclaveGetsNoEvidenceThatLacksWhatTheOraclesAccepted() throws Exception {
+    ask(oracle(PINNED), oracle(PINNED), oracle(PINNED));
+    awaitObstacle("No obstacle.");
+    assertThat(tee.inference().attest(Bytes32.ZERO, 0).evidence()).isNotEmpty();
+
+    expiredItems = 1;
+
+    assertThatThrownBy(() -> tee.inference().attest(Bytes32.ZERO, 0))
+        .hasMessageContaining("lacks this collateral");
   }
 
   @Test
