@@ -3,13 +3,13 @@ import { make, say } from "./dom";
 import { money } from "./money";
 import { checkedText } from "./protocol/buyers-text";
 import { amountOf } from "./protocol/inference";
-import type { InferenceVerdict } from "./protocol/inference-receipt";
+import { type InferenceVerdict, TEE_UNCHECKED } from "./protocol/inference-receipt";
 import { describeRatio, type RatioLimits } from "./verify-ratio";
 
 export const INFERENCE_MEANING: Record<string, string> = {
   request: "the session's signer signed this request",
   response: "the session's device signed this response",
-  enclave: "the device's enclave countersigned it",
+  enclave: "the key that the receipt names as its enclave countersigned it; that key's hardware is not checked",
   price: "the charge follows from the signed prices and token counts",
   content: "the receipt's payload and output are the signed bytes",
   answer: "the response shows the signed answer",
@@ -66,6 +66,7 @@ function doubt(verdict: InferenceVerdict, network: DOMStringMap): string {
   if (!isOfNetwork(verdict, network)) {
     return `It belongs to another network than this page: the market ${verdict.market} on chain ${verdict.chainId}.`;
   }
+  if (verdict.isSealed) return `${SEALED} ${TEE_UNCHECKED}`;
   if (verdict.auditState === "failed") return `The receipt reports a failed audit. ${CONFIRM}`;
   if (isSignedByOracles(verdict, network)) return "";
   return `Its audit result is not signed by this network's first committee. ${CONFIRM}`;
@@ -113,7 +114,7 @@ function tee({ statedTee }: InferenceVerdict): HTMLElement[] {
   if (!statedTee) return [];
   const rows = { Hardware: statedTee.hardware, Application: statedTee.application, Weights: statedTee.weights };
   return [
-    make("p", {}, "The buyer's client noted the following from the TEE's evidence. It is unsigned, and this page cannot check it."),
+    make("p", {}, "The receipt states the following. It is unsigned, and this page has not checked it."),
     make("dl", { class: "terms" }, ...Object.entries(rows).map(([name, text]) => pair(name, String(text)))),
   ];
 }
@@ -136,9 +137,9 @@ function scope(verdict: InferenceVerdict, network: DOMStringMap): HTMLElement {
 export function showInference(box: HTMLElement, verdict: InferenceVerdict, network: DOMStringMap): void {
   const dollars = ((Number(verdict.response["amount"]) + Number(verdict.response["auditFee"])) / 1e6).toFixed(6);
   const said = `an inference receipt with valid signatures, for $${dollars}.`;
-  if (!verdict.textDoubt && isUnaudited(verdict) && isOfNetwork(verdict, network)) {
-    const text = `${verdict.isSealed ? SEALED : UNAUDITED.get(verdict.auditState)} Only the chain shows that its device and its payment are real. ${CONFIRM}`;
-    say(box, "plain", `Signed, not audited: ${said}`, text, scope(verdict, network), facts(verdict, network), ...tee(verdict));
+  if (!verdict.textDoubt && !verdict.isSealed && isUnaudited(verdict) && isOfNetwork(verdict, network)) {
+    const text = `${UNAUDITED.get(verdict.auditState)} Only the chain shows that its device and its payment are real. ${CONFIRM}`;
+    say(box, "plain", `Signed, not audited: ${said}`, text, scope(verdict, network), facts(verdict, network));
     return;
   }
   const open = verdict.textDoubt || doubt(verdict, network);

@@ -9,13 +9,18 @@ from urllib.parse import urlsplit
 
 from ._input import MALFORMED, Doubt, Refused, Saved, read_saved, require, strict_json
 from ._network import ChainFacts, Network, read_chain
-from ._receipt import FAILED, Receipt
+from ._receipt import FAILED, SEALED_FLAG, Receipt
 from ._text import check_answer, check_model, check_prompt
 
 Outcome = Literal["accepted", "rejected", "undecided"]
 Document = str | bytes | Mapping[str, object] | Sequence[Mapping[str, object]]
 
 UNTRUSTED = "Nothing ties this device to a network that you trust"
+# Anyone can name an ordinary key as the enclave, so a sealed receipt is never accepted here.
+TEE_UNCHECKED = (
+    "Not checked: the TEE's evidence, and with it the hardware, the application and the weights. "
+    "Use assay verify with --attestation-policy or --on-chain."
+)
 
 
 @dataclass(frozen=True)
@@ -69,6 +74,8 @@ def verify(response: Document, *, network: Network | None = None, request: Docum
         return Verdict("rejected", str(error))
     except MALFORMED as error:
         return Verdict("rejected", f"The input is malformed: {type(error).__name__}: {error}")
+    if receipt.request["flags"] & SEALED_FLAG:
+        doubts.append(TEE_UNCHECKED)
     if doubts:
         outcome, reason = "undecided", " ".join([*doubts, reason])
     consumer, device = (f"0x{receipt.session[name]:040x}" for name in ("consumer", "device"))

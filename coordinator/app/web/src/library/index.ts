@@ -1,6 +1,6 @@
 // The package assay-verify: the Verify page's checks, and then the chain's; see docs/buy/receipts.md.
 import { type CheckedText, checkedText } from "../protocol/buyers-text";
-import { type InferenceVerdict, verifyInferenceReceipt } from "../protocol/inference-receipt";
+import { type InferenceVerdict, TEE_UNCHECKED, verifyInferenceReceipt } from "../protocol/inference-receipt";
 import { Unsigned } from "../protocol/paid-response";
 import { type ChainFacts, loadNetwork, type Network, readChain } from "./network";
 
@@ -42,6 +42,7 @@ export async function verify(response: object | string, { network, request }: Op
   if (receipt.auditState === "passed" && receipt.votes.passed === 0) return rejected("No oracle signed the stated audit.");
   let decision = network ? await checkNetwork(receipt, network) : undecided("none was given.");
   if (decision.outcome === "rejected") return rejected(decision.reason);
+  if (receipt.isSealed) decision = { outcome: "undecided", reason: `${TEE_UNCHECKED} ${decision.reason}` };
   if (receipt.textDoubt) decision = { outcome: "undecided", reason: `${receipt.textDoubt} ${decision.reason}` };
   const { consumer = "", device = "", model = "" } = receipt.session;
   const cost = String(BigInt(receipt.response["amount"] ?? 0) + BigInt(receipt.response["auditFee"] ?? 0));

@@ -22,6 +22,11 @@ const AUDIT_RESULTS_MAX = 64;
 const PASSED = "1";
 const FAILED = "2";
 
+/** Anyone can name an ordinary key as the enclave, so a sealed receipt is never accepted here. */
+export const TEE_UNCHECKED =
+  "Not checked: the TEE's evidence, and with it the hardware, the application and the weights. " +
+  "Use assay verify with --attestation-policy or --on-chain.";
+
 interface ReceiptFile {
   format: string;
   chainId: number;

@@ -25,6 +25,7 @@ import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceReceipt.AuditState;
 import network.assay.contracts.protocol.inference.InferenceReceiptCheck;
+import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.TeeSummary;
@@ -41,6 +42,10 @@ import network.assay.oracle.verify.receipt.ReceiptVerdict.Check;
 /** What {@code assay verify} finds in an inference receipt, and how it says so. */
 final class InferenceVerdict {
   private static final Pattern PLAIN_TEXT = Pattern.compile("(?!.*\\. )[\\w ,./@-]{1,600}");
+  private static final String NO_EVIDENCE =
+      "Nothing shows that a TEE signed this response. Use --attestation-policy FILE with its evidence, or --on-chain.";
+  private static final String NO_WINDOW =
+      "No window that oracles certified for its enclave was found. A provider usually commits one within an hour. With its evidence, --attestation-policy FILE needs none.";
 
   private final InferenceReceipt receipt;
   private Optional<String> rulesOut = Optional.empty();
@@ -50,6 +55,8 @@ final class InferenceVerdict {
   private final List<Check> checks = new ArrayList<>();
   private Optional<String> doubt = Optional.empty();
   private boolean refunded;
+  private Optional<TeeSummary> provenTee = Optional.empty();
+  private boolean enclaveCertified;
 
   /** Whether the doubt is only that no oracle had to sign, which is usual and no problem. */
   private boolean unaudited;
@@ -65,10 +72,20 @@ final class InferenceVerdict {
    * What the chain says about a receipt's session, request and model.
    *
    * @param failure the {@link AuditFailure#kind} that was applied, or 0
+   * @param enclaveCertified whether a window names its enclave; sought only if the verdict needs it
    */
   record ChainFacts(
-      boolean sessionOpened, List<Address> oracles, int failure, Optional<Manifest> model) {
-    static ChainFacts read(AssayContracts contracts, InferenceReceipt receipt) {
+      boolean sessionOpened,
+      List<Address> oracles,
+      int failure,
+      Optional<Manifest> model,
+      boolean enclaveCertified) {
+    ChainFacts(
+        boolean sessionOpened, List<Address> oracles, int failure, Optional<Manifest> model) {
+      this(sessionOpened, oracles, failure, model, false);
+    }
+
+    static ChainFacts read(AssayContracts contracts, InferenceReceipt receipt, TeeFindings tee) {
       InferenceCalls market = contracts.inferenceAt(receipt.market());
       InferenceState.Session session = market.session(receipt.request().message().session());
       if (session.phase() == InferenceState.Phase.NONE) {
@@ -78,7 +95,20 @@ final class InferenceVerdict {
           true,
           contracts.committee().committee(session.epoch()).keys(),
           market.failure(receipt.id()),
-          manifest(contracts, receipt.session().model()));
+          manifest(contracts, receipt.session().model()),
+          needsWindow(receipt, tee) && hasWindow(market, receipt, session));
+    }
+
+    /** A session can be charged until the market's notice after its end. */
+    private static boolean hasWindow(
+        InferenceCalls market, InferenceReceipt receipt, InferenceState.Session session) {
+      InferenceRequest request = receipt.request().message();
+      return market.hasAttestedWindow(
+          request.session(),
+          receipt.countersignature().orElseThrow().enclave().digest(receipt.domain()),
+          Math.max(request.issuedAt(), session.endsAt() - market.params().sessionMaxS())
+              - InferenceRequest.CLOCK_SKEW_MAX_S,
+          session.endsAt() + market.params().noticeS());
     }
 
     private static Optional<Manifest> manifest(AssayContracts contracts, Bytes32 model) {
@@ -119,12 +149,13 @@ final class InferenceVerdict {
       InferenceReceipt receipt,
       Optional<Deployment> book,
       Optional<Function<Deployment, ChainFacts>> chain) {
-    return of(receipt, BuyersText.NONE, book, chain);
+    return of(receipt, BuyersText.NONE, TeeFindings.NONE, book, chain);
   }
 
   static InferenceVerdict of(
       InferenceReceipt receipt,
       BuyersText text,
+      TeeFindings tee,
       Optional<Deployment> book,
       Optional<Function<Deployment, ChainFacts>> chain) {
     var verdict = new InferenceVerdict(receipt);
@@ -134,15 +165,37 @@ final class InferenceVerdict {
     }
     BuyersText.Findings found = text.compareWith(receipt);
     verdict.checks.addAll(found.checks());
+    verdict.checks.addAll(tee.checks());
+    verdict.provenTee = tee.proven();
     if (book.isEmpty()) {
-      verdict.doubt = Optional.of("Anyone can deploy a market. Name yours with --deployment FILE.");
+      verdict.checkWithoutNetwork(chain.isPresent());
     } else if (verdict.checkNetwork(book.get())) {
       chain.ifPresentOrElse(
           facts -> verdict.checkOnChain(() -> facts.apply(book.get())),
           () -> verdict.checkOffline(book.get()));
     }
     found.doubts().forEach(verdict::addDoubt);
+    tee.doubt().ifPresent(verdict::addDoubt);
+    if (needsWindow(receipt, tee) && !verdict.enclaveCertified) {
+      verdict.addDoubt(chain.isPresent() ? NO_WINDOW : NO_EVIDENCE);
+    }
     return verdict;
+  }
+
+  /** The oracles' policies must not stand in for the user's, or for evidence that was not read. */
+  private static boolean needsWindow(InferenceReceipt receipt, TeeFindings tee) {
+    return receipt.request().message().sealed() && tee.equals(TeeFindings.NONE);
+  }
+
+  /** The policy takes the network's place: new keys cannot imitate a TEE. */
+  private boolean restsOnItsTee() {
+    return provenTee.isPresent() && statesNoAudit();
+  }
+
+  private void checkWithoutNetwork(boolean wantsChain) {
+    if (wantsChain || !restsOnItsTee()) {
+      doubt = Optional.of("Anyone can deploy a market. Name yours with --deployment FILE.");
+    }
   }
 
   private void addDoubt(String why) {
@@ -160,6 +213,9 @@ final class InferenceVerdict {
 
   /** Without the chain, only an oracle's signature ties a receipt to the network. */
   private void checkOffline(Deployment book) {
+    if (restsOnItsTee()) {
+      return;
+    }
     if (receipt.audit().state() == AuditState.FAILED) {
       doubt =
           Optional.of(
@@ -203,6 +259,7 @@ final class InferenceVerdict {
             "An audit result is signed by a key outside the session's committee.")) {
       return;
     }
+    enclaveCertified = facts.enclaveCertified();
     limits = facts.model().flatMap(RatioLimits::of);
     String rule = limits.isPresent() ? " (by the band; an audit by the ratio needs 64 tokens)" : "";
     rulesOut =
@@ -331,16 +388,12 @@ final class InferenceVerdict {
         : "Nothing ties this device to a network that you trust.";
   }
 
-  private Optional<TeeSummary> tee() {
-    return receipt.countersignature().flatMap(InferenceReceipt.Countersignature::tee);
-  }
-
-  private static void print(TeeSummary tee, PrintWriter out) {
-    out.println(
-        "The buyer's client noted this from the TEE's evidence. It is unsigned, and was not checked here:");
-    out.printf(
-        "  hardware     %s%n  application  %s%n  weights      %s%n",
-        tee.hardware(), tee.application(), tee.weights());
+  private Optional<TeeReport> tee() {
+    boolean holds = failedCheck().isEmpty();
+    return receipt
+        .countersignature()
+        .map(signed ->
+            new TeeReport(provenTee.filter(_ -> holds), enclaveCertified && holds, signed.tee()));
   }
 
   private String auditSentence() {
@@ -398,7 +451,7 @@ final class InferenceVerdict {
       out.put("precisionChecked", false);
     }
     ratio().ifPresent(reading -> out.put("ratio", ratioJson(reading)));
-    tee().ifPresent(tee -> out.put("statedTee", tee));
+    tee().ifPresent(tee -> tee.addTo(out));
     out.put("textChecked", checkedText());
     out.put("trust", trust());
     out.put("checks", checks);
@@ -431,7 +484,7 @@ final class InferenceVerdict {
     out.println(checkedText().describeModel());
     out.println(trust());
     out.println(auditSentence());
-    tee().ifPresent(tee -> print(tee, out));
+    tee().ifPresent(tee -> tee.print(out));
     ratio().ifPresent(reading -> out.println(reading.describe()));
     if (!checksPrecision && ratio().isEmpty()) {
       out.println(AuditMethod.UNCHECKED);
@@ -443,6 +496,12 @@ final class InferenceVerdict {
             .map(name -> "REJECTED: " + name)
             .or(() -> doubt.map(why -> (unaudited ? "SIGNED, NOT AUDITED: " : "UNDECIDED: ") + why))
             .map(text -> PrintableText.of(text, "?"))
-            .orElse("ACCEPTED: the device signed this response."));
+            .orElseGet(this::acceptance));
+  }
+
+  private String acceptance() {
+    return provenTee.isPresent() && !hasPassed("session")
+        ? "ACCEPTED: this TEE signed this response. Its payment was not checked; add --on-chain."
+        : "ACCEPTED: the device signed this response.";
   }
 }

@@ -23,9 +23,13 @@ final class ReceiptSource {
 
   private ReceiptSource() {}
 
+  static boolean isUrl(String fileOrUrl) {
+    return fileOrUrl.matches("https?://.*");
+  }
+
   static byte[] read(String fileOrUrl) throws IOException {
     try {
-      return fileOrUrl.matches("https?://.*")
+      return isUrl(fileOrUrl)
           ? download(new URI(fileOrUrl))
           : read(Path.of(fileOrUrl), PaidResponse.BYTES_MAX);
     } catch (URISyntaxException | InvalidPathException e) {

@@ -38,6 +38,9 @@ import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.network.NetworkOptions;
 import network.assay.contracts.service.network.OnChainOption;
 import network.assay.contracts.support.PrintableText;
+import network.assay.oracle.inference.sealed.EnclaveProof;
+import network.assay.oracle.inference.sealed.ProofFolder;
+import network.assay.oracle.tools.attest.PolicyOptions;
 import network.assay.oracle.verify.receipt.ReceiptVerdict;
 import network.assay.oracle.verify.receipt.ReceiptVerifier;
 import org.jspecify.annotations.Nullable;
@@ -67,12 +70,15 @@ import tools.jackson.databind.json.JsonMapper;
       "Signatures, the Merkle path and digests are checked offline. With --on-chain, the "
           + "receipt is also checked on chain. Name the network that you trust with "
           + "--network, --deployment or --committee.",
+      "With --attestation-policy, a sealed receipt's evidence proves its hardware, application "
+          + "and weights offline. Without evidence, it needs a certified window on chain.",
       "For several receipts, the exit code is the worst one in the order 1, 3, 2, 0, and "
           + "--json prints a list."
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:Every check passed, and the committee belongs to the trusted network.",
+      "0:Every check passed, and the committee belongs to the trusted network, or the policy "
+          + "accepts the TEE.",
       "1:A check failed. Its name is printed.",
       "2:Undecided: no trusted network was given, or the chain could not be read. "
           + "Also an unaudited inference receipt without --on-chain, or a wrong command line.",
@@ -120,6 +126,7 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Mixin private NetworkOptions trusted = new NetworkOptions();
   @Mixin private OnChainOption onChain = new OnChainOption();
+  @Mixin private PolicyOptions attestation = new PolicyOptions();
 
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
@@ -182,11 +189,12 @@ final class VerifyCommand implements Callable<Integer> {
       byte[] saved = ReceiptSource.read(file);
       byte[] bytes = ReceiptSource.utf8(saved, file);
       if (isInferenceReceipt(bytes)) {
-        return verifyInference(InferenceReceipt.parse(bytes), Optional.empty(), trust);
+        InferenceReceipt parsed = InferenceReceipt.parse(bytes);
+        return verifyInference(parsed, Optional.empty(), proof(file, bytes, parsed), trust);
       }
       Optional<PaidResponse> paid = PaidResponse.parse(new String(bytes, StandardCharsets.UTF_8));
       if (paid.isPresent()) {
-        return verifyInference(paid.get().receipt(), paid, trust);
+        return verifyInference(paid.get().receipt(), paid, Optional.empty(), trust);
       }
       receipt = Receipt.parse(saved.length > Receipt.BYTES_MAX ? saved : bytes);
     } catch (ProtocolException e) {
@@ -200,9 +208,21 @@ final class VerifyCommand implements Callable<Integer> {
     } catch (IOException e) {
       return unusable("cannot read " + e.getMessage());
     }
+    if (attestation.hasPolicy()) {
+      return unusable("A job's receipt has no evidence. Remove --attestation-policy.");
+    }
     return request == null
         ? verifyJob(receipt, trust)
         : unusable("A job's receipt has no prompt. Remove --request.");
+  }
+
+  /** An exported receipt contains its proof, and a proxy's own has it in the proxy's folder. */
+  private Optional<EnclaveProof> proof(String file, byte[] json, InferenceReceipt receipt)
+      throws IOException {
+    Optional<EnclaveProof> contained = EnclaveProof.in(JsonMapper.shared().readTree(json));
+    return contained.isPresent() || !attestation.hasPolicy() || ReceiptSource.isUrl(file)
+        ? contained
+        : ProofFolder.ofReceipt(Path.of(file)).find(receipt);
   }
 
   private Result verifyJob(Receipt receipt, Trust trust) {
@@ -280,17 +300,22 @@ final class VerifyCommand implements Callable<Integer> {
     return Optional.of(PaidResponse.json(new String(body, StandardCharsets.UTF_8)));
   }
 
-  private Result verifyInference(InferenceReceipt receipt, Optional<PaidResponse> paid, Trust trust)
+  private Result verifyInference(
+      InferenceReceipt receipt,
+      Optional<PaidResponse> paid,
+      Optional<EnclaveProof> proof,
+      Trust trust)
       throws IOException {
     if (committee != null) {
       return unusable("An inference receipt names no committee. Use --network and --on-chain.");
     }
+    TeeFindings tee = TeeFindings.of(receipt, proof, attestation.rules(receipt.chainId()));
     Optional<Function<Deployment, InferenceVerdict.ChainFacts>> chain =
         trust.endpoints().isEmpty()
             ? Optional.empty()
-            : Optional.of(known -> readChain(trust.endpoints(), known, receipt));
+            : Optional.of(known -> readChain(trust.endpoints(), known, receipt, tee));
     InferenceVerdict verdict =
-        InferenceVerdict.of(receipt, new BuyersText(paid, ownRequest()), trust.book(), chain);
+        InferenceVerdict.of(receipt, new BuyersText(paid, ownRequest()), tee, trust.book(), chain);
     if (!json) {
       verdict.print(out());
     }
@@ -298,9 +323,9 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   private static InferenceVerdict.ChainFacts readChain(
-      List<URI> endpoints, Deployment book, InferenceReceipt receipt) {
+      List<URI> endpoints, Deployment book, InferenceReceipt receipt, TeeFindings tee) {
     try (RpcEndpoints chain = RpcEndpoints.open(RpcConfig.of(endpoints, book.chainId()))) {
-      return InferenceVerdict.ChainFacts.read(new AssayContracts(chain, book), receipt);
+      return InferenceVerdict.ChainFacts.read(new AssayContracts(chain, book), receipt, tee);
     }
   }
 

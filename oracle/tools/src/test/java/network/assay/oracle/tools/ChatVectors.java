@@ -210,6 +210,7 @@ final class ChatVectors {
         PLAIN.auditedBy("oracle", AuditResult.PASSED).toTree(),
         "accepted signedBytes");
     add("a failed audit", PLAIN.auditedBy("oracle", AuditResult.FAILED).toTree(), "rejected");
+    add("an ordinary key as the enclave", PLAIN.sealedReceipt().toTree(), "undecided signedBytes");
     add("an unknown auditor", PLAIN.auditedBy("device", AuditResult.PASSED).toTree(), "rejected");
   }
 

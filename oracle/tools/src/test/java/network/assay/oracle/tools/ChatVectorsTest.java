@@ -71,6 +71,7 @@ class ChatVectorsTest {
         paid.map(PaidResponse::receipt)
             .orElseGet(() -> InferenceReceipt.parse(document.getBytes(UTF_8))),
         new BuyersText(paid, vector.optional("request")),
+        TeeFindings.NONE,
         vector.optional("market").map(market -> book(market, vector.path("previousMarkets"))),
         vector.optional("chain").map(chain -> _ -> facts(chain)));
   }

@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.ConversationTurn;
+import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
@@ -65,14 +66,35 @@ record SignedChat(ObjectNode request, ChatOutput output) {
     return receipt(10 - output.cachedTokens(), "device");
   }
 
+  InferenceReceipt sealedReceipt() {
+    InferenceReceipt receipt = receipt(10, "device", InferenceRequest.SEALED);
+    Secp256k1.PrivateKey signer = key("enclave");
+    var enclave = new Enclave(SESSION.device(), SESSION.model(), signer.address(), Bytes32.ZERO);
+    var signed =
+        new InferenceReceipt.Countersignature(
+            enclave, receipt.response().message().sign(DOMAIN, signer));
+    return InferenceReceipt.delivered(
+            DOMAIN, SESSION, receipt.request(), receipt.response(), Optional.of(signed))
+        .withContent(receipt.content().orElseThrow());
+  }
+
   InferenceReceipt receipt(long amount, String device) {
+    return receipt(amount, device, 0);
+  }
+
+  private InferenceReceipt receipt(long amount, String device, int flags) {
     var payload = new Payload(Keccak.hashUtf8("salt"), request.toString().getBytes(UTF_8));
     var turn =
         Optional.of(new ConversationTurn(0, Bytes32.ZERO, 0, BigInteger.ZERO))
             .filter(_ -> output.cachedTokens() > 0);
     var asked =
         new InferenceRequest(
-            SESSION.digest(DOMAIN), payload.hash(), BUDGET, InferenceRules.FULL.flags(), 1, turn);
+            SESSION.digest(DOMAIN),
+            payload.hash(),
+            BUDGET,
+            InferenceRules.FULL.flags() | flags,
+            1,
+            turn);
     var answered =
         new InferenceResponse(
             asked.digest(DOMAIN),

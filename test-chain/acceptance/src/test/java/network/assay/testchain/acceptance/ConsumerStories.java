@@ -32,6 +32,7 @@ import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceReceiptCheck;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.coordinator.client.inference.ProxyServer;
+import network.assay.oracle.inference.sealed.ProofFolder;
 import network.assay.oracle.verify.attest.job.Simulator;
 import network.assay.testchain.devnet.AssayHome;
 import network.assay.testchain.devnet.Devnet;
@@ -236,6 +237,9 @@ abstract class ConsumerStories {
             .stream()
             .map(InferenceReceipt::cost)
             .reduce(BigInteger.ZERO, BigInteger::add);
+    for (InferenceReceipt each : receipts(folder)) {
+      assertThat(new ProofFolder(folder.resolve("receipts")).find(each)).isPresent();
+    }
     later(() ->
         assertThat(closed(session).charged())
             .as("the killed proxy's session")

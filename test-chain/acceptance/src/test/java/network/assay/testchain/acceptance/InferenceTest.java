@@ -27,7 +27,11 @@ import network.assay.contracts.client.rpc.LogFilter;
 import network.assay.contracts.client.testing.FreePlans;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Hex;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceReceipt.AuditState;
 import network.assay.contracts.protocol.inference.InferenceResponse;
@@ -41,6 +45,7 @@ import network.assay.oracle.verify.attest.TrustAnchors;
 import network.assay.oracle.verify.attest.compose.Verifiers;
 import network.assay.oracle.verify.attest.job.DocumentRules;
 import network.assay.oracle.verify.attest.job.HardwareRules;
+import network.assay.oracle.verify.attest.job.Simulator;
 import network.assay.oracle.verify.attest.policy.PolicyParser;
 import network.assay.oracle.verify.attest.x509.Cert;
 import network.assay.testchain.devnet.Devnet;
@@ -352,6 +357,7 @@ class InferenceTest extends ConsumerStories {
       assertThat(answer.receipt().countersignature()).isPresent();
       assertThat(audited(client, answer).audit().state()).isEqualTo(AuditState.NOT_SAMPLED);
       assertThat(market.session(bill(answer).session()).charged()).isEqualTo(bill(answer).total());
+      assertItsTeeIsProven(client.receiptFolder().resolve(answer.receipt().id() + ".json"));
     }
     for (Path role :
         List.of(
@@ -364,6 +370,42 @@ class InferenceTest extends ConsumerStories {
         }
       }
     }
+  }
+
+  private void assertItsTeeIsProven(Path receipt) throws IOException {
+    Path simulator = devnet.layout().folder().resolve("simulator");
+    assertThat(
+            verify(
+                receipt,
+                "--attestation-policy=" + simulator.resolve("policy.json"),
+                "--attestation-simulator-root=" + simulator.resolve("root.pem"),
+                "--attestation-simulator=" + Simulator.SENTENCE))
+        .contains("TEE CHECKED", "SIMULATED TDX", "ACCEPTED");
+    String rpc = "--rpc=" + devnet.chain().rpc();
+    assertThat(verify(receipt, rpc)).contains("TEE CERTIFIED", "ACCEPTED");
+
+    // The session and its window are real, and only the enclave is replaced.
+    InferenceReceipt real = InferenceReceipt.parse(Files.readAllBytes(receipt));
+    Secp256k1.PrivateKey key = Secp256k1.PrivateKey.of(Keccak.hashUtf8("no TEE").toArray());
+    var ordinary =
+        new Enclave(real.session().device(), real.session().model(), key.address(), Bytes32.ZERO);
+    String forged =
+        real.toTree()
+            .put("enclave", Hex.encode(ordinary.words()))
+            .put("enclaveSignature", real.response().message().sign(real.domain(), key).hex())
+            .toString();
+    assertThat(verify(Files.writeString(receipt.resolveSibling("forged"), forged), rpc))
+        .contains("TEE NOT CHECKED", "UNDECIDED: No window");
+  }
+
+  private String verify(Path receipt, String... options) {
+    List<String> words = new ArrayList<>(List.of("verify", receipt.toString()));
+    words.add("--deployment=" + devnet.layout().deployment());
+    words.addAll(List.of(options));
+    var said = new StringWriter();
+    var out = new PrintWriter(said, true);
+    int _ = OracleToolsCommand.execute(out, out, words.toArray(String[]::new));
+    return said.toString();
   }
 
   @Test

@@ -38,6 +38,7 @@ import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
 import network.assay.oracle.models.vllm.RendererInstallation;
 import network.assay.oracle.tools.OracleToolsCommand;
+import network.assay.oracle.verify.attest.job.Simulator;
 import network.assay.testchain.devnet.AssayHome;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.DevnetSealed;
@@ -241,13 +242,18 @@ class SealedCheckpointsTest {
   }
 
   private void assertReceiptShowsTheTee(Path receipt) {
+    Path trusted = devnet.layout().folder().resolve("simulator");
     assertThat(
             tools(
                 "verify",
                 receipt.toString(),
                 "--deployment=" + devnet.layout().deployment(),
-                "--rpc=" + devnet.chain().rpc()))
+                "--rpc=" + devnet.chain().rpc(),
+                "--attestation-policy=" + trusted.resolve("policy.json"),
+                "--attestation-simulator-root=" + trusted.resolve("root.pem"),
+                "--attestation-simulator=" + Simulator.SENTENCE))
         .contains(
+            "TEE CHECKED",
             "Trust rests on the TEE alone",
             "SIMULATED TDX with 1 NVIDIA HOPPER",
             HexFormat.of().formatHex(vm.configId),

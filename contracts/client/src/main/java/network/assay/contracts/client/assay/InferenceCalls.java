@@ -46,6 +46,8 @@ public final class InferenceCalls {
   /** The name of the market that an upgrade replaced. */
   public static final String PREVIOUS = Deployment.PREVIOUS + CONTRACT;
 
+  private static final long SEARCH_STEP_S = 3_600;
+
   private final RpcEndpoints rpc;
 
   private final ContractReader reader;
@@ -195,6 +197,42 @@ public final class InferenceCalls {
         .flatMap(log -> log.decode(charged).stream())
         .filter(event -> event.window().equals(window))
         .collect(Collectors.toMap(event -> event.id(), event -> event.amount(), BigInteger::add));
+  }
+
+  /**
+   * Whether a window that names this enclave charged the session between these chain times. Its
+   * certifiers accepted the enclave's evidence. The market of release 0.2.0 logs no enclave.
+   */
+  public boolean hasAttestedWindow(Bytes32 session, Bytes32 enclave, long fromS, long toS) {
+    LongUnaryOperator lastUpTo = BlockSearch.lastUpTo(rpc);
+    LogFilter charges =
+        LogFilter.of(List.of(market))
+            .events(InferenceMarketAbi.SessionCharged.TYPE)
+            .about(session.hex());
+    long lastBlock = lastUpTo.applyAsLong(toS);
+    long searched = lastUpTo.applyAsLong(fromS - 1);
+    // A session can last a day, but a response is usually claimed within the hour.
+    for (long untilS = fromS + SEARCH_STEP_S; searched < lastBlock; untilS += SEARCH_STEP_S) {
+      long block = Math.min(lastBlock, lastUpTo.applyAsLong(untilS));
+      if (block > searched
+          && rpc.logs().between(charges, searched + 1, block).stream()
+              .anyMatch(charge -> enclave.equals(enclaveOf(charge)))) {
+        return true;
+      }
+      searched = block;
+    }
+    return false;
+  }
+
+  private Bytes32 enclaveOf(ChainLog charge) {
+    Bytes32 window = charge.decode(InferenceMarketAbi.SessionCharged.TYPE).orElseThrow().window();
+    var queued = InferenceMarketAbi.WindowQueued.TYPE;
+    LogFilter filter = LogFilter.of(List.of(market)).events(queued).about(window.hex());
+    return rpc.logs().between(filter, charge.blockNumber(), charge.blockNumber()).stream()
+        .flatMap(log -> log.decode(queued).stream())
+        .map(event -> event.terms().attestation())
+        .findFirst()
+        .orElse(Bytes32.ZERO);
   }
 
   /** The governor's call that clears or refunds a stalled window. */

@@ -83,7 +83,7 @@ record Attempt(
                   tee,
                   purchase.choice().turn(reservation.session()),
                   nowS());
-          holdForKey(exchange);
+          record(exchange);
           purchase.retries().signed().add(offer.device(), exchange);
           return send(exchange);
         });
@@ -127,9 +127,11 @@ record Attempt(
     throw client.budget().insufficient(costMax);
   }
 
-  private void holdForKey(Exchange exchange) {
+  /** Writes what must be on disk before the request is sent. */
+  private void record(Exchange exchange) {
     try {
       purchase.caller().require();
+      client.offers().storeProof(offer, exchange.issuedAtS(), client.receipts().proofs());
       client
           .receipts()
           .hold(purchase.key(), exchange.id(), offer, exchange.reservation().amountMax());

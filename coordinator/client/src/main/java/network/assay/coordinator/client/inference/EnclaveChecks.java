@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.inference;
 
+import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.Map;
@@ -10,13 +11,19 @@ import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.TeeSummary;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ManifestJson;
+import network.assay.oracle.inference.sealed.EnclaveProof;
+import network.assay.oracle.inference.sealed.ProofFolder;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.attest.job.EvidencePackage;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 import network.assay.oracle.verify.attest.job.TeeMachine;
 import network.assay.oracle.verify.inference.EnclaveCheck;
 
-/** Checks the evidence of offers against the consumer's attestation policy. Thread-safe. */
+/**
+ * Checks the evidence of offers against the consumer's attestation policy, and stores it for their
+ * receipts. Thread-safe.
+ */
 final class EnclaveChecks {
   private static final int REMEMBERED_MAX = 4_096;
   private static final long ACCEPTED_AGE_MAX_S = 60;
@@ -27,6 +34,10 @@ final class EnclaveChecks {
   private final Eip712Domain domain;
   private final InstantSource clock;
   private final Map<Bytes32, Accepted> accepted =
+      Collections.synchronizedMap(BoundedMap.lru(REMEMBERED_MAX));
+
+  /** For each enclave, when the evidence was made that this process has stored. */
+  private final Map<Bytes32, Long> storedAtS =
       Collections.synchronizedMap(BoundedMap.lru(REMEMBERED_MAX));
 
   EnclaveChecks(HardwareRules rules, Eip712Domain domain, InstantSource clock) {
@@ -77,19 +88,35 @@ final class EnclaveChecks {
     };
   }
 
+  /**
+   * Stores evidence that is valid at the time of a request, unless that has been done. The check is
+   * repeated, because {@link #objection} remembers the enclave and not the bytes.
+   */
+  void store(ModelOffer offer, Manifest model, long requestedAtS, ProofFolder folder)
+      throws IOException {
+    Bytes32 id = offer.signed().message().attestation();
+    Long madeAtS = storedAtS.get(id);
+    if (madeAtS != null && EnclaveCheck.isCurrent(madeAtS, requestedAtS)) {
+      return;
+    }
+    byte[] evidence = offer.evidence();
+    Optional<String> cause =
+        cause(
+            EnclaveCheck.check(
+                domain, offer.enclave().orElseThrow(), evidence, rules, requestedAtS));
+    if (cause.isPresent()) {
+      accepted.remove(id);
+      throw Errors.invalidResponse("Your attestation policy refuses its evidence: " + cause.get());
+    }
+    long newAtS = EvidencePackage.parse(evidence).madeAt();
+    folder.add(id, newAtS, new EnclaveProof(evidence, ManifestJson.write(model)));
+    storedAtS.put(id, newAtS);
+  }
+
   /** What the receipt says about an offer that was accepted. */
   Optional<TeeSummary> summary(ModelOffer offer, Manifest model) {
     return Optional.ofNullable(accepted.get(offer.signed().message().attestation()))
         .flatMap(Accepted::machine)
-        .map(machine -> new TeeSummary(machine.hardware(), machine.application(), weights(model)));
-  }
-
-  private static String weights(Manifest model) {
-    Manifest.Source source = model.source();
-    String origin =
-        source.repository().isEmpty()
-            ? model.name()
-            : source.repository() + "@" + source.revision();
-    return origin + ", SHA-256 " + model.file(Manifest.WEIGHTS).sha256();
+        .map(machine -> EnclaveProof.summary(machine, model));
   }
 }

@@ -84,6 +84,10 @@ final class Exchange {
     return id;
   }
 
+  long issuedAtS() {
+    return request.message().issuedAt();
+  }
+
   Reservation reservation() {
     return reservation;
   }

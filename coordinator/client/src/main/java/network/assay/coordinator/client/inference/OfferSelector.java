@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.inference;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import network.assay.contracts.support.PrintableText;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.routing.Router;
+import network.assay.oracle.inference.sealed.ProofFolder;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -411,6 +413,22 @@ final class OfferSelector {
       return Optional.of("An offer has the reduced tier, which needs --tier reduced.");
     }
     return sleepers.objection(offer).or(() -> enclaves.flatMap(checks -> checks.objection(offer)));
+  }
+
+  /** If requests are sealed, stores what proves this offer's TEE at the time of a request. */
+  void storeProof(ModelOffer offer, long requestedAtS, ProofFolder folder) {
+    if (enclaves.isEmpty()) {
+      return;
+    }
+    try {
+      enclaves.get().store(offer, required(offer.model().hex()).manifest(), requestedAtS, folder);
+    } catch (IOException e) {
+      throw new RequestRefused(
+          500,
+          "CANNOT_STORE",
+          "",
+          "The request was not sent, because the TEE's evidence cannot be stored: " + e);
+    }
   }
 
   /** Empty unless requests are sealed. */

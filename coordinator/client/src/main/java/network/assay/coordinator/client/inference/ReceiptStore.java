@@ -23,6 +23,7 @@ import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceReceiptCheck;
 import network.assay.coordinator.client.keys.internal.KeyLedger;
 import network.assay.coordinator.client.keys.internal.NamedKey;
+import network.assay.oracle.inference.sealed.ProofFolder;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -41,6 +42,9 @@ final class ReceiptStore {
    */
   private static final Duration HOLD_MAX = Duration.ofHours(1);
 
+  /** A receipt's age counts from its last update, which can come long after its request. */
+  private static final Duration EVIDENCE_OUTLASTS = Duration.ofDays(90);
+
   private static final int BATCH_MAX = 500;
   private static final int BATCHES_PER_PASS = 20;
 
@@ -56,6 +60,7 @@ final class ReceiptStore {
   private final KeyLedger ledger;
   private final InferenceClient.Builder settings;
   private final DataFolder.Section receipts;
+  private final ProofFolder proofs;
 
   /** One empty file for each pending receipt, so that a start need not read all receipts. */
   private final DataFolder.Section markers;
@@ -69,6 +74,7 @@ final class ReceiptStore {
     this.ledger = new KeyLedger(settings.folder, settings.clock);
     this.settings = settings;
     this.receipts = data.section("receipts");
+    this.proofs = new ProofFolder(receipts.folder());
     this.markers = data.section("pending");
     for (Bytes32 id : markers.ids()) {
       pending.put(id, new Pending(markers.modified(id), Instant.EPOCH, _ -> {}));
@@ -77,6 +83,10 @@ final class ReceiptStore {
 
   StoredText text() {
     return text;
+  }
+
+  ProofFolder proofs() {
+    return proofs;
   }
 
   KeyLedger ledger() {
@@ -281,6 +291,7 @@ final class ReceiptStore {
     Instant oldest = settings.clock.instant().minus(age);
     try {
       receipts.deleteOlder(oldest, id -> !pending.containsKey(id));
+      proofs.deleteOlder(oldest.minus(EVIDENCE_OUTLASTS));
     } catch (IOException | UncheckedIOException e) {
       settings.warnings.accept("Old receipts cannot be deleted: " + e);
     }

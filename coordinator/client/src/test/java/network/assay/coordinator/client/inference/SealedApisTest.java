@@ -28,6 +28,7 @@ import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelFile;
 import network.assay.oracle.inference.manifest.ModelKind;
+import network.assay.oracle.inference.sealed.ProofFolder;
 import network.assay.oracle.inference.workload.Workload;
 import network.assay.oracle.models.checkpoint.CheckpointWorkload;
 import network.assay.oracle.verify.Finding;
@@ -174,6 +175,32 @@ class SealedApisTest {
                   .tee())
           .contains(new TeeSummary("TDX", "mrconfigid 01", "a/b@c0ffee, SHA-256 " + HASH));
     }
+  }
+
+  private static Completion ask(InferenceClient client) {
+    String fields = "'messages':%s,'tools':[{'type':'function','function':{'name':'weather'}}]";
+    return client.complete(ApiRequest.of("/v1/chat/completions", body(fields)), _ -> {});
+  }
+
+  @Test
+  void twoRequestsShareOneFileOfEvidence() throws IOException {
+    market.devices.subList(1, market.devices.size()).clear();
+    try (InferenceClient client = settings().sealed(new AnyTee()).open()) {
+      for (Completion answer : List.of(ask(client), ask(client))) {
+        assertThat(new ProofFolder(client.receiptFolder()).find(answer.receipt())).isPresent();
+      }
+    }
+    assertThat(folder.resolve("evidence").toFile().list()).hasSize(1);
+  }
+
+  @Test
+  void noPromptIsSentBeforeItsEvidenceIsStored() throws IOException {
+    Files.createFile(folder.resolve("evidence"));
+    try (InferenceClient client = settings().sealed(new AnyTee()).open()) {
+      assertThatThrownBy(() -> ask(client)).hasMessageContaining("evidence cannot be stored");
+      assertThat(client.spent()).isZero();
+    }
+    assertThat(market.payloads).isEmpty();
   }
 
   @Test

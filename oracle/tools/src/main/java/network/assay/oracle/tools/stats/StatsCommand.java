@@ -14,6 +14,7 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.telemetry.TelemetryClient;
+import network.assay.oracle.tools.attest.PolicyOptions;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -25,6 +25,7 @@ import network.assay.contracts.service.stats.TelemetryTotals;
 import network.assay.contracts.service.stats.WorkCounts;
 import network.assay.oracle.tools.OracleToolsCommand;
 import network.assay.oracle.tools.attest.AttestPinCommand;
+import network.assay.oracle.tools.attest.PolicyOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;

@@ -23,6 +23,12 @@ public final class EnclaveCheck {
 
   private EnclaveCheck() {}
 
+  /** Whether {@link #check} accepts the age of evidence that was made at this Unix time. */
+  public static boolean isCurrent(long madeAtS, long nowS) {
+    long ageS = nowS - madeAtS;
+    return ageS <= AGE_MAX_S && ageS >= -CLOCK_AHEAD_MAX_S;
+  }
+
   /**
    * Judges the evidence. Hostile bytes give a rejection, never an exception.
    *
@@ -40,8 +46,8 @@ public final class EnclaveCheck {
     }
     try {
       EvidencePackage parsed = EvidencePackage.parse(evidence);
-      long ageS = nowS - parsed.madeAt();
-      if (ageS > AGE_MAX_S || ageS < -CLOCK_AHEAD_MAX_S) {
+      if (!isCurrent(parsed.madeAt(), nowS)) {
+        long ageS = nowS - parsed.madeAt();
         return Finding.rejected(
             "WRONG_TIME", "an age of " + ageS + " s", "evidence from the last " + AGE_MAX_S + " s");
       }

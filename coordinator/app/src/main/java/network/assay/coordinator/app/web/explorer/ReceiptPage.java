@@ -90,7 +90,8 @@ public class ReceiptPage {
     List<TimelineStep> steps = new ArrayList<>(TimelineStep.of(events));
     String audit =
         receipt.request().message().sealed()
-            ? "The request was sealed to a TEE. " + TeeSummary.TRUST
+            ? "The request was sealed. This page does not check the TEE's evidence. "
+                + TeeSummary.TRUST
             : audit(receipt.audit().state());
     steps.add(committed, TimelineStep.offChain(trail.auditedS(), audit, "this coordinator"));
     steps.addAll(opened, exchange(receipt));

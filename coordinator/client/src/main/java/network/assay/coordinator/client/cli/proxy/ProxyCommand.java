@@ -58,7 +58,7 @@ import picocli.CommandLine.Spec;
 /** {@code assay proxy}: serves until it is stopped, and then closes its sessions. */
 @Command(
     name = "proxy",
-    subcommands = KeyCommands.class,
+    subcommands = {KeyCommands.class, ExportCommand.class},
     description =
         "Serve a local OpenAI and Anthropic endpoint that pays per token from your wallet, checks every response"
             + " and keeps the receipts.")
