@@ -39,7 +39,6 @@ jobs:
       GH_TOKEN: ${{ github.token }}
       TEE_IMAGE: ${{ vars.TEE_IMAGE }}:${{ github.ref_name }}
       VLLM_IMAGE: ${{ vars.VLLM_IMAGE }}
-      DSTACK_KEY_PROVIDER: ${{ vars.DSTACK_KEY_PROVIDER }}
       DSTACK_MR: ${{ vars.DSTACK_MR }}
     steps:
       - uses: actions/checkout@v5
