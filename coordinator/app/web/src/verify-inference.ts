@@ -61,12 +61,12 @@ function precision(verdict: InferenceVerdict, network: DOMStringMap): HTMLElemen
   return [make("p", {}, describeRatio(verdict.ratio, limits[verdict.session["model"] ?? ""], Number(verdict.request["flags"]), passed))];
 }
 
-/** Why the receipt could be of anybody's network. Empty if this network's oracles signed it. */
+/** Why this page cannot accept the receipt. Empty if this network's oracles signed it. */
 function doubt(verdict: InferenceVerdict, network: DOMStringMap): string {
+  if (verdict.isSealed) return `${SEALED} ${TEE_UNCHECKED}`;
   if (!isOfNetwork(verdict, network)) {
     return `It belongs to another network than this page: the market ${verdict.market} on chain ${verdict.chainId}.`;
   }
-  if (verdict.isSealed) return `${SEALED} ${TEE_UNCHECKED}`;
   if (verdict.auditState === "failed") return `The receipt reports a failed audit. ${CONFIRM}`;
   if (isSignedByOracles(verdict, network)) return "";
   return `Its audit result is not signed by this network's first committee. ${CONFIRM}`;

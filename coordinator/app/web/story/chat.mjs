@@ -134,6 +134,7 @@ async function verifyPageChecksTheReceipt() {
   const vector = (name) => vectors.find((each) => each.name === name).document;
   assert.match(await verdictOn(vector("text, streamed")), /Text checked.*Nothing here ties the device/s);
   assert.match(await verdictOn(vector("the public copy")), /Text not checked/);
+  assert.match(await verdictOn(vector("an ordinary key as the enclave")), /^Undecided.*Not checked: the TEE/s);
   assert.match(await verdictOn(vector("other content")), /^Rejected.*“answer”/s);
   if (foreignReceipt) assert.match(await verdictOn(readFileSync(foreignReceipt)), /^Undecided: an inference receipt with valid signatures/);
 }
