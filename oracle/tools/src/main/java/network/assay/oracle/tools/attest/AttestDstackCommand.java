@@ -56,7 +56,7 @@ public final class AttestDstackCommand implements Callable<Integer> {
       names = "--measurements",
       required = true,
       paramLabel = "FILE",
-      description = "The output of dstack-mr measure. Repeat it for each size of VM.")
+      description = "The output of measure.sh or dstack-mr measure. Repeat it for further hosts.")
   private List<Path> measurements = new ArrayList<>();
 
   @Option(
@@ -99,13 +99,15 @@ public final class AttestDstackCommand implements Callable<Integer> {
     // A new release must not open a policy that names its platforms.
     List<String> accepted = platforms.isEmpty() ? file.platforms() : platforms;
     List<Map<String, String>> entries = new ArrayList<>();
-    for (Path output : measurements) {
-      Map<String, String> software = software(output, application);
+    for (Map<String, String> software : hosts(application)) {
+      if (!platforms.isEmpty()) {
+        // An entry for any platform would make the list meaningless. Machines may be running under
+        // it, so only an explicit list removes it.
+        file.unpin(Family.TDX, software);
+      }
       if (accepted.isEmpty()) {
         entries.add(software);
       } else {
-        // An entry for any platform would make the list meaningless.
-        file.unpin(Family.TDX, software);
         accepted.forEach(ppid -> entries.add(on(ppid, software)));
       }
     }
@@ -150,11 +152,21 @@ public final class AttestDstackCommand implements Callable<Integer> {
     }
   }
 
+  /** The recipe's measure.sh starts each kind of host with a line of its settings. */
+  private List<Map<String, String>> hosts(DstackApplication application) {
+    List<Map<String, String>> hosts = new ArrayList<>();
+    for (Path output : measurements) {
+      String text = new String(SavedFile.content(Appraiser.read(output)), StandardCharsets.UTF_8);
+      for (String run : text.strip().split("\n(?=Settings: )", -1)) {
+        hosts.add(software(run.toLowerCase(Locale.ROOT), output, application));
+      }
+    }
+    return hosts;
+  }
+
   /** Reads either form of the output: {@code MRTD: 12ab…} or {@code "mrtd": "12ab…"}. */
-  private static Map<String, String> software(Path output, DstackApplication application) {
-    String text =
-        new String(SavedFile.content(Appraiser.read(output)), StandardCharsets.UTF_8)
-            .toLowerCase(Locale.ROOT);
+  private static Map<String, String> software(
+      String text, Path output, DstackApplication application) {
     Map<String, String> facts = new TreeMap<>();
     for (String register : BOOT_REGISTERS) {
       List<String> values =

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.policy.FamilyRules;
@@ -96,7 +97,11 @@ final class PolicyFile {
 
   /** The PPIDs that the TDX entries name. */
   List<String> platforms() {
-    return root.at("/families/tdx/accept").findValuesAsString("ppid").stream().distinct().toList();
+    return root.at("/families/tdx/accept").findValues("ppid").stream()
+        .flatMap(ppid -> ppid.isArray() ? ppid.valueStream() : Stream.of(ppid))
+        .map(ppid -> ppid.asString(""))
+        .distinct()
+        .toList();
   }
 
   /** How many TDX entries name no platform. */

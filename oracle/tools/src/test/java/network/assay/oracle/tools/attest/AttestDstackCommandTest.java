@@ -94,6 +94,60 @@ class AttestDstackCommandTest {
   }
 
   @Test
+  void addingAReleaseOrAPlatformKeepsTheEarlierEntries() throws IOException {
+    pin(PLAIN, PRINTED, "--name=first", "--platform=" + "a".repeat(32));
+    List<JsonNode> first = entries();
+    JsonNode gpus = family("nvidia-gpu");
+
+    pin(PLAIN + "\n", PRINTED, "--name=second");
+    assertThat(entries()).hasSize(2).containsAll(first);
+    List<JsonNode> both = entries();
+    pin(PLAIN + "\n", PRINTED, "--name=second", "--platform=" + "b".repeat(32));
+    assertThat(entries()).hasSize(3).containsAll(both);
+    assertThat(family("nvidia-gpu")).isEqualTo(gpus);
+  }
+
+  @Test
+  void withoutThePlatformOptionNoEntryIsRemoved() throws IOException {
+    pin(PLAIN, PRINTED, "--name=first");
+    pin(PLAIN + "\n", PRINTED, "--name=second", "--platform=" + "a".repeat(32));
+    List<JsonNode> before = entries();
+
+    assertThat(pin(PLAIN, PRINTED, "--name=first")).contains("still accepts any platform");
+    assertThat(entries()).containsAll(before);
+  }
+
+  @Test
+  void aNewReleaseGetsThePlatformsThatAnEntryListsAsAlternatives() throws IOException {
+    String a = "a".repeat(32);
+    String b = "b".repeat(32);
+    pin(PLAIN, PRINTED, "--platform=" + a);
+    Path policy = folder.resolve("policy.json");
+    Files.writeString(
+        policy, Files.readString(policy).replace('"' + a + '"', "[\"%s\",\"%s\"]".formatted(a, b)));
+
+    assertThat(pin(PLAIN + "\n", PRINTED)).startsWith("0 ");
+    assertThat(entries().stream().skip(1).map(entry -> entry.path("ppid").asString("any")))
+        .containsExactly(a, b);
+  }
+
+  @Test
+  void eachKindOfHostInOneFileGetsItsEntry() throws IOException {
+    String other = "d2".repeat(48);
+    String two = "Settings: one\n" + PRINTED + "Settings: two\n" + PRINTED.replace("@", other);
+
+    assertThat(pin(PLAIN, two)).startsWith("0 ");
+    assertThat(entries())
+        .map(entry -> entry.path("rtmr0").asString())
+        .containsExactly(REGISTER, other);
+    assertThat(pin(PLAIN, two + "Settings: cut short\n")).startsWith("3 ").contains("0 values");
+  }
+
+  private List<JsonNode> entries() {
+    return family("tdx").path("accept").valueStream().toList();
+  }
+
+  @Test
   void whatTheHostCouldChangeIsNamed() throws IOException {
     String open =
         "{'runner':'x','kms_enabled':true,'public_logs':true,'allowed_envs':['A'],'docker_compose_file':' image: a:1'}";
