@@ -23,6 +23,7 @@
     <dependency><groupId>network.assay</groupId><artifactId>assay-replay</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-collateral</artifactId></dependency>
     <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId></dependency>
+    <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-toml</artifactId></dependency>
     <dependency><groupId>io.swagger.core.v3</groupId><artifactId>swagger-annotations-jakarta</artifactId><version>2.2.56</version></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId></dependency>
@@ -35,4 +36,15 @@
     <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
+  <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <!-- agent check-host expects the host for which the release is measured. -->
+      <resource>
+        <directory>../confidential</directory>
+        <includes><include>host.json</include></includes>
+        <targetPath>network/assay/agent/app/confidential/host</targetPath>
+      </resource>
+    </resources>
+  </build>
 </project>

@@ -24,9 +24,12 @@ jq --exit-status --arg version "$(host .dstack)" \
   '.version == $version and .is_dev != true and .ovmf_variant == "pre202505"' "$metadata" >/dev/null ||
   fail "$metadata must describe a production image of version $(host .dstack), with the ovmf_variant pre202505."
 
+# dstack-mr assumes the wrong defaults for QEMU 9.0, and computes a wrong RTMR1 from 10.2 on.
+for qemu in "$@"; do
+  case $qemu in 8.2.* | 9.[12].*) ;; *) fail "Further hosts may have QEMU 8.2, 9.1 or 9.2, not $qemu." ;; esac
+done
+
 for qemu in "$(host .qemu)" "$@"; do
-  # dstack-mr assumes the wrong defaults for QEMU 9.0, and computes a wrong RTMR1 for 10.2.
-  case $qemu in 8.2.* | 9.[12].*) ;; *) fail "dstack-mr $(host .dstack) can measure QEMU 8.2, 9.1 and 9.2, not $qemu." ;; esac
   # shellcheck disable=SC2086 # several arguments
   registers=$(dstack-mr measure $flags --qemu-version "$qemu" "$metadata")
   printf '%s %s\n%s\n' "$settings" "$qemu" "$registers"

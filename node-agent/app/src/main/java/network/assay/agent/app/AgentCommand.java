@@ -164,6 +164,7 @@ public final class AgentCommand {
       subcommands = {
         InitCommand.class,
         CheckCommand.class,
+        CheckHostCommand.class,
         EnrollCommand.class,
         Up.class,
         ConfidentialCommand.class,

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import network.assay.oracle.collateral.CollateralException;
 import network.assay.oracle.collateral.CollateralItem;
@@ -42,12 +43,7 @@ public final class NvidiaServices {
           "WRONG_RIM_ID", id, "letters, digits, dots, dashes, at most 128");
     }
     URI uri = at.nvidiaRim().resolve("/v1/rim/" + id);
-    JsonNode tree;
-    try {
-      tree = JSON.readTree(http.get(uri).body());
-    } catch (JacksonException e) {
-      throw new CollateralException("OTHER_ANSWER", e.getOriginalMessage(), "JSON from " + uri, e);
-    }
+    JsonNode tree = json(uri);
     JsonNode answeredId = tree.path("id");
     if (!answeredId.isString() || !answeredId.stringValue().equals(id)) {
       throw new CollateralException("OTHER_ANSWER", answeredId + " from " + uri, id);
@@ -57,6 +53,24 @@ public final class NvidiaServices {
       throw new CollateralException("OTHER_ANSWER", item.kind() + " from " + uri, "rim");
     }
     return item.as(Kind.NVIDIA_RIM, id);
+  }
+
+  /** The ids of all manifests that the service has. */
+  public List<String> rimIds() {
+    URI uri = at.nvidiaRim().resolve("/v1/rim/ids");
+    JsonNode ids = json(uri).path("ids");
+    if (!ids.isArray()) {
+      throw new CollateralException("OTHER_ANSWER", "no ids from " + uri, "a list \"ids\"");
+    }
+    return ids.valueStream().filter(JsonNode::isString).map(JsonNode::stringValue).toList();
+  }
+
+  private JsonNode json(URI uri) {
+    try {
+      return JSON.readTree(http.get(uri).body());
+    } catch (JacksonException e) {
+      throw new CollateralException("OTHER_ANSWER", e.getOriginalMessage(), "JSON from " + uri, e);
+    }
   }
 
   private static byte[] decoded(JsonNode tree, URI uri) {

@@ -1,0 +1,118 @@
+package network.assay.agent.app.confidential.host;
+
+import static network.assay.agent.app.confidential.host.Machine.find;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+import network.assay.contracts.service.preflight.Finding;
+
+/** Checks the host's TEE support, and the versions of its software. */
+public record SystemChecks(PrescribedHost prescribed, VmmConfig vmm, Machine machine) {
+  private static final String KEY_PROVIDER = "gramine-sealing-key-provider";
+
+  /** Expects this version of QEMU, because a network's policy may hold further ones. */
+  public List<Finding> run(String qemu) throws InterruptedException {
+    return List.of(
+        system(),
+        require(
+            "TDX",
+            machine.read("sys/module/kvm_intel/parameters/tdx").startsWith("Y"),
+            "enable TDX in the firmware and in kvm_intel"),
+        require(
+            "SGX",
+            machine.has("dev/sgx_enclave") && machine.has("dev/sgx_provision"),
+            "enable SGX in the firmware, because the key provider needs it"),
+        require(
+            "quoting service",
+            machine.run("systemctl", "is-active", "qgsd").startsWith("active"),
+            "install and start Intel's qgsd, without which the VM reboots for ever"),
+        memory(),
+        qemu(qemu),
+        compare(
+            "dstack-vmm",
+            find("^dstack-vmm v?(\\d[\\w.-]*)", machine.run("dstack-vmm", "--version")),
+            prescribed.dstack(),
+            "build the VMM from dstack's tag v" + prescribed.dstack() + ", and put it on the PATH"),
+        guestImage(),
+        keyProvider());
+  }
+
+  /**
+   * The system is not measured, but it supplies QEMU and the kernel that passes the GPU through.
+   */
+  private Finding system() {
+    String name =
+        find("^PRETTY_NAME=\"?([\\w ./()-]+)", machine.read("etc/os-release")).orElse("unknown");
+    return name.startsWith(prescribed.system())
+        ? Finding.good("system", name)
+        : Finding.look(
+            "system",
+            name,
+            "use " + prescribed.system() + ", unless this kernel can give a GPU to a TDX guest");
+  }
+
+  private Finding memory() {
+    BigInteger needed = VmmConfig.bytes(prescribed.memory()).orElseThrow();
+    boolean isEnough =
+        find("^MemTotal: +(\\d+) kB", machine.read("proc/meminfo"))
+            .flatMap(kibibytes -> VmmConfig.bytes(kibibytes + "k"))
+            .filter(total -> total.compareTo(needed) > 0)
+            .isPresent();
+    return require(
+        "more than " + prescribed.memory() + " of memory",
+        isEnough,
+        "add memory, because the VM's size is measured");
+  }
+
+  /** Asks the program that the VMM would start. The key qemu_version does not choose one. */
+  private Finding qemu(String expected) throws InterruptedException {
+    String client = machine.read("etc/dstack/client.conf");
+    String program =
+        vmm.path("cvm.qemu_path")
+            .or(() ->
+                find("^\\[qemu][^\\[]*?^path *= *[\"']?([^\"'\\s]+)", client).filter(machine::has))
+            .orElse("qemu-system-x86_64");
+    return compare(
+        "QEMU",
+        find("version (\\d[\\w.-]*)", machine.run(program, "--version")),
+        expected,
+        "install that version as %s. If the network's policy is measured for yours too, give --qemu"
+            .formatted(program));
+  }
+
+  private Finding guestImage() {
+    String images =
+        vmm.path("image.path")
+            .or(() -> vmm.path("image_path"))
+            .orElse(System.getProperty("user.home") + "/.dstack-vmm/image");
+    String metadata = machine.read(images + "/" + prescribed.image() + "/metadata.json");
+    return compare(
+        "guest image",
+        find("\"version\": *\"([\\w.-]+)\"", metadata),
+        prescribed.dstack(),
+        "unpack %s in %s, or set path under [image]".formatted(prescribed.image(), images));
+  }
+
+  private Finding keyProvider() throws InterruptedException {
+    String view = "exec %1$s gramine-sgx-sigstruct-view --output-format json %1$s.sig";
+    String enclave = machine.run("docker", view.formatted(KEY_PROVIDER).split(" "));
+    return compare(
+        "key provider",
+        find("mr_enclave\\W+([0-9a-f]{64})", enclave),
+        prescribed.keyProvider(),
+        "start key-provider-build of dstack's tag v%s, and check as root. With another enclave, the VM reboots for ever"
+            .formatted(prescribed.dstack()));
+  }
+
+  private static Finding require(String check, boolean isPresent, String remedy) {
+    return isPresent ? Finding.good(check, "found") : Finding.stop(check, "not found", remedy);
+  }
+
+  private static Finding compare(
+      String check, Optional<String> found, String expected, String remedy) {
+    return found.equals(Optional.of(expected))
+        ? Finding.good(check, expected)
+        : Finding.stop(check, found.orElse("not found") + ", expected " + expected, remedy);
+  }
+}
