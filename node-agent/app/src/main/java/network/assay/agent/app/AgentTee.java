@@ -148,8 +148,9 @@ public final class AgentTee {
   }
 
   /**
-   * Makes no first report. A VM whose GPU or quoting service has failed must still start, to claim
-   * its pay. It sells nothing attested until the oracles have accepted its evidence.
+   * Makes no first report. If the GPU or the quoting service fails after the VM's boot, the agent
+   * must still start, to claim its pay. It sells nothing attested until the oracles have accepted
+   * its evidence.
    */
   private static Tee onDstack(Choice choice, Clock clock, Gpu gpu) {
     choice.checkpoints().ifPresent(CheckpointHosting::requireInMemory);
