@@ -9,7 +9,7 @@ export ASSAY_AGENT_MANAGEMENT_LISTEN=0.0.0.0:7372
 export ASSAY_JAVA_OPTS='-Djava.io.tmpdir=/memory/tmp -XX:+DisableAttachMechanism -XX:-UsePerfData'
 mkdir -p /memory/cache/assay
 install -d -m 700 /memory/tmp /memory/state
-ln -s /opt/renderer /memory/cache/assay/renderer-0.36.0
+ln -s /opt/renderer "/memory/cache/assay/renderer-$(sed -n 's/^vllm==//p' /opt/renderer/requirements.txt)"
 cd /memory
 exec /opt/assay/bin/assay agent confidential /private/settings.json \
   --memory /memory --disk /private/disk --console /dev/ttyS0

@@ -15,7 +15,7 @@ import network.assay.oracle.inference.manifest.ModelException;
 public record RendererRelease(String version, List<String> pins) {
   /**
    * Oldest first. A listing names its renderer for good, so add entries and never change one.
-   * assay_routes.py must work with all of them.
+   * assay_routes.py must work with all of them, and the confidential VM's image must have them all.
    */
   static final List<RendererRelease> SUPPORTED =
       List.of(

@@ -3,11 +3,15 @@ package network.assay.oracle.models.vllm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelKind;
@@ -50,6 +54,24 @@ class RendererReleaseTest {
 
     assertThat(release.home()).hasFileName("renderer-0.36.0");
     assertThat(release.pins()).contains("transformers==5.27.1", "tokenizers==0.23.3");
+  }
+
+  /**
+   * The image installs one file's requirements, and a confidential VM can install nothing later.
+   */
+  @Test
+  void theConfidentialImageHasEveryRendererThatAListingMayName() throws IOException {
+    List<String> inImage =
+        Files.readAllLines(Path.of("../../node-agent/confidential/requirements.txt"));
+
+    assertThat(RendererRelease.SUPPORTED)
+        .as("A further renderer needs its own environment in node-agent/confidential/Dockerfile")
+        .map(RendererReleaseTest::requirementsOf)
+        .containsExactly(inImage);
+  }
+
+  private static List<String> requirementsOf(RendererRelease release) {
+    return Stream.concat(Stream.of("vllm==" + release.version()), release.pins().stream()).toList();
   }
 
   @Test
