@@ -14,8 +14,8 @@ jobs:
       - uses: actions/checkout@v5
       - id: list
         env:
-          # These need more than a public repository's runner has: 16 GB, for four hours. TESTING.md lists the needs.
-          LEFT_OUT: vllm
+          # These need more memory, disk or time than a public repository's runner has. TESTING.md lists the needs.
+          LEFT_OUT: confidential vllm
         run: |
           list='import("./test-chain/runner/shards.mjs").then((it) => console.log(JSON.stringify(Object.keys(it.SHARDS))))'
           names=$(node -e "$list" | jq -c --arg out "$LEFT_OUT" '. - ($out | split(" "))')

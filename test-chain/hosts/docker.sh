@@ -8,12 +8,13 @@ tools=${XDG_CACHE_HOME:-$HOME/.cache}/assay/docker
 mkdir -p "$tools"
 (
   flock 9
-  [[ ! -e $tools/complete ]] || exit 0
+  # Raise the number when the list of packages changes.
+  [[ ! -e $tools/complete-2 ]] || exit 0
   cd "$tools"
-  apt-get download -qq docker.io containerd runc >&2
+  apt-get download -qq docker.io containerd runc tini >&2
   for package in *.deb; do dpkg-deb --extract "$package" . && rm "$package"; done
   find usr/sbin -type f -exec mv {} usr/bin \;
-  touch complete
+  touch complete-2
 ) 9>"$tools/lock"
 [[ $1 != --path ]] || exec echo "$tools/usr/bin"
 

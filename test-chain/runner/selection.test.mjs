@@ -131,7 +131,7 @@ test("a change names the deep shards that reach it through classes, resources an
   assert.deepEqual(shards("contracts/src/TokenVault.sol"), ["contracts-fuzz", "invariants", "mutants"]);
   assert.deepEqual(shards("contracts/slither-triage.json"), ["contracts-fuzz"]);
   assert.deepEqual(shards("docs/examples/clusters/train.py"), ["guides", "clients", "clusters"]);
-  assert.deepEqual(shards("node-agent/confidential/Containerfile"), ["vllm"]);
+  assert.deepEqual(shards("node-agent/confidential/Dockerfile"), ["confidential", "vllm"]);
   assert.deepEqual(shards("test-chain/package/folder.mjs"), ["guides", "install"]);
   assert.deepEqual(shards("node-agent/programs/lora/train.py"), ["programs"]);
   assert.deepEqual(shards("CHANGELOG.md"), []);
@@ -151,10 +151,14 @@ test("the weekly workflow gives each shard what TESTING.md says it needs, or lea
   const workflow = readFileSync(join(ROOT, ".github/workflows/deep.yml"), "utf8");
   const runnerGb = { "ubuntu-24.04": 16 }[/needs: shards\s+runs-on: (\S+)/.exec(workflow)[1]];
   const limitMinutes = Number(/timeout-minutes: (\d+)/.exec(workflow)[1]);
-  const table = /^\| `([a-z-]+)` \| (\d+) GB \| (?:(\d+) minutes|hours.*) \|$/gm;
+  const table = /^\| `([a-z-]+)` \| (\d+) GB \| (?:(\d+) minutes(?:, with (\d+) GB of disk)?|hours.*) \|$/gm;
   const rows = [...readFileSync(join(ROOT, "TESTING.md"), "utf8").matchAll(table)];
   assert.ok(rows.length > 0 && rows.every(([, shard]) => shard in SHARDS));
-  const tooLarge = rows.filter(([, , gb, minutes]) => !(Number(gb) <= runnerGb && Number(minutes) <= limitMinutes));
+  const runnerDiskGb = 14;
+  const tooLarge = rows.filter(
+    ([, , gb, minutes, diskGb = "0"]) =>
+      !(Number(gb) <= runnerGb && Number(minutes) <= limitMinutes && Number(diskGb) <= runnerDiskGb),
+  );
   assert.deepEqual(/LEFT_OUT: (.*)/.exec(workflow)[1].split(" "), tooLarge.map(([, shard]) => shard));
 });
 

@@ -39,6 +39,11 @@ export const SHARDS = {
   },
   kills: { about: "killed processes, hostile peers and payments", classes: /Kill|Hostile|Reorganised/ },
   soak: { about: "a network under continual faults", classes: /\.SoakTest/ },
+  confidential: {
+    about: "the confidential VM's image, built and started under Docker Engine",
+    classes: /\.ConfidentialImageTest/,
+    files: /^(node-agent|test-chain)\/confidential\//,
+  },
   guides: {
     about: "the manual's commands",
     classes: /\.acceptance\.guides\.|\.AnswerKitTest/,
