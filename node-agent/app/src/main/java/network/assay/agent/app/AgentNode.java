@@ -124,7 +124,7 @@ public final class AgentNode implements AutoCloseable {
     return context.getBean(InferenceService.class);
   }
 
-  Tee tee() {
+  public Tee tee() {
     return context.getBean(Tee.class);
   }
 

@@ -62,6 +62,8 @@ class CheckHostCommandTest {
     write("etc/os-release", "PRETTY_NAME=\"" + HOST.system() + "\"\n");
     write("sys/module/kvm_intel/parameters/tdx", "Y\n");
     write("dev/sgx_enclave", "");
+    write("dev/iommu", "");
+    write("etc/sgx_default_qcnl.conf", "{}");
     write("dev/sgx_provision", "");
     write("proc/meminfo", "MemTotal:       527988292 kB\n");
     write(CARD, "DRIVER=vfio-pci\nPCI_CLASS=30200\nPCI_ID=10DE:2330\n");
@@ -84,7 +86,7 @@ class CheckHostCommandTest {
   }
 
   @Test
-  void theGuidesHostPassesAndOnlyTheCardsModeIsLeftToCheck() {
+  void theGuidesHostPassesAndOnlyTheCardsModeAndBoardAreLeftToCheck() {
     Run run = check(VBIOS, "--json");
 
     JsonNode report = Json.mapper().readTree(run.text());
@@ -93,7 +95,7 @@ class CheckHostCommandTest {
     assertThat(report.path("checks").valueStream())
         .filteredOn(finding -> !finding.path("level").asString().equals("GOOD"))
         .map(finding -> finding.path("check").asString())
-        .containsExactly("confidential mode");
+        .containsExactly("confidential mode", "VBIOS 96.00.9f.00.01");
     assertThat(run.text()).contains(VBIOS_ID, DRIVER_ID);
   }
 
@@ -171,6 +173,8 @@ class CheckHostCommandTest {
   @CsvSource({
     "sys/module/kvm_intel/parameters/tdx, TDX",
     "dev/sgx_provision, SGX",
+    "dev/iommu, iommufd",
+    "etc/sgx_default_qcnl.conf, PCCS",
     "proc/meminfo, memory",
     "bin/systemctl, qgsd",
     "bin/qemu-system-x86_64, QEMU: not found",
@@ -212,6 +216,20 @@ class CheckHostCommandTest {
     program("own", qemu("9.1.0"));
     edit("[cvm]", "[cvm]\nqemu_version = '9.2.1'\nqemu_path = '" + root.resolve("bin/own") + "'");
     assertOneStop("QEMU: 9.1.0");
+  }
+
+  @Test
+  void theRightVersionWithoutTdxStops() throws IOException {
+    program("qemu-system-x86_64", qemu(HOST.qemu()).replace("tdx-guest", "sev-guest"));
+
+    assertOneStop("without TDX");
+  }
+
+  @Test
+  void theHostNeedsMemoryOfItsOwn() throws IOException {
+    write("proc/meminfo", "MemTotal:       " + (200 << 20) + " kB\n");
+
+    assertOneStop("16G for the host");
   }
 
   @Test
@@ -305,7 +323,8 @@ class CheckHostCommandTest {
   }
 
   private static String qemu(String version) {
-    return "echo 'QEMU emulator version %1$s (Debian 1:%1$s+ds-1)'".formatted(version);
+    return "echo 'QEMU emulator version %1$s (Debian 1:%1$s+ds-1)'; echo tdx-guest"
+        .formatted(version);
   }
 
   private static String keyProvider(String enclave) {

@@ -37,6 +37,7 @@ import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.inference.manifest.RatioReading;
 import network.assay.oracle.inference.manifest.ReducedSetups;
+import network.assay.oracle.verify.inference.EnclaveCheck;
 import network.assay.oracle.verify.receipt.ReceiptVerdict.Check;
 
 /** What {@code assay verify} finds in an inference receipt, and how it says so. */
@@ -72,6 +73,7 @@ final class InferenceVerdict {
    * What the chain says about a receipt's session, request and model.
    *
    * @param failure the {@link AuditFailure#kind} that was applied, or 0
+   * @param isTimely false if the request's time cannot belong to its session
    * @param enclaveCertified whether a window names its enclave; sought only if the verdict needs it
    */
   record ChainFacts(
@@ -79,10 +81,11 @@ final class InferenceVerdict {
       List<Address> oracles,
       int failure,
       Optional<Manifest> model,
+      boolean isTimely,
       boolean enclaveCertified) {
     ChainFacts(
         boolean sessionOpened, List<Address> oracles, int failure, Optional<Manifest> model) {
-      this(sessionOpened, oracles, failure, model, false);
+      this(sessionOpened, oracles, failure, model, true, false);
     }
 
     static ChainFacts read(AssayContracts contracts, InferenceReceipt receipt, TeeFindings tee) {
@@ -96,7 +99,16 @@ final class InferenceVerdict {
           contracts.committee().committee(session.epoch()).keys(),
           market.failure(receipt.id()),
           manifest(contracts, receipt.session().model()),
+          tee.proven().isEmpty() || isTimely(receipt, market.params().sessionMaxS()),
           needsWindow(receipt, tee) && hasWindow(market, receipt, session));
+    }
+
+    /**
+     * A key that was extracted and revoked could otherwise sign for a day before its revocation.
+     */
+    static boolean isTimely(InferenceReceipt receipt, long sessionMaxS) {
+      long earliestOpeningS = receipt.session().expiry() - sessionMaxS;
+      return receipt.request().message().issuedAt() >= earliestOpeningS - EnclaveCheck.AGE_MAX_S;
     }
 
     /** A session can be charged until the market's notice after its end. */
@@ -260,6 +272,9 @@ final class InferenceVerdict {
       return;
     }
     enclaveCertified = facts.enclaveCertified();
+    if (!facts.isTimely()) {
+      addDoubt("The request is dated before its session, so its evidence may be out of date.");
+    }
     limits = facts.model().flatMap(RatioLimits::of);
     String rule = limits.isPresent() ? " (by the band; an audit by the ratio needs 64 tokens)" : "";
     rulesOut =
@@ -393,7 +408,11 @@ final class InferenceVerdict {
     return receipt
         .countersignature()
         .map(signed ->
-            new TeeReport(provenTee.filter(_ -> holds), enclaveCertified && holds, signed.tee()));
+            new TeeReport(
+                signed.enclave().model(),
+                provenTee.filter(_ -> holds),
+                enclaveCertified && holds,
+                signed.tee()));
   }
 
   private String auditSentence() {
@@ -501,7 +520,7 @@ final class InferenceVerdict {
 
   private String acceptance() {
     return provenTee.isPresent() && !hasPassed("session")
-        ? "ACCEPTED: this TEE signed this response. Its payment was not checked; add --on-chain."
+        ? "ACCEPTED: this TEE signed this response. Its session and its date were not checked; add --on-chain."
         : "ACCEPTED: the device signed this response.";
   }
 }

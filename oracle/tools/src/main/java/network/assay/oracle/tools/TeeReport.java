@@ -3,6 +3,7 @@ package network.assay.oracle.tools;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.Optional;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.TeeSummary;
 
 /**
@@ -12,7 +13,8 @@ import network.assay.contracts.protocol.inference.TeeSummary;
  * @param isCertified whether the chain has a window that oracles certified for its enclave
  * @param stated the receipt's unsigned field {@code tee}
  */
-record TeeReport(Optional<TeeSummary> proven, boolean isCertified, Optional<TeeSummary> stated) {
+record TeeReport(
+    Bytes32 model, Optional<TeeSummary> proven, boolean isCertified, Optional<TeeSummary> stated) {
   void addTo(Map<String, Object> json) {
     json.put("teeCheckedBy", proven.isPresent() ? "evidence" : isCertified ? "oracles" : "nothing");
     proven.ifPresent(tee -> json.put("provenTee", tee));
@@ -24,6 +26,9 @@ record TeeReport(Optional<TeeSummary> proven, boolean isCertified, Optional<TeeS
       out.println(
           "TEE CHECKED: your policy accepts this enclave's evidence, at the time that the request states.");
       print(proven.get(), out);
+      out.println("  model        " + model);
+      out.println(
+          "Compare the model's id with one that you trust. Only that covers the chat template and the configuration too.");
       return;
     }
     out.println(

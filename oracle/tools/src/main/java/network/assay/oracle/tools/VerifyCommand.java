@@ -88,6 +88,8 @@ final class VerifyCommand implements Callable<Integer> {
 
   private static final int BOOK_BYTES_MAX = 4 << 20;
   private static final long ANY_CHAIN = 1;
+  private static final String BROAD_ENTRY =
+      "WARNING: %s. Such an application could name any weights.%n";
 
   /** A rejection must not hide behind a file that is no receipt. */
   private static final List<Integer> WORST_FIRST = List.of(1, 3, 2, 0);
@@ -316,10 +318,16 @@ final class VerifyCommand implements Callable<Integer> {
             : Optional.of(known -> readChain(trust.endpoints(), known, receipt, tee));
     InferenceVerdict verdict =
         InferenceVerdict.of(receipt, new BuyersText(paid, ownRequest()), tee, trust.book(), chain);
+    Map<String, Object> fields = verdict.toJson();
+    List<String> warnings = tee.proven().isPresent() ? attestation.broadEntries() : List.of();
+    if (!warnings.isEmpty()) {
+      fields.put("policyWarnings", warnings);
+    }
     if (!json) {
+      warnings.forEach(entry -> out().printf(BROAD_ENTRY, PrintableText.of(entry, "?")));
       verdict.print(out());
     }
-    return new Result(verdict.exitCode(), verdict.toJson());
+    return new Result(verdict.exitCode(), fields);
   }
 
   private static InferenceVerdict.ChainFacts readChain(

@@ -157,6 +157,34 @@ class InferenceVerdictTest {
   }
 
   @Test
+  void aRequestThatIsDatedLongBeforeItsSessionIsUndecided() {
+    assertThat(ChainFacts.isTimely(PENDING, 86_400)).isTrue();
+    InferenceSession was = PENDING.session();
+    var later =
+        new InferenceSession(
+            was.consumer(),
+            was.signer(),
+            was.device(),
+            was.model(),
+            1,
+            1,
+            was.budget(),
+            1,
+            3 * 86_400,
+            0);
+    var backdated =
+        InferenceReceipt.delivered(
+            DOMAIN, later, PENDING.request(), PENDING.response(), Optional.empty());
+    assertThat(ChainFacts.isTimely(backdated, 86_400)).isFalse();
+
+    var facts = new ChainFacts(true, List.of(), 0, Optional.empty(), false, false);
+    assertThat(
+            InferenceVerdict.of(PENDING, Optional.of(book(MARKET)), Optional.of(_ -> facts))
+                .exitCode())
+        .isEqualTo(2);
+  }
+
+  @Test
   void aReceiptOfAReplacedMarketIsLookedUpInThatMarket() throws IOException {
     Path file = Files.write(folder.resolve("receipt.json"), PENDING.toJson());
     Path book = Files.write(folder.resolve("book.json"), book(DEVICE.address(), MARKET).toJson());

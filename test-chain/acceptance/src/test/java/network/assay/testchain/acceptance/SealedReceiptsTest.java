@@ -188,7 +188,8 @@ class SealedReceiptsTest {
     assertThat(verify(exported(), TdxSimulator.MRTD)).as("%s", said).isZero();
     assertThat(said.toString())
         .contains("TEE CHECKED", "SIMULATED TDX", TdxSimulator.MRTD, WEIGHTS)
-        .contains("Its payment was not checked")
+        .contains("model        " + ENCLAVE.model(), "its date were not checked")
+        .contains("may admit any application")
         .doesNotContain("made-up");
     assertThat(InferenceReceipt.parse(Files.readAllBytes(exported())).content()).isPresent();
   }

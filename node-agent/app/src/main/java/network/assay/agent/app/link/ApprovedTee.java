@@ -123,6 +123,7 @@ public final class ApprovedTee implements Tee, AutoCloseable {
     try {
       byte[] evidence = tee.attest(EvidenceProbe.REPORT_DATA, 0).evidence();
       Committee current = currentCommittee();
+      long askedAtMs = monotonicMs.getAsLong();
       askAll(
           current,
           EvidenceProbeRequest.newBuilder()
@@ -130,7 +131,7 @@ public final class ApprovedTee implements Tee, AutoCloseable {
               .setContainers(isForContainers)
               .build());
       found = tally(current);
-      if (found.inference().isEmpty()) {
+      if (acceptancesSince(askedAtMs) >= current.quorum()) {
         acceptedCollateral = collateralOf(evidence);
       }
     } catch (PortException | RuntimeException e) {
@@ -143,6 +144,13 @@ public final class ApprovedTee implements Tee, AutoCloseable {
               LOG::warn,
               () -> LOG.info("The oracles accept this machine's evidence. {} is offered.", work()));
     }
+  }
+
+  /** An earlier answer says nothing about this probe's collateral. */
+  private long acceptancesSince(long atMs) {
+    return answers.values().stream()
+        .filter(answer -> answer.atMs() >= atMs && answer.response().getAccepted())
+        .count();
   }
 
   private static Set<String> collateralOf(byte[] evidence) {

@@ -282,6 +282,8 @@ class ApprovedTeeTest {
     assertThat(tee.inference().attest(Bytes32.ZERO, 0).evidence()).isNotEmpty();
 
     expiredItems = 1;
+    nowMs.addAndGet(60_000);
+    ask();
 
     assertThatThrownBy(() -> tee.inference().attest(Bytes32.ZERO, 0))
         .hasMessageContaining("lacks this collateral");

@@ -36,10 +36,11 @@ public final class AttestationLoader {
    */
   public static HardwareRules open(OracleConfig.Attestation config, long chainId) {
     try {
+      TrustAnchors anchors = anchors(config, chainId);
       HardwareRules rules =
           new DocumentRules(
               Verifiers.all(),
-              anchors(config, chainId),
+              anchors,
               policy(config.policyFile()),
               config.containerPolicyFile().map(AttestationLoader::policy));
       LOG.info("grade ATTESTED is verified with policy {}", rules.policy());
@@ -47,7 +48,10 @@ public final class AttestationLoader {
           .containers()
           .ifPresent(
               own -> LOG.info("Attested containers are verified with policy {}", own.policy()));
-      return rules;
+      return new ReloadingRules(
+          rules,
+          () -> read(config.policyFile(), PolicyParser.BYTES_MAX),
+          content -> new DocumentRules(Verifiers.all(), anchors, PolicyParser.parse(content)));
     } catch (IllegalArgumentException | AttestException e) {
       throw new ConfigProblem("attestation: " + e.getMessage(), e);
     }

@@ -3,8 +3,11 @@ package network.assay.oracle.node.ingress;
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.wire.EvidenceProbeRequest;
 import network.assay.contracts.wire.EvidenceProbeResponse;
 import network.assay.contracts.wire.OracleAttestationGrpc;
@@ -17,6 +20,7 @@ public final class AttestationService extends OracleAttestationGrpc.OracleAttest
   private static final long WAIT_MAX_S = 5;
 
   private final Optional<HardwareRules> rules;
+  private final Bytes32 noPolicy = Keccak.hashUtf8(UUID.randomUUID().toString());
 
   /** Callers are anonymous, so together they get at most one core. */
   private final Semaphore turn = new Semaphore(1, true);
@@ -55,16 +59,29 @@ public final class AttestationService extends OracleAttestationGrpc.OracleAttest
       throw Refusal.busy("TOO_MANY_CALLS", "The oracle is checking other evidence. Try again.");
     }
     try {
-      Optional<String> objection =
-          EvidenceProbe.objection(asked.get(), request.getEvidence().toByteArray());
+      byte[] evidence = request.getEvidence().toByteArray();
+      HardwareRules current = asked.get().forInference();
+      Optional<String> objection = EvidenceProbe.objection(current, evidence);
       return EvidenceProbeResponse.newBuilder()
           .setContainers(containers)
           .setAccepted(objection.isEmpty())
           .setReason(objection.orElse(""))
-          .setPolicy(ByteString.copyFrom(asked.get().policy().toArray()))
+          .setPolicy(ByteString.copyFrom(policyOfJobs(asked.get(), current, evidence).toArray()))
           .build();
     } finally {
       turn.release();
     }
+  }
+
+  /**
+   * An agent sells jobs once 2f+1 oracles name one policy. Jobs are judged by the policy of this
+   * oracle's start, so a machine that only a changed file accepts gets a value that no other oracle
+   * names.
+   */
+  private Bytes32 policyOfJobs(HardwareRules atStart, HardwareRules current, byte[] evidence) {
+    boolean isUnchanged = current.policy().equals(atStart.policy());
+    return isUnchanged || EvidenceProbe.objection(atStart, evidence).isEmpty()
+        ? atStart.policy()
+        : noPolicy;
   }
 }

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.wire.EvidenceProbeRequest;
 import network.assay.contracts.wire.EvidenceProbeResponse;
+import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.compose.Verifiers;
@@ -58,6 +60,44 @@ class AttestationServiceTest {
 
     assertThat(response.getAccepted()).as(response.getReason()).isTrue();
     assertThat(response.getPolicy().toByteArray()).isEqualTo(pinned.policy().toArray());
+  }
+
+  private static Optional<HardwareRules> changed(HardwareRules atStart, HardwareRules current) {
+    return Optional.of(
+        new HardwareRules() {
+          @Override
+          public Bytes32 policy() {
+            return atStart.policy();
+          }
+
+          @Override
+          public Finding appraise(EvidencePackage evidence, Bytes32 binding) {
+            return atStart.appraise(evidence, binding);
+          }
+
+          @Override
+          public HardwareRules forInference() {
+            return current;
+          }
+        });
+  }
+
+  @Test
+  void aChangedFileAdmitsAMachineToInferenceButNotToJobs() throws InterruptedException {
+    String own = "{\"measurement\":\"" + "4d".repeat(48) + "\"}";
+    String other = own.replace("4d", "77");
+    HardwareRules both = rules("[" + own + "," + other + "]");
+    HardwareRules onlyOwn = rules("[" + own + "]");
+    Optional<HardwareRules> admitting = changed(rules("[" + other + "]"), both);
+
+    EvidenceProbeResponse newcomer = ask(admitting, evidence());
+    assertThat(newcomer.getAccepted()).isTrue();
+    assertThat(newcomer.getPolicy())
+        .hasSize(32)
+        .isNotEqualTo(ask(admitting, evidence()).getPolicy());
+    assertThat(ask(changed(onlyOwn, both), evidence()).getPolicy().toByteArray())
+        .isEqualTo(onlyOwn.policy().toArray());
+    assertThat(ask(changed(onlyOwn, rules("[" + other + "]")), evidence()).getAccepted()).isFalse();
   }
 
   @Test

@@ -99,11 +99,13 @@ public final class AttestDstackCommand implements Callable<Integer> {
     // A new release must not open a policy that names its platforms.
     List<String> accepted = platforms.isEmpty() ? file.platforms() : platforms;
     List<Map<String, String>> entries = new ArrayList<>();
+    List<String> warnings = new ArrayList<>(application.warnings());
     for (Map<String, String> software : hosts(application)) {
-      if (!platforms.isEmpty()) {
-        // An entry for any platform would make the list meaningless. Machines may be running under
-        // it, so only an explicit list removes it.
-        file.unpin(Family.TDX, software);
+      // An entry for any platform would make the list meaningless. Machines may be running under
+      // it, so only an explicit list removes it.
+      if (!platforms.isEmpty() && file.unpin(Family.TDX, software)) {
+        warnings.add(
+            "The entry for any platform was removed. Running VMs on other platforms will stop selling, so add theirs before you install this policy.");
       }
       if (accepted.isEmpty()) {
         entries.add(software);
@@ -111,8 +113,11 @@ public final class AttestDstackCommand implements Callable<Integer> {
         accepted.forEach(ppid -> entries.add(on(ppid, software)));
       }
     }
-    entries.forEach(entry -> file.pin(Family.TDX, name, entry));
-    List<String> warnings = new ArrayList<>(application.warnings());
+    if (accepted.isEmpty()) {
+      entries.forEach(entry -> file.pin(Family.TDX, name, entry));
+    } else {
+      entries.forEach(entry -> file.pinOnPlatform(name, entry));
+    }
     if (!accepted.isEmpty() && file.entriesForAnyPlatform() > 0) {
       warnings.add(
           "The policy still accepts any platform, because of its TDX entries without a ppid (%d). Delete them, or give their --compose and --measurements again with --platform."

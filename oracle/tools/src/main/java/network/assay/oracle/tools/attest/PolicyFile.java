@@ -87,18 +87,46 @@ final class PolicyFile {
     return true;
   }
 
-  /** Removes the references with exactly these facts. */
-  void unpin(Family family, Map<String, String> facts) {
+  /**
+   * Adds a TDX reference that has a {@code ppid}. Platforms with the same software share one entry,
+   * because a policy holds only 1,024.
+   */
+  void pinOnPlatform(String name, Map<String, String> facts) {
+    ObjectNode software = JsonMapper.shared().valueToTree(facts);
+    JsonNode ppid = software.remove("ppid");
+    List<ObjectNode> same =
+        root.at("/families/tdx/accept")
+            .valueStream()
+            .map(ObjectNode.class::cast)
+            .filter(known -> known.has("ppid"))
+            .filter(known -> known.deepCopy().without(List.of("name", "ppid")).equals(software))
+            .toList();
+    if (same.isEmpty()) {
+      boolean _ = pin(Family.TDX, name, facts);
+    } else if (same.stream().flatMap(known -> values(known.path("ppid"))).noneMatch(ppid::equals)) {
+      List<JsonNode> earlier = values(same.getLast().path("ppid")).toList();
+      same.getLast().putArray("ppid").addAll(earlier).add(ppid);
+    }
+  }
+
+  private static Stream<JsonNode> values(JsonNode fact) {
+    return fact.isArray() ? fact.valueStream() : Stream.of(fact);
+  }
+
+  /** Removes the references with exactly these facts, and returns whether there were any. */
+  boolean unpin(Family family, Map<String, String> facts) {
     JsonNode values = JsonMapper.shared().valueToTree(facts);
+    int before = entryCount();
     if (root.path("families").path(family.label()).path("accept") instanceof ArrayNode accept) {
       accept.removeIf(known -> ((ObjectNode) known).deepCopy().without("name").equals(values));
     }
+    return entryCount() < before;
   }
 
   /** The PPIDs that the TDX entries name. */
   List<String> platforms() {
     return root.at("/families/tdx/accept").findValues("ppid").stream()
-        .flatMap(ppid -> ppid.isArray() ? ppid.valueStream() : Stream.of(ppid))
+        .flatMap(PolicyFile::values)
         .map(ppid -> ppid.asString(""))
         .distinct()
         .toList();

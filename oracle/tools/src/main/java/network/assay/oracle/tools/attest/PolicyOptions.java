@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.preflight.PolicyChecks;
 import network.assay.oracle.verify.attest.Anchor;
 import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.TrustAnchors;
@@ -52,6 +53,11 @@ public final class PolicyOptions {
 
   public boolean hasPolicy() {
     return policy != null;
+  }
+
+  /** One sentence for each entry of the policy that does not identify an application. */
+  public List<String> broadEntries() {
+    return policy == null ? List.of() : PolicyChecks.of(policy);
   }
 
   public Optional<HardwareRules> rules(long chainId) {

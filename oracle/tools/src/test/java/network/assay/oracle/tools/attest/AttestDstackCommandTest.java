@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import network.assay.oracle.tools.OracleToolsCommand;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,14 +65,25 @@ class AttestDstackCommandTest {
   @Test
   void namedPlatformsReplaceTheEntryForAnyPlatform() throws IOException {
     pin(PLAIN, PRINTED);
-    pin(PLAIN, PRINTED, "--platform=" + "A".repeat(32) + "," + "b".repeat(32));
+    assertThat(pin(PLAIN, PRINTED, "--platform=" + "A".repeat(32) + "," + "b".repeat(32)))
+        .contains("The entry for any platform was removed");
 
-    assertThat(
-            family("tdx")
-                .path("accept")
-                .valueStream()
-                .map(entry -> entry.path("ppid").asString("")))
-        .containsExactly("a".repeat(32), "b".repeat(32));
+    assertThat(entries()).hasSize(1);
+    assertThat(platformsOf(0)).containsExactly("a".repeat(32), "b".repeat(32));
+  }
+
+  @Test
+  void aThousandPlatformsFitSeveralReleases() throws IOException {
+    List<String> ppids = IntStream.range(0, 1_000).mapToObj("%032x"::formatted).toList();
+    pin(PLAIN, PRINTED, "--platform=" + String.join(",", ppids));
+
+    assertThat(pin(PLAIN + "\n", PRINTED)).startsWith("0 ");
+    assertThat(pin(PLAIN + "\n", PRINTED)).contains("\"changed\":false");
+    assertThat(platformsOf(1)).isEqualTo(ppids);
+  }
+
+  private List<String> platformsOf(int entry) {
+    return entries().get(entry).path("ppid").valueStream().map(JsonNode::asString).toList();
   }
 
   @Test
@@ -101,9 +113,9 @@ class AttestDstackCommandTest {
 
     pin(PLAIN + "\n", PRINTED, "--name=second");
     assertThat(entries()).hasSize(2).containsAll(first);
-    List<JsonNode> both = entries();
     pin(PLAIN + "\n", PRINTED, "--name=second", "--platform=" + "b".repeat(32));
-    assertThat(entries()).hasSize(3).containsAll(both);
+    assertThat(entries()).hasSize(2).containsAll(first);
+    assertThat(platformsOf(1)).containsExactly("a".repeat(32), "b".repeat(32));
     assertThat(family("nvidia-gpu")).isEqualTo(gpus);
   }
 
@@ -127,8 +139,7 @@ class AttestDstackCommandTest {
         policy, Files.readString(policy).replace('"' + a + '"', "[\"%s\",\"%s\"]".formatted(a, b)));
 
     assertThat(pin(PLAIN + "\n", PRINTED)).startsWith("0 ");
-    assertThat(entries().stream().skip(1).map(entry -> entry.path("ppid").asString("any")))
-        .containsExactly(a, b);
+    assertThat(platformsOf(1)).containsExactly(a, b);
   }
 
   @Test

@@ -47,10 +47,18 @@ public record ManifestChecks(PrescribedHost prescribed, NvidiaServices nvidia) {
   /** An id also names the board, which only the GPU's own report states. */
   private Finding vbios(List<String> ids, String version) {
     String pattern = "NV_GPU_VBIOS_\\w+_" + version.replace(".", "").toUpperCase(Locale.ROOT);
-    return fetch(
-        "VBIOS " + version,
-        ids.stream().filter(id -> id.matches(pattern)).findFirst(),
-        "ask the server's vendor for a VBIOS that has one, or NVIDIA to publish it");
+    List<String> matching = ids.stream().filter(id -> id.matches(pattern)).toList();
+    Finding found =
+        fetch(
+            "VBIOS " + version,
+            matching.stream().findFirst(),
+            "ask the server's vendor for a VBIOS that has one, or NVIDIA to publish it");
+    return found.stops()
+        ? found
+        : Finding.look(
+            "VBIOS " + version,
+            "NVIDIA has " + String.join(", ", matching),
+            "check that one of them is for your board, such as G520_0200 for 692-2G520-0200-000");
   }
 
   private Finding fetch(String check, Optional<String> id, String remedy) {

@@ -10,6 +10,7 @@ import network.assay.contracts.service.preflight.Finding;
 /** Checks the host's TEE support, and the versions of its software. */
 public record SystemChecks(PrescribedHost prescribed, VmmConfig vmm, Machine machine) {
   private static final String KEY_PROVIDER = "gramine-sealing-key-provider";
+  private static final BigInteger HOST_BYTES = BigInteger.valueOf(16L << 30);
 
   /** Expects this version of QEMU, because a network's policy may hold further ones. */
   public List<Finding> run(String qemu) throws InterruptedException {
@@ -27,6 +28,14 @@ public record SystemChecks(PrescribedHost prescribed, VmmConfig vmm, Machine mac
             "quoting service",
             machine.run("systemctl", "is-active", "qgsd").startsWith("active"),
             "install and start Intel's qgsd, without which the VM reboots for ever"),
+        require(
+            "collateral settings",
+            machine.has("etc/sgx_default_qcnl.conf"),
+            "name your PCCS in /etc/sgx_default_qcnl.conf, without which qgsd makes no quote"),
+        require(
+            "iommufd",
+            machine.has("dev/iommu"),
+            "load the module iommufd, through which the VMM passes the GPU"),
         memory(),
         qemu(qemu),
         compare(
@@ -53,14 +62,14 @@ public record SystemChecks(PrescribedHost prescribed, VmmConfig vmm, Machine mac
   }
 
   private Finding memory() {
-    BigInteger needed = VmmConfig.bytes(prescribed.memory()).orElseThrow();
+    BigInteger needed = VmmConfig.bytes(prescribed.memory()).orElseThrow().add(HOST_BYTES);
     boolean isEnough =
         find("^MemTotal: +(\\d+) kB", machine.read("proc/meminfo"))
             .flatMap(kibibytes -> VmmConfig.bytes(kibibytes + "k"))
             .filter(total -> total.compareTo(needed) > 0)
             .isPresent();
     return require(
-        "more than " + prescribed.memory() + " of memory",
+        prescribed.memory() + " of memory for the VM, and 16G for the host",
         isEnough,
         "add memory, because the VM's size is measured");
   }
@@ -73,9 +82,15 @@ public record SystemChecks(PrescribedHost prescribed, VmmConfig vmm, Machine mac
             .or(() ->
                 find("^\\[qemu][^\\[]*?^path *= *[\"']?([^\"'\\s]+)", client).filter(machine::has))
             .orElse("qemu-system-x86_64");
+    Optional<String> version = find("version (\\d[\\w.-]*)", machine.run(program, "--version"));
+    // A distribution's own build can have the right version and no TDX.
+    if (version.isPresent() && !machine.run(program, "-object", "help").contains("tdx-guest")) {
+      return Finding.stop(
+          "QEMU", version.get() + " without TDX", "install the build of Canonical's TDX setup");
+    }
     return compare(
         "QEMU",
-        find("version (\\d[\\w.-]*)", machine.run(program, "--version")),
+        version,
         expected,
         "install that version as %s. If the network's policy is measured for yours too, give --qemu"
             .formatted(program));

@@ -50,9 +50,12 @@ public final class Enclaves {
 
   private Enclave check(Check check) {
     HardwareRules policy =
-        rules.orElseThrow(() ->
-            Refusal.notNow(
-                "NO_HARDWARE_POLICY", "This oracle has no hardware policy for attested windows."));
+        rules
+            .map(HardwareRules::forInference)
+            .orElseThrow(() ->
+                Refusal.notNow(
+                    "NO_HARDWARE_POLICY",
+                    "This oracle has no hardware policy for attested windows."));
     Enclave enclave = Enclave.fromWords(check.evidence().getEnclave().toByteArray());
     byte[] evidence = check.evidence().getEvidence().toByteArray();
     return switch (EnclaveCheck.check(domain, enclave, evidence, policy, nowS())) {

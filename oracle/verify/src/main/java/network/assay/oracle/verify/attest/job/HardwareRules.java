@@ -35,6 +35,14 @@ public interface HardwareRules {
   }
 
   /**
+   * The rules for attested inference at this moment. A window names no policy, so these may change
+   * while an oracle runs.
+   */
+  default HardwareRules forInference() {
+    return this;
+  }
+
+  /**
    * The separate rules for containers, whose binding is a {@link ContainerBinding#run} digest.
    * Empty if this verifier judges no attested containers.
    */
