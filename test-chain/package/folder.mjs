@@ -105,7 +105,8 @@ export function assemble(folder, postgres) {
   copy(join(HERE, "assay.sh"), join(folder, "bin", "assay"));
   // With this link, the manual's `./assay ...` examples work in the unpacked folder.
   fs.symlinkSync("bin/assay", join(folder, "assay"));
-  for (const name of ["README.md", "LICENSE", "CHANGELOG.md", "docs", "node-agent/programs", "node-agent/engines/vllm-speculation"]) {
+  const recipes = ["node-agent/programs", "node-agent/engines/vllm-speculation", "node-agent/confidential"];
+  for (const name of ["README.md", "LICENSE", "CHANGELOG.md", "docs", ...recipes]) {
     copy(join(ROOT, name), join(folder, name), isSource);
   }
   fs.writeFileSync(join(folder, "VERSION"), `${VERSION}\n`);

@@ -84,6 +84,10 @@ final class CheckHostCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     vbiosVersions.forEach(this::requireVbiosVersion);
+    if (qemu.filter(version -> !version.matches("(8\\.2|9\\.[12])\\..+")).isPresent()) {
+      throw new ParameterException(
+          spec.commandLine(), "--qemu needs a version of 8.2, 9.1 or 9.2, which can be measured.");
+    }
     MachineReport report = MachineReport.of(check(endpoints()));
     PrintWriter out = spec.commandLine().getOut();
     if (json) {

@@ -63,6 +63,8 @@ class CheckHostCommandTest {
     write("sys/module/kvm_intel/parameters/tdx", "Y\n");
     write("dev/sgx_enclave", "");
     write("dev/iommu", "");
+    write("etc/qgs.conf", "#port = 1\nport = 4050\n");
+    program("ss", "case $2 in *:3443) echo LISTEN ;; esac");
     write("etc/sgx_default_qcnl.conf", "{}");
     write("dev/sgx_provision", "");
     write("proc/meminfo", "MemTotal:       527988292 kB\n");
@@ -86,7 +88,7 @@ class CheckHostCommandTest {
   }
 
   @Test
-  void theGuidesHostPassesAndOnlyTheCardsModeAndBoardAreLeftToCheck() {
+  void theGuidesHostPassesAndSaysWhatIsLeftToCheck() {
     Run run = check(VBIOS, "--json");
 
     JsonNode report = Json.mapper().readTree(run.text());
@@ -95,7 +97,7 @@ class CheckHostCommandTest {
     assertThat(report.path("checks").valueStream())
         .filteredOn(finding -> !finding.path("level").asString().equals("GOOD"))
         .map(finding -> finding.path("check").asString())
-        .containsExactly("confidential mode", "VBIOS 96.00.9f.00.01");
+        .containsExactly("platform", "confidential mode", "VBIOS 96.00.9f.00.01");
     assertThat(run.text()).contains(VBIOS_ID, DRIVER_ID);
   }
 
@@ -159,6 +161,9 @@ class CheckHostCommandTest {
       textBlock =
           """
           key_provider.enabled = false                                        | reboot for ever
+          key_provider.port = 3444                                            | port 3444
+          cvm.qgs_port = 4051                                                 | 4050, expected 4051
+          cvm.pccs_url = "https://localhost:8081"                             | ask itself
           cvm.networking.restrict = true                                      | could not reach
           cvm.port_mapping.range = [{protocol = "udp", from = 1, to = 9000}]  | from = 7372
           cvm.port_mapping.range = [{protocol = "tcp", from = 1, to = 7371}]  | from = 7372
@@ -226,6 +231,23 @@ class CheckHostCommandTest {
   }
 
   @Test
+  void theImagesAndTheVmmMayBeBesideTheConfiguration() throws IOException {
+    Files.move(root.resolve("images"), root.resolve("etc/dstack/images"));
+    Files.move(root.resolve("bin/dstack-vmm"), root.resolve("etc/dstack/dstack-vmm"));
+    edit(root.resolve("images").toString(), "./images");
+
+    assertThat(check(VBIOS).stops()).isEmpty();
+  }
+
+  @Test
+  void aDevelopmentImageStops() throws IOException {
+    write(
+        "images/" + HOST.image() + "/metadata.json", "{\"version\": \"0.5.11\", \"is_dev\": true}");
+
+    assertOneStop("0.5.11 for development");
+  }
+
+  @Test
   void theHostNeedsMemoryOfItsOwn() throws IOException {
     write("proc/meminfo", "MemTotal:       " + (200 << 20) + " kB\n");
 
@@ -274,6 +296,7 @@ class CheckHostCommandTest {
   @Test
   void badInputNamesItsCause() throws IOException {
     assertThat(check("--vbios=96.00").code()).isEqualTo(2);
+    assertThat(check("--qemu=10.2.0").code()).isEqualTo(2);
     edit("[cvm]", "[cvm]\nqemu_path = \"\\u0000\"");
     assertThat(check().text()).contains("cvm.qemu_path is not a path");
     write(CONFIG, "[cvm]\nuse_mrconfigid = yes\n");

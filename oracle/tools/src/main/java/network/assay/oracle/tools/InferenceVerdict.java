@@ -383,6 +383,11 @@ final class InferenceVerdict {
     return checks.stream().anyMatch(check -> check.passed() && check.name().equals(name));
   }
 
+  /** Empty if a check failed, or if this copy has no text. */
+  Optional<SignedText> signedText() {
+    return receipt.content().filter(_ -> failedCheck().isEmpty()).map(SignedText::of);
+  }
+
   private CheckedText checkedText() {
     return failedCheck().isPresent()
         ? CheckedText.NOTHING
@@ -500,7 +505,9 @@ final class InferenceVerdict {
           tokens, Units.dollars(receipt.discount()));
     }
     out.println(checkedText().describe());
-    out.println(checkedText().describeModel());
+    if (checkedText().model() || provenTee.isEmpty()) {
+      out.println(checkedText().describeModel());
+    }
     out.println(trust());
     out.println(auditSentence());
     tee().ifPresent(tee -> tee.print(out));

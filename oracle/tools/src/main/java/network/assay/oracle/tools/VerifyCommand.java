@@ -126,6 +126,11 @@ final class VerifyCommand implements Callable<Integer> {
       description = "Epoch digest of the committee that you trust (0x…).")
   private @Nullable String committee;
 
+  @Option(
+      names = "--show-text",
+      description = "Print an inference receipt's signed request and output, if it has them.")
+  private boolean showText;
+
   @Mixin private NetworkOptions trusted = new NetworkOptions();
   @Mixin private OnChainOption onChain = new OnChainOption();
   @Mixin private PolicyOptions attestation = new PolicyOptions();
@@ -323,7 +328,10 @@ final class VerifyCommand implements Callable<Integer> {
     if (!warnings.isEmpty()) {
       fields.put("policyWarnings", warnings);
     }
+    Optional<SignedText> text = verdict.signedText().filter(_ -> showText);
+    text.ifPresent(signed -> fields.put("signedText", signed));
     if (!json) {
+      text.ifPresent(signed -> signed.print(out()));
       warnings.forEach(entry -> out().printf(BROAD_ENTRY, PrintableText.of(entry, "?")));
       verdict.print(out());
     }

@@ -164,6 +164,7 @@ class SealedReceiptsTest {
         out,
         "verify",
         file.toString(),
+        "--show-text",
         "--attestation-policy=" + write("policy.json", policy.replace('\'', '"')),
         "--attestation-simulator-root=" + write("root.pem", new TdxSimulator(SECRET).rootPem()),
         "--attestation-simulator=" + Simulator.SENTENCE);
@@ -177,7 +178,9 @@ class SealedReceiptsTest {
       throws IOException {
     Path file = write("shown.json", proof.addTo(shown.toTree()).toString());
     assertThat(verify(file, TdxSimulator.MRTD)).as("%s", said).isOne();
-    assertThat(said.toString()).contains("TEE NOT CHECKED", "REJECTED: " + check);
+    assertThat(said.toString())
+        .contains("TEE NOT CHECKED", "REJECTED: " + check)
+        .doesNotContain("signed output");
   }
 
   @Test
@@ -190,7 +193,8 @@ class SealedReceiptsTest {
         .contains("TEE CHECKED", "SIMULATED TDX", TdxSimulator.MRTD, WEIGHTS)
         .contains("model        " + ENCLAVE.model(), "its date were not checked")
         .contains("may admit any application")
-        .doesNotContain("made-up");
+        .contains("signed request  {}", "signed output   yes")
+        .doesNotContain("made-up", "MODEL NOT CHECKED");
     assertThat(InferenceReceipt.parse(Files.readAllBytes(exported())).content()).isPresent();
   }
 

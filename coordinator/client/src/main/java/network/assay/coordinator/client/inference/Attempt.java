@@ -38,7 +38,8 @@ record Attempt(
       Duration.ofSeconds(InferenceRequest.CLOCK_SKEW_MAX_S / 2);
 
   Completion run() {
-    Optional<Exchange> earlier = purchase.retries().signed().unanswered(offer.device());
+    Optional<Exchange> earlier =
+        purchase.retries().signed().unanswered(offer.device()).filter(sent -> sent.fits(offer));
     if (earlier.isEmpty()) {
       return signAndSend();
     }

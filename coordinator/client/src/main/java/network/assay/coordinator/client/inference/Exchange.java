@@ -97,6 +97,11 @@ final class Exchange {
     return truncation;
   }
 
+  /** An enclave's keys end with its agent's process, and no other can open a sealed request. */
+  boolean fits(ModelOffer offer) {
+    return codec.isEmpty() || session.offer.enclave().equals(offer.enclave());
+  }
+
   /** Whether a device refuses to start on it because of its age. */
   boolean isExpired(long nowS) {
     return nowS - request.message().issuedAt() > InferenceRequest.CLOCK_SKEW_MAX_S;

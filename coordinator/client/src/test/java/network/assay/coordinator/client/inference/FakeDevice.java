@@ -60,6 +60,7 @@ final class FakeDevice {
   volatile Runnable onWake = () -> wakeS = 0;
   volatile Fault fault = Fault.NONE;
   volatile boolean inTee;
+  volatile String enclaveKey = "enclave";
   volatile String kind = "echo";
   volatile List<String> pieces = PIECES;
   volatile byte[] output = TEXT.getBytes(UTF_8);
@@ -73,7 +74,7 @@ final class FakeDevice {
   }
 
   ObjectNode offer() {
-    Enclave enclave = enclave(FakeCoordinator.key("enclave"));
+    Enclave enclave = enclave(FakeCoordinator.key(enclaveKey));
     Bytes32 attestation = inTee ? enclave.digest(FakeCoordinator.DOMAIN) : Bytes32.ZERO;
     var offer = new InferenceOffer(key.address(), model, price, price, slots, attestation, 9_000);
     ObjectNode json =
@@ -122,7 +123,7 @@ final class FakeDevice {
     Eip712Domain domain = FakeCoordinator.DOMAIN;
     InferenceResponse response = response(session, request.message(), payload);
     var signer = fault == Fault.FORGED_SIGNATURE ? FakeCoordinator.key("forger") : key;
-    var inside = FakeCoordinator.key(fault == Fault.OTHER_ENCLAVE ? "host" : "enclave");
+    var inside = FakeCoordinator.key(fault == Fault.OTHER_ENCLAVE ? "host" : enclaveKey);
     return InferenceReceipt.delivered(
         domain,
         session,

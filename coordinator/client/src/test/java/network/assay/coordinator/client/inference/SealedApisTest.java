@@ -11,6 +11,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelFile;
 import network.assay.oracle.inference.manifest.ModelKind;
 import network.assay.oracle.inference.sealed.ProofFolder;
+import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Workload;
 import network.assay.oracle.models.checkpoint.CheckpointWorkload;
 import network.assay.oracle.verify.Finding;
@@ -191,6 +193,23 @@ class SealedApisTest {
       }
     }
     assertThat(folder.resolve("evidence").toFile().list()).hasSize(1);
+  }
+
+  @Test
+  void aWaitingRequestIsSealedAgainToTheEnclaveOfARestartedAgent() throws IOException {
+    market.devices.remove(market.dear);
+    market.onRequest =
+        _ -> {
+          if (market.requests.getLast().equals(market.requests.getFirst())) {
+            market.cheap.enclaveKey = "after the restart";
+            throw new RequestRefused(503, "DEVICE_UNAVAILABLE", "", "It is not sealed to me.");
+          }
+        };
+    InferenceClient.Builder settings = settings().restartWait(Duration.ofMinutes(3));
+    try (InferenceClient client = settings.sealed(new AnyTee()).open()) {
+      assertThat(new ProofFolder(client.receiptFolder()).find(ask(client).receipt())).isPresent();
+    }
+    assertThat(market.requests).hasSize(2);
   }
 
   @Test

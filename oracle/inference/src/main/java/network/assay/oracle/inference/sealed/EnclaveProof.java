@@ -38,7 +38,8 @@ public record EnclaveProof(byte[] evidence, byte[] manifest) {
     try {
       return Base64.getDecoder().decode(document.path(field).stringValueOpt().orElseThrow());
     } catch (NoSuchElementException | IllegalArgumentException _) {
-      throw new ProtocolException("MALFORMED_RECEIPT", "Base64 in " + field, "something else");
+      throw new ProtocolException(
+          "MALFORMED_RECEIPT", "Base64 in both evidence and manifest", "no such " + field);
     }
   }
 

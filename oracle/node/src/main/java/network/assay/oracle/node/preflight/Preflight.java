@@ -93,7 +93,7 @@ public final class Preflight {
           Finding.stop(
               PolicyChecks.CHECK,
               String.valueOf(e.getMessage()),
-              "create it with assay attest pin"));
+              "restore your network's policy, because a new one lacks the running machines. Create a first one with assay attest pin"));
     }
   }
 

@@ -28,6 +28,7 @@ public record SystemChecks(PrescribedHost prescribed, VmmConfig vmm, Machine mac
             "quoting service",
             machine.run("systemctl", "is-active", "qgsd").startsWith("active"),
             "install and start Intel's qgsd, without which the VM reboots for ever"),
+        quotingPort(),
         require(
             "collateral settings",
             machine.has("etc/sgx_default_qcnl.conf"),
@@ -40,11 +41,37 @@ public record SystemChecks(PrescribedHost prescribed, VmmConfig vmm, Machine mac
         qemu(qemu),
         compare(
             "dstack-vmm",
-            find("^dstack-vmm v?(\\d[\\w.-]*)", machine.run("dstack-vmm", "--version")),
+            find("^dstack-vmm v?(\\d[\\w.-]*)", machine.run(vmmProgram(), "--version")),
             prescribed.dstack(),
             "build the VMM from dstack's tag v" + prescribed.dstack() + ", and put it on the PATH"),
         guestImage(),
-        keyProvider());
+        keyProvider(),
+        keyProviderPort(),
+        Finding.look(
+            "platform",
+            "its PPID is not checked",
+            "if the network's policy names platforms, have its team add yours before you stake. Intel's PCK certificate for this host states it"));
+  }
+
+  private String vmmProgram() {
+    String beside = vmm.folder().resolve("dstack-vmm").toString();
+    return machine.has(beside) ? beside : "dstack-vmm";
+  }
+
+  private Finding quotingPort() {
+    return compare(
+        "port of qgsd",
+        find("^ *port *= *(\\d+)", machine.read("etc/qgs.conf")),
+        vmm.get("cvm.qgs_port").toString(),
+        "set port in /etc/qgs.conf to the VMM's qgs_port, and restart qgsd");
+  }
+
+  private Finding keyProviderPort() throws InterruptedException {
+    int port = vmm.get("key_provider.port").intValue(0);
+    return require(
+        "listener on port " + port,
+        !machine.run("ss", "-Hltn", "sport = :" + port).isBlank(),
+        "start the key provider, and set its port under [key_provider]");
   }
 
   /**
@@ -100,11 +127,16 @@ public record SystemChecks(PrescribedHost prescribed, VmmConfig vmm, Machine mac
     String images =
         vmm.path("image.path")
             .or(() -> vmm.path("image_path"))
+            .map(path -> vmm.folder().resolve(path).normalize().toString())
             .orElse(System.getProperty("user.home") + "/.dstack-vmm/image");
     String metadata = machine.read(images + "/" + prescribed.image() + "/metadata.json");
     return compare(
         "guest image",
-        find("\"version\": *\"([\\w.-]+)\"", metadata),
+        find("\"version\": *\"([\\w.-]+)\"", metadata)
+            .map(version ->
+                find("\"is_dev\": *(true)", metadata).isPresent()
+                    ? version + " for development"
+                    : version),
         prescribed.dstack(),
         "unpack %s in %s, or set path under [image]".formatted(prescribed.image(), images));
   }
@@ -116,7 +148,7 @@ public record SystemChecks(PrescribedHost prescribed, VmmConfig vmm, Machine mac
         "key provider",
         find("mr_enclave\\W+([0-9a-f]{64})", enclave),
         prescribed.keyProvider(),
-        "start key-provider-build of dstack's tag v%s, and check as root. With another enclave, the VM reboots for ever"
+        "start key-provider-build of dstack's tag v%s, or read its docker logs, and check as root. With another enclave, the VM reboots for ever"
             .formatted(prescribed.dstack()));
   }
 

@@ -7,6 +7,8 @@ import tools.jackson.databind.JsonNode;
 /** Checks the settings of dstack's VMM that change a measurement or stop the VM. */
 public record VmmChecks(PrescribedHost prescribed, VmmConfig vmm) {
   private static final int AGENT_PORT = 7372;
+  private static final String LOOPBACK_URL =
+      "(?i)\\w+://(localhost|127\\.[\\d.]+|\\[::1])([:/].*)?";
   private static final String CHANGES_RTMR0 = "the oracles would reject rtmr0";
 
   public List<Finding> run() {
@@ -19,7 +21,15 @@ public record VmmChecks(PrescribedHost prescribed, VmmConfig vmm) {
         setting("cvm.networking.restrict", false, "the VM could not reach the internet"),
         setting("key_provider.enabled", true, "the VM would reboot for ever"),
         setting("cvm.port_mapping.enabled", true, "the VMM would refuse the agent's port"),
-        portRange());
+        portRange(),
+        pccs());
+  }
+
+  /** The guest uses this address, so loopback is not the host's. */
+  private Finding pccs() {
+    String key = "cvm.pccs_url";
+    boolean isLoopback = vmm.get(key).stringValue("").matches(LOOPBACK_URL);
+    return judge(key, !isLoopback, "\"\"", "the guest would ask itself, and reboot for ever");
   }
 
   private Finding setting(String key, Object expected, String consequence) {

@@ -28,8 +28,10 @@ public final class VmmConfig {
   /** The defaults of dstack 0.5.11, for the keys that are checked. */
   private static final String DEFAULTS =
       """
-      key_provider.enabled = true
+      key_provider = {enabled = true, port = 3443}
       [cvm]
+      pccs_url = ""
+      qgs_port = 4050
       use_mrconfigid = true
       host_share_mode = "9p"
       qemu_hotplug_off = false
@@ -40,9 +42,11 @@ public final class VmmConfig {
       """;
 
   private final List<JsonNode> layers;
+  private final Path folder;
 
   /** Throws {@link ConfigProblem} if a file is unreadable or not TOML. */
   public VmmConfig(Path file, Machine machine) {
+    folder = file.toAbsolutePath().resolveSibling("");
     // The VMM reads this file too, below the one that it is given.
     Path shared = machine.root().resolve("etc/vmm/vmm.toml");
     JsonNode defaults = TOML.readTree(DEFAULTS);
@@ -84,6 +88,11 @@ public final class VmmConfig {
       throw new ConfigProblem(key + " is not a path, because it contains a NUL character.");
     }
     return path.isEmpty() ? Optional.empty() : Optional.of(path);
+  }
+
+  /** The file's folder, from which dstack's guides start the VMM. */
+  Path folder() {
+    return folder;
   }
 
   /** A size as dstack reads it: decimal, hexadecimal, or with a binary suffix up to T. */
