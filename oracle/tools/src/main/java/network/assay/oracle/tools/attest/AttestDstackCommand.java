@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "dstack",
     exitCodeOnInvalidInput = Result.UNUSABLE,
-    description = "Add a dstack VM with one GPU to a policy, before any such machine has booted.")
+    description = "Add a dstack VM to a policy, before any such machine has booted.")
 public final class AttestDstackCommand implements Callable<Integer> {
   private static final List<String> BOOT_REGISTERS = List.of("mrtd", "rtmr0", "rtmr1", "rtmr2");
 
@@ -66,6 +66,12 @@ public final class AttestDstackCommand implements Callable<Integer> {
       description =
           "Accept these measurements only on these Intel platforms. Default: those that the policy names, or else any.")
   private List<String> platforms = new ArrayList<>();
+
+  @Option(
+      names = "--board",
+      description =
+          "The VM has several GPUs: also accept Blackwell and Hopper's switches, and require whole boards.")
+  private boolean board;
 
   @Option(
       names = "--name",
@@ -124,6 +130,9 @@ public final class AttestDstackCommand implements Callable<Integer> {
               .formatted(file.entriesForAnyPlatform()));
     }
     pinGpu(file, wasEmpty).ifPresent(warnings::add);
+    if (board) {
+      pinBoard(file).ifPresent(warnings::add);
+    }
     boolean changed = !file.text().equals(before);
     if (changed) {
       file.write(policy);
@@ -140,8 +149,20 @@ public final class AttestDstackCommand implements Callable<Integer> {
     file.pin(Family.NVIDIA_GPU, name, Map.of("architecture", "HOPPER"));
     if (wasEmpty) {
       file.requireGpu();
+      file.requireBoard();
     }
     return Optional.empty();
+  }
+
+  private Optional<String> pinBoard(PolicyFile file) {
+    file.pin(Family.NVIDIA_GPU, name, Map.of("architecture", "BLACKWELL"));
+    file.pin(Family.NVIDIA_SWITCH, name, Map.of("architecture", "LS10"));
+    if (file.requiresBoard()) {
+      return Optional.empty();
+    }
+    file.requireBoard();
+    return Optional.of(
+        "The policy now requires whole boards, so other hosts with several GPUs need them too. Oracles and proxies up to release 0.6.0 cannot read it.");
   }
 
   private static byte[] exactBytes(Path file) {

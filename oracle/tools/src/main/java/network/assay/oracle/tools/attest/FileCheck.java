@@ -188,13 +188,11 @@ final class FileCheck {
         .ifPresent(part -> claims.fails("piece.format", part.description(), "readable evidence"));
     Machines machines = new Machines(pieces());
     machines.requireDistinctDevices(claims);
-    long required =
-        verifier
-            .policy()
-            .toPolicy()
-            .rules(Family.NVIDIA_GPU)
-            .limits()
-            .getOrDefault(FamilyRules.DEVICES_MIN, 0L);
+    Map<String, Long> limits = verifier.policy().toPolicy().rules(Family.NVIDIA_GPU).limits();
+    if (limits.getOrDefault(FamilyRules.WHOLE_BOARD, 0L) > 0) {
+      machines.requireBoards(claims);
+    }
+    long required = limits.getOrDefault(FamilyRules.DEVICES_MIN, 0L);
     if (required > 0) {
       machines.requireGpus(required, claims);
     }

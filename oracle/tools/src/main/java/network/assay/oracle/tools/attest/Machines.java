@@ -11,6 +11,7 @@ import network.assay.oracle.verify.attest.Appraisal;
 import network.assay.oracle.verify.attest.Claims;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.Hashes;
+import network.assay.oracle.verify.attest.internal.BoardRule;
 
 /** Groups the pieces of a file by machine, for the rules that concern a host with its GPUs. */
 record Machines(List<Piece> pieces) {
@@ -39,14 +40,18 @@ record Machines(List<Piece> pieces) {
   }
 
   List<Piece> gpus(Piece host) {
+    return devices(host).stream().filter(piece -> piece.part().is(Family.NVIDIA_GPU)).toList();
+  }
+
+  private List<Piece> devices(Piece host) {
     Set<Place> places =
         hosts().stream()
             .filter(other -> isSame(host.appraisal(), other.appraisal()))
             .map(other -> other.part().place())
             .collect(Collectors.toSet());
     return pieces.stream()
-        .filter(piece ->
-            piece.part().is(Family.NVIDIA_GPU) && piece.host().filter(places::contains).isPresent())
+        .filter(
+            piece -> piece.part().isDevice() && piece.host().filter(places::contains).isPresent())
         .toList();
   }
 
@@ -71,6 +76,20 @@ record Machines(List<Piece> pieces) {
     }
     if (!verified) {
       claims.missing("compose.gpus", "a full check of the GPUs, which the policy requires");
+    }
+  }
+
+  /** In a file without a host, all devices count as one machine's. */
+  void requireBoards(Claims claims) {
+    List<List<Piece>> machines =
+        hosts().isEmpty()
+            ? List.of(pieces.stream().filter(piece -> piece.part().isDevice()).toList())
+            : hosts().stream().map(this::devices).toList();
+    for (List<Piece> devices : machines) {
+      Map<String, byte[]> distinct = new HashMap<>();
+      devices.forEach(device -> distinct.put(deviceId(device), device.part().bytes()));
+      BoardRule.objection(List.copyOf(distinct.values()))
+          .ifPresent(found -> claims.fails(BoardRule.CLAIM, found, BoardRule.EXPECTED));
     }
   }
 

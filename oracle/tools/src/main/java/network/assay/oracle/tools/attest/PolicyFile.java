@@ -160,6 +160,14 @@ final class PolicyFile {
     }
   }
 
+  boolean requiresBoard() {
+    return root.at("/families/nvidia-gpu/limits").path(FamilyRules.WHOLE_BOARD).asLong(0) > 0;
+  }
+
+  void requireBoard() {
+    root.withObject("/families/nvidia-gpu/limits").put(FamilyRules.WHOLE_BOARD, 1);
+  }
+
   String text() {
     return WRITER.writeValueAsString(root) + "\n";
   }

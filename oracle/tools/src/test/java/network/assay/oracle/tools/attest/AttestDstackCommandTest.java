@@ -56,6 +56,22 @@ class AttestDstackCommandTest {
   }
 
   @Test
+  void aNewPolicyRequiresWholeBoardsAndAReleasedOneOnlyWhenABoardIsAdded() throws IOException {
+    pin(PLAIN, PRINTED);
+    assertThat(family("nvidia-gpu").at("/limits/board.required").asInt()).isOne();
+    Path policy = folder.resolve("policy.json");
+    Files.writeString(
+        policy, Files.readString(policy).replaceAll(",\\s*\"board.required\" : 1", ""));
+
+    pin(PLAIN + "\n", PRINTED);
+    assertThat(policy).content().doesNotContain("board.required", "LS10");
+
+    assertThat(pin(PLAIN + " ", PRINTED, "--board")).contains("now requires whole boards");
+    assertThat(policy).content().contains("board.required", "HOPPER", "BLACKWELL", "LS10");
+    assertThat(entries()).hasSize(3);
+  }
+
+  @Test
   void bothFormsOfTheMeasurementsGiveOneEntry() throws IOException {
     assertThat(pin(PLAIN, PRINTED)).contains("\"changed\":true");
     assertThat(pin(PLAIN, "{'mrtd':'@','rtmr0':'@','rtmr1':'@','rtmr2':'@'}".replace('\'', '"')))

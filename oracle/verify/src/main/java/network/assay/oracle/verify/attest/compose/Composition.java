@@ -18,6 +18,7 @@ import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.Expectations;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.TrustAnchors;
+import network.assay.oracle.verify.attest.internal.BoardRule;
 import network.assay.oracle.verify.attest.internal.CoveredDevices;
 import network.assay.oracle.verify.attest.policy.FamilyRules;
 import network.assay.oracle.verify.attest.policy.PlatformGrade;
@@ -129,6 +130,7 @@ public final class Composition {
       distinct(name, device, certificates, claims);
     }
     requireGpus(devices, claims);
+    requireBoard(pieces, claims);
     return new Composed(claims.finding(), claims.list(), host, devices);
   }
 
@@ -145,12 +147,29 @@ public final class Composition {
 
   /** Without a minimum, the owner of a revoked GPU could leave its report out. */
   private void requireGpus(List<Appraisal> devices, Claims claims) {
-    FamilyRules rules = policy.families().get(Family.NVIDIA_GPU);
-    long required = rules == null ? 0 : rules.limits().getOrDefault(FamilyRules.DEVICES_MIN, 0L);
+    long required = gpuLimit(FamilyRules.DEVICES_MIN);
     long gpus = devices.stream().filter(device -> device.family() == Family.NVIDIA_GPU).count();
     if (gpus < required) {
       claims.fails("compose.gpus", gpus + " GPU reports", "at least " + required);
     }
+  }
+
+  /** Only if the policy asks, because agents up to release 0.6.0 send no switch's report. */
+  private void requireBoard(List<Evidence> pieces, Claims claims) {
+    if (gpuLimit(FamilyRules.WHOLE_BOARD) > 0) {
+      List<byte[]> devices =
+          pieces.stream()
+              .filter(piece -> DEVICES.contains(piece.family()))
+              .map(Evidence::raw)
+              .toList();
+      BoardRule.objection(devices)
+          .ifPresent(found -> claims.fails(BoardRule.CLAIM, found, BoardRule.EXPECTED));
+    }
+  }
+
+  private long gpuLimit(String name) {
+    FamilyRules rules = policy.families().get(Family.NVIDIA_GPU);
+    return rules == null ? 0 : rules.limits().getOrDefault(name, 0L);
   }
 
   /**

@@ -27,9 +27,12 @@ final class MachineText {
             .filter(device -> device.family() == Family.NVIDIA_GPU)
             .map(gpu -> fact(gpu, "architecture"))
             .toList();
-    return names.isEmpty()
-        ? " without an attested GPU"
-        : " with %d NVIDIA %s".formatted(names.size(), names.getFirst());
+    if (names.isEmpty()) {
+      return " without an attested GPU";
+    }
+    int switches = devices.size() - names.size();
+    return " with %d NVIDIA %s".formatted(names.size(), names.getFirst())
+        + (switches == 0 ? "" : " and " + switches + " switches");
   }
 
   private static String software(Appraisal host) {

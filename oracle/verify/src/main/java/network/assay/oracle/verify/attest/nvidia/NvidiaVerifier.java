@@ -62,6 +62,17 @@ public final class NvidiaVerifier implements FamilyVerifier {
     }
   }
 
+  /**
+   * The reports in a piece of evidence, of which nothing is verified yet.
+   *
+   * @throws network.assay.oracle.verify.attest.AttestException if it is malformed
+   */
+  public static List<SpdmReport> reportsOf(byte[] raw) {
+    return DeviceEvidence.parse(raw).stream()
+        .map(device -> SpdmReport.parse(device.report()))
+        .toList();
+  }
+
   @Override
   public boolean verifies(Family family) {
     return family == Family.NVIDIA_GPU || family == Family.NVIDIA_SWITCH;

@@ -43,6 +43,9 @@ public record FamilyRules(
   /** The limit for the number of GPU reports that must accompany a host. */
   public static final String DEVICES_MIN = "devices.min";
 
+  /** With a value above 0, a host's GPUs and switches must form one protected board. */
+  public static final String WHOLE_BOARD = "board.required";
+
   /** Copies. */
   public FamilyRules {
     tcbStatuses = Set.copyOf(tcbStatuses);

@@ -17,7 +17,7 @@ final class KnownFacts {
     return switch (family) {
       case SNP -> SnpLimits.names();
       case NITRO -> Set.of("age.seconds.max");
-      case NVIDIA_GPU -> Set.of(FamilyRules.DEVICES_MIN);
+      case NVIDIA_GPU -> Set.of(FamilyRules.DEVICES_MIN, FamilyRules.WHOLE_BOARD);
       default -> Set.of();
     };
   }

@@ -8,6 +8,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.attest.Anchor;
@@ -26,6 +29,7 @@ import network.assay.oracle.verify.attest.nvidia.NvidiaVerifier;
 import network.assay.oracle.verify.attest.policy.PolicyDocument;
 import network.assay.oracle.verify.attest.policy.PolicyParser;
 import network.assay.oracle.verify.fixture.ca.TestAuthority;
+import network.assay.oracle.verify.fixture.nvidia.TestBoard;
 import network.assay.oracle.verify.fixture.nvidia.TestGpu;
 import network.assay.oracle.verify.fixture.nvidia.TestRim;
 import org.junit.jupiter.api.Test;
@@ -41,6 +45,14 @@ class CompositionTest {
           """
               .getBytes(UTF_8));
 
+  private static final String BOARDS =
+      """
+      {"version":1,"name":"boards","families":{"tdx":{"accept":[{"mrtd":"aa"}]},
+        "nvidia-gpu":{"accept":[{"architecture":["HOPPER","BLACKWELL"]}],"limits":{"board.required":%d}},
+        "nvidia-switch":{"accept":[{"architecture":"LS10"}]}}}\
+      """;
+
+  private PolicyDocument policy = POLICY;
   private final TestGpu gpu = TestGpu.hopper("a").nonce(GpuNonce.of(BINDING).toArray());
 
   private static Bytes32 binding(int fill) {
@@ -87,7 +99,7 @@ class CompositionTest {
             .trust(Anchor.NVIDIA_RIM, TestRim.of("x").root().cert())
             .build();
     Attestation verifiers = new Attestation(List.of(new Host(), new NvidiaVerifier()));
-    return new Composition(verifiers, anchors, POLICY)
+    return new Composition(verifiers, anchors, policy)
         .judge(List.of(pieces), Collateral.none(), binding, TestAuthority.NOW)
         .finding();
   }
@@ -107,6 +119,90 @@ class CompositionTest {
 
   private static String reason(Finding finding) {
     return finding instanceof Finding.Rejected bad ? bad.reason() : finding.toString();
+  }
+
+  private static List<TestGpu> some(int count, IntFunction<TestGpu> device) {
+    return IntStream.range(0, count).mapToObj(device).toList();
+  }
+
+  private static List<TestGpu> hoppers(int board, int count) {
+    return some(count, number -> TestBoard.hopper(board, number));
+  }
+
+  private static List<TestGpu> switches(int board, int count) {
+    return some(count, number -> TestBoard.nvSwitch(board, number));
+  }
+
+  private static List<TestGpu> with(List<TestGpu> devices, TestGpu other) {
+    return Stream.concat(devices.stream(), Stream.of(other)).toList();
+  }
+
+  private Finding judgeBoard(int required, List<TestGpu> gpus, List<TestGpu> switches) {
+    policy = PolicyParser.parse(BOARDS.formatted(required).getBytes(UTF_8));
+    byte[] nonce = GpuNonce.of(BINDING).toArray();
+    List<Evidence> pieces = new ArrayList<>(List.of(host(BINDING)));
+    gpus.forEach(each -> pieces.add(device(each.nonce(nonce))));
+    for (TestGpu each : switches) {
+      List<byte[]> beside = new ArrayList<>(each.responses());
+      beside.add(each.chain());
+      beside.add(TestRim.of(TestBoard.SWITCH_BIOS, each, 0, 64).xml());
+      pieces.add(new Evidence(Family.NVIDIA_SWITCH, each.nonce(nonce).report(), beside));
+    }
+    return judge(BINDING, pieces.toArray(Evidence[]::new));
+  }
+
+  private void assertRefused(List<TestGpu> gpus, List<TestGpu> switches, String found) {
+    assertThat(judgeBoard(1, gpus, switches))
+        .isInstanceOfSatisfying(
+            Finding.Rejected.class, why -> assertThat(why.reason() + why.got()).contains(found));
+  }
+
+  @Test
+  void oneGpuSeveralBlackwellAndAWholeHopperBoardAreAccepted() {
+    List<TestGpu> withoutMode = hoppers(1, 8);
+    withoutMode.forEach(each -> each.field(36, new byte[0]));
+
+    assertThat(
+            List.of(
+                judgeBoard(1, List.of(gpu), List.of()),
+                judgeBoard(1, some(2, TestBoard::blackwell), List.of()),
+                judgeBoard(1, hoppers(1, 8), switches(1, 4)),
+                judgeBoard(1, withoutMode, switches(1, 4))))
+        .hasOnlyElementsOfType(Finding.Accepted.class);
+  }
+
+  @Test
+  void anIncompleteHopperBoardIsRefusedOnlyIfThePolicyAsks() {
+    assertThat(judgeBoard(0, hoppers(1, 8), List.of())).isInstanceOf(Finding.Accepted.class);
+
+    assertRefused(hoppers(1, 8), List.of(), "8 GPUs and 0 switches");
+    assertRefused(hoppers(1, 8), switches(1, 3), "8 GPUs and 3 switches");
+    assertRefused(hoppers(1, 7), switches(1, 4), "7 GPUs and 4 switches");
+    assertRefused(hoppers(1, 1), List.of(), "1 GPUs and 0 switches");
+    assertRefused(List.of(gpu.field(36, new byte[] {2})), List.of(), "1 GPUs and 0 switches");
+    assertRefused(List.of(), switches(1, 4), "switches without a GPU");
+  }
+
+  @Test
+  void aMixedBoardOrARepeatedDeviceIsRefused() {
+    assertRefused(with(hoppers(1, 7), TestBoard.hopper(2, 0)), switches(1, 4), "differ");
+    assertRefused(with(hoppers(1, 7), TestBoard.blackwell(0)), switches(1, 4), "differ");
+    assertRefused(hoppers(2, 8), switches(1, 4), "other switches");
+    assertRefused(with(hoppers(1, 7), TestBoard.hopper(1, 0)), switches(1, 4), "BORROWED");
+    assertRefused(hoppers(1, 8), with(switches(1, 3), TestBoard.nvSwitch(1, 0)), "BORROWED");
+    TestGpu blind = TestBoard.nvSwitch(1, 3).field(26, new byte[64]);
+    assertRefused(hoppers(1, 8), with(switches(1, 3), blind), "the same eight GPUs");
+  }
+
+  @Test
+  void severalGpusWithUnencryptedLinksAreRefused() {
+    byte[] multi = {1, 0};
+    assertRefused(some(2, n -> TestGpu.hopper("h" + n)), List.of(), "not encrypted");
+    assertRefused(
+        some(2, n -> TestGpu.hopper("h" + n).field(36, multi)), List.of(), "not encrypted");
+    assertRefused(
+        some(2, n -> TestBoard.blackwell(n).field(36, new byte[2])), List.of(), "not encrypted");
+    assertRefused(List.of(gpu.field(36, new byte[] {0, 1})), List.of(), "unknown mode");
   }
 
   @Test

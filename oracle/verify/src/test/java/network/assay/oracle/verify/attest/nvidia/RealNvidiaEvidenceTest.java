@@ -17,6 +17,7 @@ import network.assay.oracle.verify.attest.Expectations;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.Policy;
 import network.assay.oracle.verify.attest.TrustAnchors;
+import network.assay.oracle.verify.attest.internal.BoardRule;
 import network.assay.oracle.verify.attest.x509.LinkCache;
 import network.assay.oracle.verify.fixture.vectors.Vectors;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,15 @@ class RealNvidiaEvidenceTest {
         expectations,
         Policy.production(),
         WHILE_SIGNERS_WERE_VALID);
+  }
+
+  @Test
+  void theRecordedBoardIsWholeOnlyWithItsSwitches() {
+    byte[] gpus = read(FOLDER + "/data__gpu_evidence.json");
+    byte[] switches = read(FOLDER + "/data__switch_evidence.json");
+
+    assertThat(BoardRule.objection(List.of(gpus, switches))).isEmpty();
+    assertThat(BoardRule.objection(List.of(gpus))).contains("8 GPUs and 0 switches of a board");
   }
 
   @Test
