@@ -40,6 +40,7 @@ jobs:
       TEE_IMAGE: ${{ vars.TEE_IMAGE }}:${{ github.ref_name }}
       VLLM_IMAGE: ${{ vars.VLLM_IMAGE }}
       DSTACK_MR: ${{ vars.DSTACK_MR }}
+      DSTACK_MR_BOARD: ${{ vars.DSTACK_MR_BOARD }}
     steps:
       - uses: actions/checkout@v5
       - name: Build the image of the confidential VM, and publish its policy

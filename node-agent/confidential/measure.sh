@@ -1,15 +1,19 @@
 #!/bin/sh
 # Prints the boot measurements of the VM on the host of host.json. Needs jq, dstack-mr and dstack-acpi-tables.
-#   measure.sh GUEST_IMAGE_FOLDER [QEMU_VERSION...]
-#   measure.sh --settings
+#   measure.sh [--board] GUEST_IMAGE_FOLDER [QEMU_VERSION...]
+#   measure.sh [--board] --settings
 # Each QEMU_VERSION adds a kind of host. --settings prints the line by which build.sh recognises this output.
 set -eu
+size='"--cpu \(.vcpus) --memory \(.memory) --num-gpus 1"'
+if [ "${1:-}" = --board ]; then
+  size='.board | "--cpu \(.vcpus) --memory \(.memory) --num-gpus \(.gpus) --num-nvswitches \(.switches)"'
+  shift
+fi
 [ $# -ge 1 ] || { sed -n '2,5s/^# //p' "$0" >&2 && exit 2; }
 fail() { echo "$1" >&2 && exit 2; }
 host() { jq --raw-output "$1" "$(dirname "$0")/host.json"; }
 
-flags=$(host '"--cpu \(.vcpus) --memory \(.memory) --num-gpus 1'\
-' --pci-hole64-size \(.pciHole64Size) --hotplug-off \(.hotplugOff)"')
+flags="$(host "$size") $(host '"--pci-hole64-size \(.pciHole64Size) --hotplug-off \(.hotplugOff)"')"
 settings="Settings: $(host .image) $flags --qemu-version"
 [ "$1" != --settings ] || { echo "$settings" && exit; }
 

@@ -59,6 +59,12 @@ final class CheckHostCommand implements Callable<Integer> {
   private List<String> vbiosVersions = new ArrayList<>();
 
   @Option(
+      names = "--board",
+      paramLabel = "SWITCH_BIOS",
+      description = "Check for a VM with eight Hopper GPUs, whose switches have this BIOS version.")
+  private Optional<String> switchBios = Optional.empty();
+
+  @Option(
       names = "--qemu",
       paramLabel = "VERSION",
       description = "Another QEMU version for which your network's policy is measured.")
@@ -83,7 +89,8 @@ final class CheckHostCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    vbiosVersions.forEach(this::requireVbiosVersion);
+    vbiosVersions.forEach(version -> requireVersion("--vbios", version));
+    switchBios.ifPresent(version -> requireVersion("--board", version));
     if (qemu.filter(version -> !version.matches("(8\\.2|9\\.[12])\\..+")).isPresent()) {
       throw new ParameterException(
           spec.commandLine(), "--qemu needs a version of 8.2, 9.1 or 9.2, which can be measured.");
@@ -106,21 +113,25 @@ final class CheckHostCommand implements Callable<Integer> {
     PrescribedHost prescribed = PrescribedHost.ofThisRelease();
     VmmConfig vmm = new VmmConfig(vmmConfig, machine);
     List<Finding> findings = new ArrayList<>();
-    findings.addAll(new SystemChecks(prescribed, vmm, machine).run(qemu.orElse(prescribed.qemu())));
+    boolean isBoard = switchBios.isPresent();
+    String memory = isBoard ? prescribed.board().memory() : prescribed.memory();
+    findings.addAll(
+        new SystemChecks(prescribed, vmm, machine).run(qemu.orElse(prescribed.qemu()), memory));
     findings.addAll(new VmmChecks(prescribed, vmm).run());
-    findings.addAll(new GpuChecks(vmm, machine).run());
+    GpuChecks gpus = new GpuChecks(vmm, machine);
+    findings.addAll(isBoard ? gpus.runForBoard(prescribed.board()) : gpus.run());
     try (ServiceHttp http = new ServiceHttp(Backoff.standard())) {
       NvidiaServices nvidia = new NvidiaServices(http, endpoints, InstantSource.system());
-      findings.addAll(new ManifestChecks(prescribed, nvidia).run(vbiosVersions));
+      findings.addAll(new ManifestChecks(prescribed, nvidia).run(vbiosVersions, switchBios));
     }
     return findings;
   }
 
-  private void requireVbiosVersion(String version) {
+  private void requireVersion(String option, String version) {
     if (!version.matches("\\p{XDigit}{2}(\\.\\p{XDigit}{2}){4}")) {
       throw new ParameterException(
           spec.commandLine(),
-          "--vbios needs a version such as 96.00.74.00.01, not " + version + ".");
+          option + " needs a version such as 96.00.74.00.01, not " + version + ".");
     }
   }
 

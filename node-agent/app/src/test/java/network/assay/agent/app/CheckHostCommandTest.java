@@ -110,7 +110,8 @@ class CheckHostCommandTest {
             "tag `v" + HOST.dstack() + "`",
             HOST.keyProvider(),
             "--image " + HOST.image() + " ",
-            "--vcpu %d --memory %s ".formatted(HOST.vcpus(), HOST.memory()));
+            "--vcpu %d --memory %s ".formatted(HOST.vcpus(), HOST.memory()),
+            "--vcpu %d --memory %s ".formatted(HOST.board().vcpus(), HOST.board().memory()));
   }
 
   @Test
@@ -237,6 +238,28 @@ class CheckHostCommandTest {
     edit(root.resolve("images").toString(), "./images");
 
     assertThat(check(VBIOS).stops()).isEmpty();
+  }
+
+  @Test
+  void aBoardNeedsItsMemoryAllTwelveDevicesAndTheSwitchesManifest() throws IOException {
+    String board = "--board=96.10.55.00.01";
+    assertThat(check(VBIOS, board).stops())
+        .map(line -> line.split(":", -1)[0])
+        .containsExactly(
+            "STOP  2048G of memory for the VM, and 16G for the host",
+            "STOP  Hopper GPUs",
+            "STOP  NVSwitches",
+            "STOP  switch BIOS 96.10.55.00.01");
+
+    write("proc/meminfo", "MemTotal:       " + (3L << 30) + " kB\n");
+    for (int i = 1; i < 8; i++) {
+      write(CARD.replace("18", "2" + i), "DRIVER=vfio-pci\nPCI_ID=10DE:2330\n");
+    }
+    for (int i = 5; i < 9; i++) {
+      write(CARD.replace("18", "0" + i), "DRIVER=vfio-pci\nPCI_ID=10DE:22A3\n");
+    }
+    publish(DRIVER_ID, VBIOS_ID, "NV_SWITCH_BIOS_5612_0002_890_9610550001");
+    assertThat(check(VBIOS, board).stops()).isEmpty();
   }
 
   @Test

@@ -57,7 +57,8 @@ class DstackTest {
     String policy =
         """
         {"version":1,"name":"VM","families":{"tdx":{"accept":[{"mrconfigid":"%s"}]},
-          "nvidia-gpu":{"accept":[{"architecture":"HOPPER"}]}}}
+          "nvidia-gpu":{"accept":[{"architecture":"HOPPER"}],"limits":{"board.required":1}},
+          "nvidia-switch":{"accept":[{"architecture":"LS10"}]}}}
         """
             .formatted(APPLICATION);
     rules =
@@ -118,14 +119,41 @@ class DstackTest {
   }
 
   @Test
-  void itNeedsExactlyOneGpuWhoseMemoryIsProtected() {
+  void itNeedsGpusWhoseMemoryAndLinksAreProtected() {
     assertThatThrownBy(() -> open(false, Optional.empty())).hasMessageContaining("'gpus': true");
     vm.driver.isInDevToolsMode = true;
     assertThatThrownBy(this::evidence).hasMessageContaining("devtools");
+    vm.driver.isInDevToolsMode = false;
     vm.driver.cards = 2;
-    assertThatThrownBy(this::evidence).hasMessageContainingAll("2 GPUs", "links between GPUs");
+    assertThatThrownBy(this::evidence)
+        .hasMessageContainingAll("not encrypted", "links between GPUs");
     vm.driver.cards = 0;
     assertThatThrownBy(this::evidence).hasMessageContaining("GPUs must support attestation");
+  }
+
+  @Test
+  void theQuoteCoversAllTwelveDevicesOfABoard() throws IOException, PortException {
+    vm.insertBoard();
+    EvidencePackage honest = evidence();
+
+    assertThat(rules.appraise(honest, BINDING)).isInstanceOf(Finding.Accepted.class);
+    assertThat(rules.describe(honest, BINDING).orElseThrow().hardware())
+        .isEqualTo("SIMULATED TDX with 8 NVIDIA HOPPER and 4 switches");
+    var withoutASwitch =
+        new EvidencePackage(honest.madeAt(), honest.evidence().subList(0, 12), honest.collateral());
+    assertThat(rules.appraise(withoutASwitch, BINDING))
+        .isInstanceOfSatisfying(
+            Finding.Rejected.class, why -> assertThat(why.reason()).contains("REPORT_DATA"));
+  }
+
+  @Test
+  void theAgentAttestsNeitherAPartOfABoardNorOneInDevToolsMode() throws IOException {
+    vm.insertBoard();
+    vm.driver.cards = 7;
+    assertThatThrownBy(this::evidence).hasMessageContaining("7 GPUs and 4 switches");
+    vm.driver.cards = 8;
+    vm.driver.isInDevToolsMode = true;
+    assertThatThrownBy(this::evidence).hasMessageContaining("devtools");
   }
 
   @Test

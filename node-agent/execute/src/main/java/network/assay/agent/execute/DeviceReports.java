@@ -26,6 +26,16 @@ public interface DeviceReports {
    */
   List<Report> reports(Bytes32 nonce) throws PortException;
 
+  /**
+   * A report of every NVSwitch, if the cards are in Hopper's protected PCIe mode, and otherwise
+   * none.
+   *
+   * @throws PortException if that mode finds no switch, or one that is not locked
+   */
+  default List<Report> switchReports(Bytes32 nonce) throws PortException {
+    return List.of();
+  }
+
   /** Fails unless the host cannot read the cards' memory. A card in DevTools mode reports too. */
   default void requireProtectedMemory() throws PortException {
     throw new PortException("The GPU's driver does not state its confidential mode.");

@@ -59,9 +59,11 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
   private final NvmlFunctions nvml;
   private final List<Card> cards;
   private final NvmlErrors errors;
+  private final Switches switches;
   private boolean closed;
 
-  private Nvml(NvmlFunctions nvml, List<Card> cards, SymbolLookup library) {
+  private Nvml(NvmlFunctions nvml, List<Card> cards, SymbolLookup library, Switches switches) {
+    this.switches = switches;
     this.errors = new NvmlErrors(library, cards.stream().map(Card::handle).toList());
     this.nvml = nvml;
     this.cards = cards;
@@ -87,6 +89,10 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
   }
 
   static Gpu open(SymbolLookup lookup) {
+    return open(lookup, Nscq.DRIVERS);
+  }
+
+  static Gpu open(SymbolLookup lookup, Switches switches) {
     NvmlFunctions functions;
     try {
       functions = new NvmlFunctions(lookup);
@@ -102,7 +108,7 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
       int ignored = functions.shutdown();
       return new NoGpu("the NVIDIA driver reports no GPU");
     }
-    return new Nvml(functions, cards, lookup);
+    return new Nvml(functions, cards, lookup, switches);
   }
 
   private static List<Card> enumerate(NvmlFunctions nvml) {
@@ -209,9 +215,7 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
 
   @Override
   public synchronized List<Report> reports(Bytes32 nonce) throws PortException {
-    if (closed) {
-      throw new PortException("the NVIDIA driver's library has been closed");
-    }
+    requireOpen();
     if (cards.size() > DeviceReports.DEVICES_MAX) {
       throw new PortException(
           "At most %s GPUs can be attested, but this machine has %s."
@@ -228,11 +232,25 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
   }
 
   @Override
+  public List<Report> switchReports(Bytes32 nonce) throws PortException {
+    return isInProtectedPcieMode() ? switches.reports(nonce) : List.of();
+  }
+
+  private synchronized boolean isInProtectedPcieMode() throws PortException {
+    requireOpen();
+    return NvmlReports.isInProtectedPcieMode(nvml);
+  }
+
+  @Override
   public synchronized void requireProtectedMemory() throws PortException {
+    requireOpen();
+    NvmlReports.requireProtectedMemory(nvml);
+  }
+
+  private void requireOpen() throws PortException {
     if (closed) {
       throw new PortException("the NVIDIA driver's library has been closed");
     }
-    NvmlReports.requireProtectedMemory(nvml);
   }
 
   private TelemetrySample.Gpu reading(Card card, Arena arena) {

@@ -52,6 +52,7 @@ final class NvmlFunctions {
   private final Optional<MethodHandle> deviceGetAttestationReport;
   private final Optional<MethodHandle> deviceGetCertificate;
   private final Optional<MethodHandle> systemGetConfidentialState;
+  private final Optional<MethodHandle> systemGetConfidentialSettings;
 
   /**
    * Binds all functions. Those of confidential computing are younger than the rest, and nothing
@@ -79,6 +80,7 @@ final class NvmlFunctions {
         binder.bindIfThere("nvmlDeviceGetConfComputeGpuAttestationReport", DEVICE_OUT);
     deviceGetCertificate = binder.bindIfThere("nvmlDeviceGetConfComputeGpuCertificate", DEVICE_OUT);
     systemGetConfidentialState = binder.bindIfThere("nvmlSystemGetConfComputeState", OUT);
+    systemGetConfidentialSettings = binder.bindIfThere("nvmlSystemGetConfComputeSettings", OUT);
   }
 
   int init() {
@@ -170,6 +172,13 @@ final class NvmlFunctions {
   int confidentialState(MemorySegment out) {
     return systemGetConfidentialState
         .map(handle -> call(() -> (int) handle.invokeExact(out)))
+        .orElse(NvmlReturn.FUNCTION_NOT_FOUND);
+  }
+
+  /** Reads the version from, and writes, an {@code nvmlSystemConfComputeSettings_t}. */
+  int confidentialSettings(MemorySegment inOut) {
+    return systemGetConfidentialSettings
+        .map(handle -> call(() -> (int) handle.invokeExact(inOut)))
         .orElse(NvmlReturn.FUNCTION_NOT_FOUND);
   }
 

@@ -46,6 +46,17 @@ final class NvmlReports {
           bytes("certChain", CHAIN_BYTES_MAX),
           bytes("attestationCertChain", ATTESTATION_CHAIN_BYTES_MAX));
 
+  private static final StructLayout SETTINGS =
+      MemoryLayout.structLayout(
+          JAVA_INT.withName("version"),
+          JAVA_INT.withName("environment"),
+          JAVA_INT.withName("ccFeature"),
+          JAVA_INT.withName("devToolsMode"),
+          JAVA_INT.withName("multiGpuMode"));
+
+  private static final int SETTINGS_V1 = 1 << 24;
+  private static final int PROTECTED_PCIE = 1;
+
   private NvmlReports() {}
 
   private static MemoryLayout bytes(String name, int count) {
@@ -78,13 +89,24 @@ final class NvmlReports {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(JAVA_INT, 3);
       answered(nvml.confidentialState(state), "driver", "confidential state");
-      boolean isOn = state.getAtIndex(JAVA_INT, 1) == 1;
+      // In the protected PCIe mode, the driver reports confidential computing as off.
+      boolean isOn = state.getAtIndex(JAVA_INT, 1) == 1 || isInProtectedPcieMode(nvml);
       boolean hasDevTools = state.getAtIndex(JAVA_INT, 2) != 0;
       if (!isOn || hasDevTools) {
         throw new PortException(
             "The GPU's confidential mode is \"%s\", so the host can read its memory. Set it to \"on\"."
                 .formatted(isOn ? "devtools" : "off"));
       }
+    }
+  }
+
+  /** A driver that does not answer must have confidential computing on instead. */
+  static boolean isInProtectedPcieMode(NvmlFunctions nvml) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment settings = arena.allocate(SETTINGS);
+      settings.set(JAVA_INT, at(SETTINGS, "version"), (int) SETTINGS.byteSize() | SETTINGS_V1);
+      return nvml.confidentialSettings(settings) == NvmlReturn.SUCCESS
+          && settings.get(JAVA_INT, at(SETTINGS, "multiGpuMode")) == PROTECTED_PCIE;
     }
   }
 

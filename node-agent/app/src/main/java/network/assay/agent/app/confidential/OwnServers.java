@@ -49,7 +49,7 @@ public record OwnServers(
               (port, log) -> rendering.start(port, Optional.of(log), _ -> {}), failureLog);
       started.add(renderer);
       progress.accept("Starting vLLM");
-      List<String> command = ServeCommand.inTee(hosting.program(), manifest, folder);
+      List<String> command = ServeCommand.inTee(hosting.program(), manifest, folder, gpus.size());
       ChildServer vllm =
           new ChildServer(
               (port, log) -> VllmProcess.start(command, port, variables(manifest), log),

@@ -26,6 +26,7 @@ class ReleaseScriptsTest {
           .formatted(HOST.dstack());
 
   @TempDir Path folder;
+  private String boardMeasurements = "";
 
   private record Run(int code, String text) {}
 
@@ -62,6 +63,28 @@ class ReleaseScriptsTest {
     assertThat(folder.resolve("out/app-compose.json"))
         .content()
         .contains(IMAGE, HOST.keyProvider());
+  }
+
+  @Test
+  void aBoardGetsItsOwnComposeFileWithItsSwitches() throws Exception {
+    String oneGpu = run("", "measure.sh", HOST.image()).text();
+    boardMeasurements = oneGpu;
+    assertThat(run(oneGpu, "build.sh", "package.tar.gz", "out").text())
+        .contains("measure.sh --board");
+
+    boardMeasurements = run("", "measure.sh", "--board", HOST.image()).text();
+    Run build = run(oneGpu, "build.sh", "package.tar.gz", "out");
+
+    assertThat(build.code()).as(build.text()).isZero();
+    assertThat(calls())
+        .contains("--cpu 64 --memory 2048G --num-gpus 8 --num-nvswitches 4 --pci-hole64-size")
+        .contains("dstack --board --policy out/policy.json --compose out/app-compose-board.json");
+    assertThat(folder.resolve("out/app-compose-board.json"))
+        .content()
+        .contains(
+            "ttyS0\\n      - /dev/nvidia-nvswitchctl\\n      - /dev/nvidia-nvswitch0", "size=1400g")
+        .contains(IMAGE, "nvidia-fabricmanager");
+    assertThat(folder.resolve("out/app-compose.json")).content().doesNotContain("nvswitch");
   }
 
   @Test
@@ -107,6 +130,7 @@ class ReleaseScriptsTest {
     builder.environment().put("TEE_IMAGE", "registry.example/assay:1");
     builder.environment().put("VLLM_IMAGE", "vllm@sha256:" + "2".repeat(64));
     builder.environment().put("DSTACK_MR", measurements);
+    builder.environment().put("DSTACK_MR_BOARD", boardMeasurements);
     Process process = builder.redirectErrorStream(true).start();
     String text = new String(process.getInputStream().readAllBytes(), UTF_8);
     return new Run(process.waitFor(), text);

@@ -1,5 +1,6 @@
 package network.assay.oracle.models.checkpoint;
 
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,8 @@ import java.util.stream.Stream;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
 import network.assay.oracle.models.vllm.EngineCapacity;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The commands that start stock vLLM for a listed checkpoint. Errors and {@code init} print them.
@@ -94,8 +97,12 @@ public final class ServeCommand {
     return command(manifest, "'" + folder.toString().replace("'", "'\\''") + "'", PROVIDER_FLAGS);
   }
 
-  /** The words with which an agent in a TEE starts vLLM. The provider chooses none of them. */
-  public static List<String> inTee(String program, Manifest manifest, Path folder) {
+  /**
+   * The words with which an agent in a TEE starts vLLM. The provider chooses none of them.
+   *
+   * @param folder has the checked files of the model
+   */
+  public static List<String> inTee(String program, Manifest manifest, Path folder, int gpus) {
     return Stream.of(
             List.of(program, "serve", folder.toString(), "--served-model-name", "model"),
             List.of("--load-format", "safetensors", "--allowed-media-domains", "none.invalid"),
@@ -104,9 +111,24 @@ public final class ServeCommand {
                 : List.of("--language-model-only"),
             COMMON_FLAGS,
             PROVIDER_FLAGS,
+            gpus > 1 ? splitFlags(folder, gpus) : List.<String>of(),
             exactFlags(architectureOf(manifest)))
         .flatMap(List::stream)
         .toList();
+  }
+
+  /**
+   * vLLM splits a model only by a divisor of its attention heads. Its own all-reduce is switched
+   * off, as in most production files that NEAR AI publishes for confidential boards.
+   */
+  private static List<String> splitFlags(Path folder, int gpus) {
+    JsonNode config = JsonMapper.shared().readTree(folder.resolve("config.json"));
+    JsonNode text = config.has("text_config") ? config.path("text_config") : config;
+    int heads = text.path("num_attention_heads").intValue(gpus);
+    int size = BigInteger.valueOf(heads).gcd(BigInteger.valueOf(gpus)).intValueExact();
+    return size == 1
+        ? List.of()
+        : List.of("--tensor-parallel-size", Integer.toString(size), "--disable-custom-all-reduce");
   }
 
   public static String forOracle(Manifest manifest) {

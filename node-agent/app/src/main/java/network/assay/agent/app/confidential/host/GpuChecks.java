@@ -19,6 +19,8 @@ public record GpuChecks(VmmConfig vmm, Machine machine) {
   /** The GH100 chip has the device ids 2300 to 237f. */
   private static final String HOPPER = "^PCI_ID=(10DE:23[0-7]\\p{XDigit})$";
 
+  private static final String SWITCH = "^PCI_ID=(10DE:22A3)$";
+
   private record Card(String slot, String id, String driver) {
     boolean isFree() {
       return driver.equals("vfio-pci");
@@ -26,7 +28,7 @@ public record GpuChecks(VmmConfig vmm, Machine machine) {
   }
 
   public List<Finding> run() {
-    List<Card> cards = cards();
+    List<Card> cards = cards(HOPPER);
     if (cards.isEmpty()) {
       return List.of(
           Finding.stop(
@@ -41,6 +43,26 @@ public record GpuChecks(VmmConfig vmm, Machine machine) {
             "not checked",
             "make sure that NVIDIA's nvidia_gpu_tools.py --query-cc-mode says on"));
     return findings;
+  }
+
+  /** With {@code --ppcie}, the VMM takes every GPU and switch, and their number is measured. */
+  public List<Finding> runForBoard(PrescribedHost.Board board) {
+    return List.of(
+        requireAll("Hopper GPUs", cards(HOPPER), board.gpus()),
+        requireAll("NVSwitches", cards(SWITCH), board.switches()),
+        Finding.look(
+            "protected PCIe mode",
+            "not checked",
+            "make sure that NVIDIA's nvidia_gpu_tools.py --query-ppcie-mode says on for every GPU and switch"));
+  }
+
+  private static Finding requireAll(String kind, List<Card> devices, int expected) {
+    long free = devices.stream().filter(Card::isFree).count();
+    String found = "%d, of which %d are bound to vfio-pci".formatted(devices.size(), free);
+    return devices.size() == expected && free == expected
+        ? Finding.good(kind, found)
+        : Finding.stop(
+            kind, found, "a board needs exactly " + expected + ", all bound to vfio-pci");
   }
 
   private Finding judge(Card card, boolean hasFreeCard) {
@@ -61,20 +83,20 @@ public record GpuChecks(VmmConfig vmm, Machine machine) {
             "add \"" + card.id() + "\" to listing under [cvm.gpu], or lsgpu omits it");
   }
 
-  private List<Card> cards() {
+  private List<Card> cards(String kind) {
     try (Stream<Path> devices = Files.list(machine.root().resolve(BUS))) {
       return devices
           .sorted()
-          .flatMap(device -> card(device.getFileName().toString()).stream())
+          .flatMap(device -> card(device.getFileName().toString(), kind).stream())
           .toList();
     } catch (IOException e) {
       return List.of();
     }
   }
 
-  private Optional<Card> card(String slot) {
+  private Optional<Card> card(String slot, String kind) {
     String facts = machine.read(BUS + "/" + slot + "/uevent");
     String driver = find("^DRIVER=(.+)", facts).orElse("no driver");
-    return find(HOPPER, facts).map(id -> new Card(slot, id.toLowerCase(Locale.ROOT), driver));
+    return find(kind, facts).map(id -> new Card(slot, id.toLowerCase(Locale.ROOT), driver));
   }
 }

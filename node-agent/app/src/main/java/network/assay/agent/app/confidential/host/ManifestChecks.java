@@ -13,8 +13,8 @@ import network.assay.oracle.collateral.service.NvidiaServices;
 public record ManifestChecks(PrescribedHost prescribed, NvidiaServices nvidia) {
   private static final String CHECK = "NVIDIA's manifests";
 
-  /** Looks up the guest's driver, and VBIOS versions such as 96.00.74.00.01. */
-  public List<Finding> run(List<String> vbiosVersions) {
+  /** Looks up the guest's driver, and firmware versions such as 96.00.74.00.01. */
+  public List<Finding> run(List<String> vbiosVersions, Optional<String> switchBios) {
     if (vbiosVersions.isEmpty()) {
       return List.of(
           Finding.stop(
@@ -26,6 +26,7 @@ public record ManifestChecks(PrescribedHost prescribed, NvidiaServices nvidia) {
       List<String> ids = nvidia.rimIds();
       List<Finding> findings = new ArrayList<>(List.of(driver(ids)));
       vbiosVersions.forEach(version -> findings.add(vbios(ids, version)));
+      switchBios.ifPresent(version -> findings.add(switchBios(ids, version)));
       return findings;
     } catch (CollateralException e) {
       return List.of(
@@ -44,10 +45,21 @@ public record ManifestChecks(PrescribedHost prescribed, NvidiaServices nvidia) {
         "tell the network's team, because the driver is part of the guest image");
   }
 
+  private Finding switchBios(List<String> ids, String version) {
+    return fetch(
+        "switch BIOS " + version,
+        matching(ids, "NV_SWITCH_BIOS", version).stream().findFirst(),
+        "ask the server's vendor for a BIOS that has one, or NVIDIA to publish it");
+  }
+
+  private static List<String> matching(List<String> ids, String prefix, String version) {
+    String pattern = prefix + "_\\w+_" + version.replace(".", "").toUpperCase(Locale.ROOT);
+    return ids.stream().filter(id -> id.matches(pattern)).toList();
+  }
+
   /** An id also names the board, which only the GPU's own report states. */
   private Finding vbios(List<String> ids, String version) {
-    String pattern = "NV_GPU_VBIOS_\\w+_" + version.replace(".", "").toUpperCase(Locale.ROOT);
-    List<String> matching = ids.stream().filter(id -> id.matches(pattern)).toList();
+    List<String> matching = matching(ids, "NV_GPU_VBIOS", version);
     Finding found =
         fetch(
             "VBIOS " + version,

@@ -18,8 +18,12 @@ public record PrescribedHost(
     String keyProvider,
     int vcpus,
     String memory,
+    Board board,
     String pciHole64Size,
     boolean hotplugOff) {
+
+  /** The size of a VM with a whole Hopper board. */
+  public record Board(int gpus, int switches, int vcpus, String memory) {}
 
   public static PrescribedHost ofThisRelease() {
     return Json.mapper()

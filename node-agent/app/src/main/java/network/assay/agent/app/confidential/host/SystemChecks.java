@@ -13,7 +13,7 @@ public record SystemChecks(PrescribedHost prescribed, VmmConfig vmm, Machine mac
   private static final BigInteger HOST_BYTES = BigInteger.valueOf(16L << 30);
 
   /** Expects this version of QEMU, because a network's policy may hold further ones. */
-  public List<Finding> run(String qemu) throws InterruptedException {
+  public List<Finding> run(String qemu, String vmMemory) throws InterruptedException {
     return List.of(
         system(),
         require(
@@ -37,7 +37,7 @@ public record SystemChecks(PrescribedHost prescribed, VmmConfig vmm, Machine mac
             "iommufd",
             machine.has("dev/iommu"),
             "load the module iommufd, through which the VMM passes the GPU"),
-        memory(),
+        memory(vmMemory),
         qemu(qemu),
         compare(
             "dstack-vmm",
@@ -88,15 +88,15 @@ public record SystemChecks(PrescribedHost prescribed, VmmConfig vmm, Machine mac
             "use " + prescribed.system() + ", unless this kernel can give a GPU to a TDX guest");
   }
 
-  private Finding memory() {
-    BigInteger needed = VmmConfig.bytes(prescribed.memory()).orElseThrow().add(HOST_BYTES);
+  private Finding memory(String vmMemory) {
+    BigInteger needed = VmmConfig.bytes(vmMemory).orElseThrow().add(HOST_BYTES);
     boolean isEnough =
         find("^MemTotal: +(\\d+) kB", machine.read("proc/meminfo"))
             .flatMap(kibibytes -> VmmConfig.bytes(kibibytes + "k"))
             .filter(total -> total.compareTo(needed) > 0)
             .isPresent();
     return require(
-        prescribed.memory() + " of memory for the VM, and 16G for the host",
+        vmMemory + " of memory for the VM, and 16G for the host",
         isEnough,
         "add memory, because the VM's size is measured");
   }

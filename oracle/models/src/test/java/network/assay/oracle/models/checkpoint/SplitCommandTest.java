@@ -1,0 +1,55 @@
+package network.assay.oracle.models.checkpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelFile;
+import network.assay.oracle.inference.manifest.ModelKind;
+import network.assay.oracle.models.vllm.EngineCapacity;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SplitCommandTest {
+  private static final ModelFile FILE = new ModelFile("weights.sha256", "ab".repeat(32), 1);
+  private static final Manifest MODEL =
+      new Manifest(
+          "a/b",
+          ModelKind.SEALED_CHECKPOINT.id(),
+          "BF16",
+          100,
+          new Manifest.Source("a/b", "c".repeat(40), List.of(FILE)),
+          Map.of(Manifest.WEIGHTS, FILE),
+          Map.of(),
+          Map.of(),
+          Map.of());
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"num_attention_heads":128}                | 8 | ' --tensor-parallel-size 8 --disable-custom-all-reduce'
+          {"text_config":{"num_attention_heads":28}} | 8 | ' --tensor-parallel-size 4 --disable-custom-all-reduce'
+          {"num_attention_heads":9}                  | 8 | ''
+          {"num_attention_heads":128}                | 1 | ''
+          """)
+  void theModelIsSplitByADivisorOfItsHeads(String config, int gpus, String split)
+      throws IOException {
+    Files.writeString(folder.resolve("config.json"), config);
+
+    assertThat(String.join(" ", ServeCommand.inTee("vllm", MODEL, folder, gpus)))
+        .isEqualTo(
+            "vllm serve %s --served-model-name model --load-format safetensors"
+                + " --allowed-media-domains none.invalid --language-model-only --host 127.0.0.1"
+                + " --max-model-len auto --max-num-seqs %d --enable-scale-out%s",
+            folder, EngineCapacity.SLOTS_MAX, split);
+  }
+}
