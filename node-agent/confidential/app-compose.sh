@@ -21,7 +21,10 @@ nvidia-smi conf-compute -srs 1'
 edits="s|image: IMAGE|image: $1|"
 if [ "$board" ]; then
   # The fabric manager sets the switches up. A locked switch gives its report without any privilege.
-  launch="until systemctl is-active --quiet nvidia-fabricmanager; do sleep 5; done
+  # If a switch has failed, the agent must still start, to claim its pay. It then sells nothing.
+  # shellcheck disable=SC2016
+  launch='for try in $(seq 120); do systemctl is-active nvidia-fabricmanager && break; sleep 5; done
+for name in ctl 0 1 2 3; do [ -e "/dev/nvidia-nvswitch$name" ] || mknod "/dev/nvidia-nvswitch$name" c 1 3; done'"
 $launch"
   # The guest's container toolkit is too old to pass the switches on.
   switches=$(printf '\\n      - /dev/nvidia-nvswitch%s' ctl 0 1 2 3)

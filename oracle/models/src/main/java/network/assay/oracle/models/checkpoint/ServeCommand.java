@@ -1,11 +1,11 @@
 package network.assay.oracle.models.checkpoint;
 
-import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
@@ -118,14 +118,21 @@ public final class ServeCommand {
   }
 
   /**
-   * vLLM splits a model only by a divisor of its attention heads. Its own all-reduce is switched
-   * off, as in most production files that NEAR AI publishes for confidential boards.
+   * vLLM splits a model only by a divisor of its attention heads that also divides its key-value
+   * heads, or is a multiple of them. Its own all-reduce is switched off, as in most production
+   * files that NEAR AI publishes for confidential boards.
    */
   private static List<String> splitFlags(Path folder, int gpus) {
     JsonNode config = JsonMapper.shared().readTree(folder.resolve("config.json"));
     JsonNode text = config.has("text_config") ? config.path("text_config") : config;
     int heads = text.path("num_attention_heads").intValue(gpus);
-    int size = BigInteger.valueOf(heads).gcd(BigInteger.valueOf(gpus)).intValueExact();
+    int keyHeads = Math.max(1, text.path("num_key_value_heads").intValue(heads));
+    int size =
+        IntStream.rangeClosed(1, gpus)
+            .filter(count -> gpus % count == 0 && heads % count == 0)
+            .filter(count -> (keyHeads % count == 0 || count % keyHeads == 0))
+            .max()
+            .orElseThrow();
     return size == 1
         ? List.of()
         : List.of("--tensor-parallel-size", Integer.toString(size), "--disable-custom-all-reduce");

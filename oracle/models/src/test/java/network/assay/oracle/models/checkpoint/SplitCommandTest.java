@@ -38,6 +38,8 @@ class SplitCommandTest {
           """
           {"num_attention_heads":128}                | 8 | ' --tensor-parallel-size 8 --disable-custom-all-reduce'
           {"text_config":{"num_attention_heads":28}} | 8 | ' --tensor-parallel-size 4 --disable-custom-all-reduce'
+          {"num_attention_heads":40,"num_key_value_heads":10} | 8 | ' --tensor-parallel-size 2 --disable-custom-all-reduce'
+          {"num_attention_heads":64,"num_key_value_heads":4}  | 8 | ' --tensor-parallel-size 8 --disable-custom-all-reduce'
           {"num_attention_heads":9}                  | 8 | ''
           {"num_attention_heads":128}                | 1 | ''
           """)

@@ -70,7 +70,7 @@ public final class AttestDstackCommand implements Callable<Integer> {
   @Option(
       names = "--board",
       description =
-          "The VM has several GPUs: also accept Blackwell and Hopper's switches, and require whole boards.")
+          "The VM has a Hopper board: also accept its switches, and require whole boards.")
   private boolean board;
 
   @Option(
@@ -155,14 +155,13 @@ public final class AttestDstackCommand implements Callable<Integer> {
   }
 
   private Optional<String> pinBoard(PolicyFile file) {
-    file.pin(Family.NVIDIA_GPU, name, Map.of("architecture", "BLACKWELL"));
     file.pin(Family.NVIDIA_SWITCH, name, Map.of("architecture", "LS10"));
     if (file.requiresBoard()) {
       return Optional.empty();
     }
     file.requireBoard();
     return Optional.of(
-        "The policy now requires whole boards, so other hosts with several GPUs need them too. Oracles and proxies up to release 0.6.0 cannot read it.");
+        "The policy now requires whole boards, so it rejects GPUs that are attested outside dstack. Oracles and proxies up to release 0.6.0 cannot read it.");
   }
 
   private static byte[] exactBytes(Path file) {

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -86,10 +87,20 @@ record Machines(List<Piece> pieces) {
             ? List.of(pieces.stream().filter(piece -> piece.part().isDevice()).toList())
             : hosts().stream().map(this::devices).toList();
     for (List<Piece> devices : machines) {
-      Map<String, byte[]> distinct = new HashMap<>();
-      devices.forEach(device -> distinct.put(deviceId(device), device.part().bytes()));
-      BoardRule.objection(List.copyOf(distinct.values()))
-          .ifPresent(found -> claims.fails(BoardRule.CLAIM, found, BoardRule.EXPECTED));
+      Map<String, Piece> distinct = new HashMap<>();
+      devices.forEach(device -> distinct.put(deviceId(device), device));
+      List<byte[]> reports = distinct.values().stream().map(each -> each.part().bytes()).toList();
+      boolean areVerified = devices.stream().noneMatch(Piece::isInconclusive);
+      Optional<String> objection =
+          areVerified
+              ? BoardRule.objection(
+                  reports, distinct.values().stream().map(Piece::appraisal).toList())
+              : BoardRule.objection(reports);
+      objection.ifPresent(found -> claims.fails(BoardRule.CLAIM, found, BoardRule.EXPECTED));
+      if (!areVerified) {
+        claims.missing(
+            BoardRule.CLAIM, "a full check of the GPUs and switches, which the policy requires");
+      }
     }
   }
 

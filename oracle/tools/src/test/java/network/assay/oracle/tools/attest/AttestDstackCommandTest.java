@@ -67,7 +67,7 @@ class AttestDstackCommandTest {
     assertThat(policy).content().doesNotContain("board.required", "LS10");
 
     assertThat(pin(PLAIN + " ", PRINTED, "--board")).contains("now requires whole boards");
-    assertThat(policy).content().contains("board.required", "HOPPER", "BLACKWELL", "LS10");
+    assertThat(policy).content().contains("board.required", "HOPPER", "LS10");
     assertThat(entries()).hasSize(3);
   }
 

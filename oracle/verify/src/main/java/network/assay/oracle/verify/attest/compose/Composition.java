@@ -130,7 +130,11 @@ public final class Composition {
       distinct(name, device, certificates, claims);
     }
     requireGpus(devices, claims);
-    requireBoard(pieces, claims);
+    if (gpuLimit(FamilyRules.WHOLE_BOARD) > 0) {
+      // A container's binding covers its GPUs' reports, and so differs from theirs.
+      boolean isCovered = !binding.equals(deviceBinding) || covers(host, binding, pieces);
+      requireBoard(pieces, devices, isCovered, claims);
+    }
     return new Composed(claims.finding(), claims.list(), host, devices);
   }
 
@@ -139,10 +143,18 @@ public final class Composition {
       List<Evidence> pieces, Collateral collateral, Bytes32 binding, Instant at) {
     Evidence host = pieces.getFirst();
     Appraisal alone = appraise(host, collateral, Expectations.reportData(binding.toArray()), at);
-    byte[] covering = CoveredDevices.reportData(binding, pieces.subList(1, pieces.size()));
-    return alone.facts().reportData().filter(data -> Arrays.equals(data, covering)).isPresent()
-        ? appraise(host, collateral, Expectations.reportData(covering), at)
+    return covers(alone, binding, pieces)
+        ? appraise(host, collateral, Expectations.reportData(covering(binding, pieces)), at)
         : alone;
+  }
+
+  private static byte[] covering(Bytes32 binding, List<Evidence> pieces) {
+    return CoveredDevices.reportData(binding, pieces.subList(1, pieces.size()));
+  }
+
+  private static boolean covers(Appraisal host, Bytes32 binding, List<Evidence> pieces) {
+    byte[] covering = covering(binding, pieces);
+    return host.facts().reportData().filter(data -> Arrays.equals(data, covering)).isPresent();
   }
 
   /** Without a minimum, the owner of a revoked GPU could leave its report out. */
@@ -154,16 +166,18 @@ public final class Composition {
     }
   }
 
-  /** Only if the policy asks, because agents up to release 0.6.0 send no switch's report. */
-  private void requireBoard(List<Evidence> pieces, Claims claims) {
-    if (gpuLimit(FamilyRules.WHOLE_BOARD) > 0) {
-      List<byte[]> devices =
-          pieces.stream()
-              .filter(piece -> DEVICES.contains(piece.family()))
-              .map(Evidence::raw)
-              .toList();
-      BoardRule.objection(devices)
-          .ifPresent(found -> claims.fails(BoardRule.CLAIM, found, BoardRule.EXPECTED));
+  /** Unless the quote covers the reports, a provider could leave some out, or borrow others. */
+  private static void requireBoard(
+      List<Evidence> pieces, List<Appraisal> devices, boolean isCovered, Claims claims) {
+    List<byte[]> reports =
+        pieces.stream()
+            .filter(piece -> DEVICES.contains(piece.family()))
+            .map(Evidence::raw)
+            .toList();
+    BoardRule.objection(reports, devices)
+        .ifPresent(found -> claims.fails(BoardRule.CLAIM, found, BoardRule.EXPECTED));
+    if (!reports.isEmpty() && !isCovered) {
+      claims.fails(BoardRule.CLAIM, "a quote without its devices", "one that covers their reports");
     }
   }
 

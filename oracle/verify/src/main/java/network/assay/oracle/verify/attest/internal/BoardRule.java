@@ -3,10 +3,12 @@ package network.assay.oracle.verify.attest.internal;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import network.assay.oracle.verify.attest.Appraisal;
 import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.nvidia.NvidiaVerifier;
 import network.assay.oracle.verify.attest.nvidia.OpaqueData;
@@ -14,12 +16,15 @@ import network.assay.oracle.verify.attest.nvidia.SpdmReport;
 
 /**
  * Decides whether the devices of one TEE leave the host no link on which it could read. Only signed
- * fields count. The caller must verify each report, and refuse a repeated device.
+ * fields count. The caller must verify each report.
  */
 public final class BoardRule {
   public static final String CLAIM = "compose.board";
   public static final String EXPECTED =
       "one GPU, several Blackwell in their multi-GPU mode, or eight Hopper with their four switches";
+
+  /** The fact that identifies a chip, whatever its firmware. */
+  public static final String CHIP_KEY = "chip-key";
 
   private static final int BOARD_GPUS = 8;
   private static final int BOARD_SWITCHES = 4;
@@ -56,10 +61,27 @@ public final class BoardRule {
     } catch (AttestException e) {
       return Optional.of("an unreadable report");
     }
-    return objection(byIsGpu.getOrDefault(true, List.of()), byIsGpu.getOrDefault(false, List.of()));
+    return ofDevices(byIsGpu.getOrDefault(true, List.of()), byIsGpu.getOrDefault(false, List.of()));
   }
 
-  private static Optional<String> objection(List<OpaqueData> gpus, List<OpaqueData> switches) {
+  /**
+   * The same for a verifier, which also requires each report to come from a chip of its own. A
+   * piece with several reports names no single chip, so it is refused.
+   */
+  public static Optional<String> objection(List<byte[]> pieces, List<Appraisal> appraised) {
+    long chips =
+        appraised.stream()
+            .filter(device -> !device.facts().identity().containsKey("device-1-certificate"))
+            .map(device -> device.facts().identity().get(CHIP_KEY))
+            .filter(Objects::nonNull)
+            .distinct()
+            .count();
+    return objection(pieces)
+        .or(() ->
+            unless(chips == pieces.size(), "reports that do not each have a chip of their own"));
+  }
+
+  private static Optional<String> ofDevices(List<OpaqueData> gpus, List<OpaqueData> switches) {
     List<View> views = gpus.stream().map(BoardRule::view).distinct().toList();
     if (views.isEmpty()) {
       return unless(switches.isEmpty(), "switches without a GPU");

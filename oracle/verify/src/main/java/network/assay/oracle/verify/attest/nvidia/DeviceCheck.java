@@ -17,6 +17,7 @@ import network.assay.oracle.verify.attest.Expectations;
 import network.assay.oracle.verify.attest.Facts;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.Hashes;
+import network.assay.oracle.verify.attest.internal.BoardRule;
 import network.assay.oracle.verify.attest.x509.Cert;
 import network.assay.oracle.verify.attest.x509.Chains;
 import network.assay.oracle.verify.attest.x509.EcKey;
@@ -122,6 +123,9 @@ final class DeviceCheck {
         facts.signedBy(good.root().sha256());
         facts.valid(good.from(), good.until());
         facts.identity("gpu-certificate", good.leaf().sha256());
+        // Anyone can turn an ECDSA signature into another, so a certificate's hash is not unique.
+        Cert chip = good.path().get(Math.min(1, good.path().size() - 1));
+        facts.identity(BoardRule.CHIP_KEY, Hashes.sha256Hex(chip.spki()));
         // The device derives its leaf from its firmware, so NVIDIA has no status for the leaf.
         List<Cert> revocable = good.path().subList(1, good.path().size());
         Revocation.check("device.revocation", revocable, materials, at, claims, facts);

@@ -25,7 +25,9 @@ import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.FamilyVerifier;
 import network.assay.oracle.verify.attest.Policy;
 import network.assay.oracle.verify.attest.TrustAnchors;
+import network.assay.oracle.verify.attest.internal.CoveredDevices;
 import network.assay.oracle.verify.attest.nvidia.NvidiaVerifier;
+import network.assay.oracle.verify.attest.nvidia.SpdmReport;
 import network.assay.oracle.verify.attest.policy.PolicyDocument;
 import network.assay.oracle.verify.attest.policy.PolicyParser;
 import network.assay.oracle.verify.fixture.ca.TestAuthority;
@@ -88,6 +90,7 @@ class CompositionTest {
           "the quote's",
           "the job's");
       Facts.Builder facts = new Facts.Builder().measurement("mrtd", "aa").debug(false);
+      facts.reportData(evidence.raw());
       return Appraisal.of(Family.TDX, claims, Optional.of("UpToDate"), List.of(), facts.build());
     }
   }
@@ -140,7 +143,7 @@ class CompositionTest {
   private Finding judgeBoard(int required, List<TestGpu> gpus, List<TestGpu> switches) {
     policy = PolicyParser.parse(BOARDS.formatted(required).getBytes(UTF_8));
     byte[] nonce = GpuNonce.of(BINDING).toArray();
-    List<Evidence> pieces = new ArrayList<>(List.of(host(BINDING)));
+    List<Evidence> pieces = new ArrayList<>();
     gpus.forEach(each -> pieces.add(device(each.nonce(nonce))));
     for (TestGpu each : switches) {
       List<byte[]> beside = new ArrayList<>(each.responses());
@@ -148,6 +151,7 @@ class CompositionTest {
       beside.add(TestRim.of(TestBoard.SWITCH_BIOS, each, 0, 64).xml());
       pieces.add(new Evidence(Family.NVIDIA_SWITCH, each.nonce(nonce).report(), beside));
     }
+    pieces.addFirst(Evidence.of(Family.TDX, CoveredDevices.reportData(BINDING, pieces)));
     return judge(BINDING, pieces.toArray(Evidence[]::new));
   }
 
@@ -192,6 +196,25 @@ class CompositionTest {
     assertRefused(hoppers(1, 8), with(switches(1, 3), TestBoard.nvSwitch(1, 0)), "BORROWED");
     TestGpu blind = TestBoard.nvSwitch(1, 3).field(26, new byte[64]);
     assertRefused(hoppers(1, 8), with(switches(1, 3), blind), "the same eight GPUs");
+  }
+
+  @Test
+  void aSecondCertificateDoesNotMakeASecondGpu() {
+    TestGpu twin =
+        TestGpu.with(TestGpu.leaf("twin", TestGpu.composite(TestGpu.fwid())), "board 1 card 0")
+            .field(
+                22,
+                SpdmReport.parse(TestBoard.hopper(1, 0).report()).opaque().field(22).orElseThrow())
+            .field(36, new byte[] {2, 0});
+
+    assertRefused(with(hoppers(1, 7), twin), switches(1, 4), "a chip of their own");
+  }
+
+  @Test
+  void aQuoteThatDoesNotCoverItsOneGpuMayHideOthers() {
+    policy = PolicyParser.parse(BOARDS.formatted(1).getBytes(UTF_8));
+
+    assertThat(reason(judge(BINDING, host(BINDING), device(gpu)))).isEqualTo("COMPOSE_BOARD");
   }
 
   @Test

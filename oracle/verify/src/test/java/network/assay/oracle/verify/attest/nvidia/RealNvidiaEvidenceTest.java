@@ -21,6 +21,10 @@ import network.assay.oracle.verify.attest.internal.BoardRule;
 import network.assay.oracle.verify.attest.x509.LinkCache;
 import network.assay.oracle.verify.fixture.vectors.Vectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 class RealNvidiaEvidenceTest {
   private static final String FOLDER = "nvidia/NVIDIA+nvtrust";
@@ -53,6 +57,21 @@ class RealNvidiaEvidenceTest {
 
     assertThat(BoardRule.objection(List.of(gpus, switches))).isEmpty();
     assertThat(BoardRule.objection(List.of(gpus))).contains("8 GPUs and 0 switches of a board");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"gpu, NVIDIA_GPU, 8", "switch, NVIDIA_SWITCH, 4"})
+  void everyRecordedDeviceHasAChipKeyOfItsOwn(String kind, Family family, int count) {
+    JsonNode devices =
+        JsonMapper.shared().readTree(read(FOLDER + "/data__" + kind + "_evidence.json"));
+
+    assertThat(devices.valueStream())
+        .map(device -> Evidence.of(family, JsonMapper.shared().writeValueAsBytes(device)))
+        .map(piece ->
+            appraise(piece, Expectations.none()).facts().identity().get(BoardRule.CHIP_KEY))
+        .hasSize(count)
+        .doesNotContainNull()
+        .doesNotHaveDuplicates();
   }
 
   @Test
