@@ -28,13 +28,11 @@ class NscqTest {
 
   private Nscq library(int switches, int modeOfThird, int code) throws InterruptedException {
     String file = folder.resolve("nscq.so").toString();
-    String script = "cc -shared -fPIC -DSWITCHES=%d -DMODE=%d -DCODE=%d -o $0 $1";
+    String script =
+        "cc -shared -fPIC -DSWITCHES=%d -DMODE=%d -DCODE=%d -o $0 $1"
+            .formatted(switches, modeOfThird, code);
     try {
-      Process compiler =
-          new ProcessBuilder(
-                  "sh", "-c", script.formatted(switches, modeOfThird, code), file, SOURCE)
-              .inheritIO()
-              .start();
+      Process compiler = new ProcessBuilder("sh", "-c", script, file, SOURCE).inheritIO().start();
       int exitCode = compiler.waitFor();
       assumeTrue(exitCode != 127, "SKIPPED: install the package gcc");
       assertThat(exitCode).isZero();

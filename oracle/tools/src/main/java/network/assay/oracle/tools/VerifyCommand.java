@@ -88,8 +88,6 @@ final class VerifyCommand implements Callable<Integer> {
 
   private static final int BOOK_BYTES_MAX = 4 << 20;
   private static final long ANY_CHAIN = 1;
-  private static final String BROAD_ENTRY =
-      "WARNING: %s. Such an application could name any weights.%n";
 
   /** A rejection must not hide behind a file that is no receipt. */
   private static final List<Integer> WORST_FIRST = List.of(1, 3, 2, 0);
@@ -332,7 +330,11 @@ final class VerifyCommand implements Callable<Integer> {
     text.ifPresent(signed -> fields.put("signedText", signed));
     if (!json) {
       text.ifPresent(signed -> signed.print(out()));
-      warnings.forEach(entry -> out().printf(BROAD_ENTRY, PrintableText.of(entry, "?")));
+      warnings.forEach(entry ->
+          out()
+              .printf(
+                  "WARNING: %s. Such an application could name any weights.%n",
+                  PrintableText.of(entry, "?")));
       verdict.print(out());
     }
     return new Result(verdict.exitCode(), fields);

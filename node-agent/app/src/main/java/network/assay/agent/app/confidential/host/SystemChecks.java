@@ -142,8 +142,10 @@ public record SystemChecks(PrescribedHost prescribed, VmmConfig vmm, Machine mac
   }
 
   private Finding keyProvider() throws InterruptedException {
-    String view = "exec %1$s gramine-sgx-sigstruct-view --output-format json %1$s.sig";
-    String enclave = machine.run("docker", view.formatted(KEY_PROVIDER).split(" "));
+    String view =
+        "exec %1$s gramine-sgx-sigstruct-view --output-format json %1$s.sig"
+            .formatted(KEY_PROVIDER);
+    String enclave = machine.run("docker", view.split(" "));
     return compare(
         "key provider",
         find("mr_enclave\\W+([0-9a-f]{64})", enclave),
