@@ -60,7 +60,7 @@ final class CheckHostCommand implements Callable<Integer> {
 
   @Option(
       names = "--board",
-      paramLabel = "SWITCH_BIOS",
+      paramLabel = "VERSION",
       description = "Check for a VM with eight Hopper GPUs, whose switches have this BIOS version.")
   private Optional<String> switchBios = Optional.empty();
 
