@@ -8,7 +8,7 @@ import { CACHE, RUNNER } from "./paths.mjs";
 /** Rough seconds of the longest classes. They set the order until this machine has measured its own. */
 const SLOW = JSON.parse(readFileSync(join(RUNNER, "slow-classes.json"), "utf8"));
 const DEFAULT = { excludedTags: ["deep"], classLimitS: 1800 };
-const DEEP = { excludedTags: [], classLimitS: 5400 };
+const DEEP = { excludedTags: [], classLimitS: 9000 };
 const TIERS = {
   quick: { excludedTags: ["integration", "deep"], classLimitS: 600 },
   core: DEFAULT,

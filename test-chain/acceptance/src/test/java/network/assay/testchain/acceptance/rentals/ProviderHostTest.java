@@ -39,9 +39,29 @@ class ProviderHostTest {
 
   private record Rental(Machine machine, Instant orderedAt) {}
 
+  /** Returns the rental that is running at its end. */
+  private interface Story {
+    Rental run() throws Exception;
+  }
+
   @Test
   @Timeout(7_200)
-  void theAgentSellsAgainAfterARestartARebootAndAPowerCut() throws Exception {
+  void theAgentSellsAgainAfterARestartAndAReboot() throws Exception {
+    sellThrough(() -> {
+      sellAJob();
+      Rental running = rentAndWrite();
+      restartAgent(running);
+      return rebootWithALateDriver(running);
+    });
+  }
+
+  @Test
+  @Timeout(5_400)
+  void theAgentSellsAgainAfterAPowerCut() throws Exception {
+    sellThrough(() -> cutPower(rentAndWrite()));
+  }
+
+  private void sellThrough(Story story) throws Exception {
     assumeTrue(
         Shell.tryRun("sh", "-c", "command -v qemu-system-x86_64 && command -v mmdebstrap")
                 .exitCode()
@@ -57,12 +77,9 @@ class ProviderHostTest {
       BigInteger wealth = market.wealth();
       guest.boot();
       install();
-      sellAJob();
-      Rental first = rent();
-      first.machine().ssh("echo saved >/workspace/file");
-      restartAgent(first);
-      Rental second = rebootWithALateDriver(first);
-      cutPower(second);
+      Rental last = story.run();
+      market.stop(last.machine());
+      assertThat(settle(last, Instant.now())).isPositive();
       market.assertPaid(wealth, billed);
     }
   }
@@ -132,10 +149,17 @@ class ProviderHostTest {
             "--memory=256Mi",
             "--disk=64Mi",
             "--time=30m",
+            "--snapshot-every=2m",
             "--volume=data");
     assertThat(machine.ssh(": <>/dev/nvidia0 && echo $OMP_NUM_THREADS $(umask)"))
         .contains("1 0022");
     return new Rental(machine, orderedAt);
+  }
+
+  private Rental rentAndWrite() {
+    Rental rental = rent();
+    rental.machine().ssh("echo saved >/workspace/file");
+    return rental;
   }
 
   private void restartAgent(Rental rental) {
@@ -169,7 +193,15 @@ class ProviderHostTest {
     return next;
   }
 
-  private void cutPower(Rental running) throws IOException {
+  private Rental cutPower(Rental running) throws IOException {
+    step("Waiting for a snapshot");
+    await("the snapshot")
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofSeconds(10))
+        .ignoreExceptions()
+        .untilAsserted(() ->
+            assertThat(market.restic("data", "--no-lock dump latest /workspace/file"))
+                .contains("saved"));
     step("Cutting the power");
     guest.cutPower();
     Instant downAt = Instant.now();
@@ -179,8 +211,7 @@ class ProviderHostTest {
     long _ = settle(running, downAt);
     Rental next = rent();
     assertThat(next.machine().ssh("cat /workspace/file")).contains("saved");
-    market.stop(next.machine());
-    assertThat(settle(next, Instant.now())).isPositive();
+    return next;
   }
 
   /**
