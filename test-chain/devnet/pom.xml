@@ -19,6 +19,8 @@
     <dependency><groupId>network.assay</groupId><artifactId>assay-service</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-inference</artifactId></dependency>
+    <!-- The verifier's simulated GPUs and switches, for devnet up with a sealed model. -->
+    <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
   </dependencies>

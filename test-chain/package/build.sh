@@ -92,7 +92,7 @@ build() {
   case $1 in
     package) run_maven -pl test-chain/devnet,test-chain/bench -DfixturesOnly -Psbom ;;
     bench) is_current || run_maven -pl test-chain/devnet,test-chain/bench -DfixturesOnly ;;
-    *) is_current || run_maven -pl test-chain/devnet ;;
+    *) is_current || run_maven -pl test-chain/devnet -DfixturesOnly ;;
   esac
   wait
   trap - EXIT INT TERM HUP

@@ -65,7 +65,7 @@ export const SHARDS = {
   },
   vllm: {
     about: "a real vLLM server on the CPU",
-    classes: /\.vllm\.|\.(Tuned|Sealed)?CheckpointsTest/,
+    classes: /\.vllm\.|\.((Tuned|Sealed)?Checkpoints|SealedBoard)Test/,
     files: /^node-agent\/confidential\//,
   },
   clients: {

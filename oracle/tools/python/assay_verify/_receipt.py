@@ -9,6 +9,7 @@ from ._messages import AUDIT_RATIO, AUDIT_RESULT, ENCLAVE, REQUEST, RESPONSE, SE
 
 FORMAT = "assay-inference-receipt/1"
 AUDIT_FLAG, SEALED_FLAG = 1, 2
+SURCHARGE_RULES_VERSION = 5
 PASSED, FAILED = 1, 2
 RESULTS_MAX = 64
 SALT_BYTES = 32
@@ -92,7 +93,11 @@ class Receipt:
         require(self._price(self.response["inputTokens"]) <= amount <= self._price(0), problem)
         if self._is_turn and self.content:
             require(amount == self._price(int(json.loads(self.content.output).get("cached", 0))), problem)
-        require(self.response["auditFee"] == 0 or self.request["flags"] & AUDIT_FLAG, "No audit was requested.")
+        flags = self.request["flags"]
+        # A receipt does not hold its model's manifest, so any surcharge of up to 100 % is allowed.
+        pays_surcharge = flags >> 4 >= SURCHARGE_RULES_VERSION and not flags & SEALED_FLAG
+        surcharge_max = amount if pays_surcharge else 0
+        require(self.response["auditFee"] <= surcharge_max or flags & AUDIT_FLAG, "No audit was requested.")
         require(self.cost <= min(self.request["amountMax"], self.session["budget"]), "The charge exceeds its limit.")
 
     def _check_summary(self) -> None:

@@ -1,5 +1,5 @@
 // API keys. Each spends one x402 deposit; see docs/buy/x402.md.
-import { call, type Listing, type Offer } from "../chat/api";
+import { type Listing, listOffers, type Offer } from "../chat/api";
 import { offerPrices, showModels } from "../chat/models";
 import { chatOffers } from "../chat/session";
 import type { Connection } from "../connection";
@@ -74,7 +74,7 @@ async function signDeposit({ wallet, account }: Connection, model: string, name:
   if (!paysBySignature) throw new Error("This account cannot pay by signature. Choose an ordinary account in the wallet.");
   if (balance < BigInt(amount)) throw new Error(`This account holds only ${dollars(balance)}. Lower the deposit.`);
   const price = await priceOf({ account, model, amount });
-  const listing = await call<Listing>("offers");
+  const listing = await listOffers();
   const validBefore = String(listing.timeS + price.maxTimeoutSeconds);
   const nonce = randomHex(32);
   const authorization = { from: account, to: price.payTo, value: amount, validAfter: "0", validBefore, nonce };
@@ -168,7 +168,7 @@ export async function offerKeys(): Promise<void> {
     event.preventDefault();
     void run(one("#keys-say"), create);
   });
-  const listing = await call<Listing>("offers").catch(() => null);
+  const listing = await listOffers().catch(() => null);
   const offers = listing ? await chatOffers(listing) : new Map<string, Offer>();
   const models = one<HTMLSelectElement>("#key-model");
   const showPrices = (): void => {

@@ -1,5 +1,5 @@
 // An account's open sessions and orders. The wallet's signature ends each of them, without gas.
-import { call, type Listing, type SessionState } from "../chat/api";
+import { call, listOffers, type SessionState } from "../chat/api";
 import type { Connection } from "../connection";
 import { make, one, say } from "../dom";
 import { request } from "../http";
@@ -26,7 +26,7 @@ export const isRunning = (holding: Holding): boolean => holding.kind === "SESSIO
 
 async function closeBySignature({ wallet, account }: Connection, session: Holding): Promise<void> {
   // After an upgrade, an old session belongs to the old market.
-  const market = session.release?.to ?? (await call<Listing>("offers")).market;
+  const market = session.release?.to ?? (await listOffers()).market;
   const domain = assayDomain(readNetwork().chainId, market);
   const signature = await signTyped(wallet, account, SESSION_CLOSE.typedData({ session: session.id }, domain), "The session stays open.");
   await call<SessionState>(`sessions/${session.id}/close`, { signature });

@@ -2,6 +2,8 @@
 import { accepted, ApiError, post, request } from "../http";
 import type { Hex } from "../protocol/bytes";
 
+export const RULES_VERSION_MAX = 5;
+
 export interface Offer {
   offer: string;
   signature: string;
@@ -12,6 +14,7 @@ export interface Offer {
   tier?: string;
   rules: number;
   cachedPrice?: string;
+  surchargePercent?: number;
 }
 
 export interface Listing {
@@ -44,6 +47,9 @@ export interface Result {
 
 /** GET, or POST if there is a body. */
 export const call = <T>(path: string, body?: object): Promise<T> => request<T>(`/v1/inference/${path}`, body);
+
+/** The offers that the pages can use. They seal nothing, so they need no evidence. */
+export const listOffers = (filter = ""): Promise<Listing> => call<Listing>(`offers?rules=${RULES_VERSION_MAX}&evidence=hash${filter}`);
 
 /** Sends a request and passes on its text. Aborting the signal stops the generation. */
 export async function stream(body: object, signal: AbortSignal, onText: (text: string) => void): Promise<Result> {

@@ -6,7 +6,7 @@ import { baseUnits } from "../money";
 import type { Hex } from "../protocol/bytes";
 import { fundedTestWallet } from "../test-wallet";
 import { type Wallet, walletAppLinks, walletButtons, WalletProblem } from "../wallets";
-import { call, type Listing, type Offer, type Receipt, type SessionState, stream } from "./api";
+import { call, type Listing, listOffers, type Offer, type Receipt, type SessionState, stream } from "./api";
 import { nextDiscount } from "./discount";
 import { offerPrices, priceWords, showModels } from "./models";
 import { chatOffers, endSession, type Session, signSession, termsOf } from "./session";
@@ -48,7 +48,7 @@ function show(): void {
   one<HTMLButtonElement>("#close").disabled = session?.state !== "open" || answering !== null;
   if (!session) return;
   one("#session-model").textContent = session.model;
-  one("#session-prices").textContent = priceWords(termsOf(session), session.cachedPrice);
+  one("#session-prices").textContent = priceWords(termsOf(session), session.cachedPrice, session.surchargePercent);
   const payer = termsOf(session).consumer;
   one("#session-payer").textContent = `${payer.slice(0, 6)}…${payer.slice(-4)}`;
   one("#session-budget").textContent = dollars(termsOf(session).budget);
@@ -70,7 +70,7 @@ function act(failure: string, step: () => Promise<void>): void {
 }
 
 async function loadOffers(): Promise<Listing> {
-  const listing = await call<Listing>("offers");
+  const listing = await listOffers();
   offers = await chatOffers(listing);
   showModels(models, offers);
   if (offers.size === 0 && !state.session) await explainNoOffer();
@@ -78,7 +78,7 @@ async function loadOffers(): Promise<Listing> {
 }
 
 async function explainNoOffer(): Promise<void> {
-  const sleeping = await chatOffers(await call<Listing>("offers?sleeping=true"));
+  const sleeping = await chatOffers(await listOffers("&sleeping=true"));
   if (sleeping.size === 0) say(status, "wait", "No provider offers a chat model now.", "Reload this page later.");
   else say(status, "wait", "Every chat model is asleep.", "This page cannot wake one. A request through ./assay proxy does.");
 }

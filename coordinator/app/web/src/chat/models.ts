@@ -3,12 +3,13 @@ import { money } from "../money";
 import { INFERENCE_OFFER, type Prices } from "../protocol/inference";
 import type { Offer } from "./api";
 
-export function priceWords({ inputPrice, outputPrice }: Prices, cachedPrice?: string): string {
+export function priceWords({ inputPrice, outputPrice }: Prices, cachedPrice?: string, surchargePercent?: number): string {
+  const surcharge = surchargePercent ? ` Audits add ${surchargePercent} % to these prices.` : "";
   const cached = cachedPrice ? ` (${money(BigInt(cachedPrice))} if cached)` : "";
-  return `${money(BigInt(inputPrice))} per million input tokens${cached}, ${money(BigInt(outputPrice))} per million output tokens.`;
+  return `${money(BigInt(inputPrice))} per million input tokens${cached}, ${money(BigInt(outputPrice))} per million output tokens.${surcharge}`;
 }
 
-export const offerPrices = (offer: Offer): string => priceWords(INFERENCE_OFFER.parse(offer.offer), offer.cachedPrice);
+export const offerPrices = (offer: Offer): string => priceWords(INFERENCE_OFFER.parse(offer.offer), offer.cachedPrice, offer.surchargePercent);
 
 /** Keeps the choice, or takes the model of the page's address. If that has no offer, nothing is chosen. */
 export function showModels(select: HTMLSelectElement, offers: Map<string, Offer>): void {

@@ -6,12 +6,11 @@ import { type Hex, randomHex } from "../protocol/bytes";
 import { INFERENCE_OFFER, INFERENCE_SESSION, SESSION_CLOSE } from "../protocol/inference";
 import { assayDomain, type Domain, PAYMENT, signerOf } from "../protocol/structs";
 import { accountOf, look, requireChain, signTyped, type Wallet, WalletProblem } from "../wallets";
-import { call, type Listing, type Offer, type SessionState } from "./api";
+import { call, type Listing, type Offer, RULES_VERSION_MAX, type SessionState } from "./api";
 
 const LANE_EIP3009 = "1";
 const LIFE_MAX_S = 4 * 3600;
 const CHAT_KINDS = ["chat", "checkpoint", "vision-checkpoint"];
-const RULES_VERSION_MAX = 4;
 const FULL_TIER = 1;
 const PAYMENT_VALID_S = 600;
 
@@ -25,6 +24,7 @@ export interface Session {
   /** The rules version and the tier that the device offered. */
   ruleFlags?: number;
   cachedPrice?: string;
+  surchargePercent?: number;
   isCheckpoint?: boolean;
   /** Sessions that earlier releases stored have this instead of `ruleFlags`. */
   full?: boolean;
@@ -90,6 +90,7 @@ export async function signSession(wallet: Wallet, listing: Listing, offer: Offer
     contextTokens: offer.contextTokens,
     ruleFlags: ruleFlags(offer),
     cachedPrice: offer.cachedPrice ?? undefined,
+    surchargePercent: offer.surchargePercent ?? undefined,
     isCheckpoint: offer.kind !== "chat",
   };
   return { id, key, domain, ...sold, auditFactor, noticeS, payment, state: "opening", spent: "0" };

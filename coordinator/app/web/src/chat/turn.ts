@@ -1,6 +1,6 @@
 // One question and its answer: the signed request, and the checks of what the device signed.
 import { fromBase64, type Hex, hash, randomHex, toBytes, toHex, utf8 } from "../protocol/bytes";
-import { AUDIT_FLAG, amountOf, FULL_TIER_FLAGS, INFERENCE_REQUEST, INFERENCE_RESPONSE, INFERENCE_SESSION, INFERENCE_TURN } from "../protocol/inference";
+import { AUDIT_FLAG, amountOf, FULL_TIER_FLAGS, INFERENCE_REQUEST, INFERENCE_RESPONSE, INFERENCE_SESSION, INFERENCE_TURN, surchargeOn } from "../protocol/inference";
 import { type Domain, signerOf } from "../protocol/structs";
 import { agreesWithStream, answerOf, parseOutput, partsOf } from "./answer";
 import type { Receipt, Result } from "./api";
@@ -37,6 +37,7 @@ export interface Turn {
   /** After a retry, the model no longer sees this turn. It is kept for its receipt. */
   replaced?: boolean;
   discount?: Discount;
+  surchargePercent?: number;
   askedAtMs: number;
   domain: Domain;
   /** The canonical words of session and request. */
@@ -69,7 +70,8 @@ function requestBody(session: Session, { system, earlier, question }: Prompt): s
 function amountMax(session: Session, audit: boolean): bigint {
   const terms = termsOf(session);
   const context = BigInt(session.contextTokens);
-  const most = amountOf(terms, context, context) * BigInt(audit ? 1 + session.auditFactor : 1);
+  const price = amountOf(terms, context, context);
+  const most = price * BigInt(audit ? 1 + session.auditFactor : 1) + surchargeOn(price, session.surchargePercent);
   const left = BigInt(terms.budget) - BigInt(session.spent);
   return most < left ? most : left;
 }
@@ -90,7 +92,7 @@ export async function signTurn(session: Session, prompt: Prompt, discount?: Disc
   const id = requestType(discount).digest(message, session.domain);
   const sent = { request: requestType(discount).words(message), payload: toBase64(bytes) };
   const origin = { sessionId: session.id, domain: session.domain, session: session.payment.session };
-  const turn: Turn = { id, question, answer: "", state: "streaming", askedAtMs, discount, ...origin, ...sent };
+  const turn: Turn = { id, question, answer: "", state: "streaming", askedAtMs, discount, surchargePercent: session.surchargePercent, ...origin, ...sent };
   return [turn, { ...sent, signature: await signDigest(session, id) }];
 }
 
@@ -116,7 +118,7 @@ export async function checkReceipt(turn: Turn, receipt: Receipt): Promise<void> 
   if (signer !== terms.device || response.request !== turn.id) throw new Error("The provider did not sign this answer.");
   const amount = BigInt(response.amount);
   const isPossible = priceOf(turn, receipt, BigInt(response.inputTokens)) <= amount && amount <= priceOf(turn, receipt, 0n);
-  const unaskedFee = (Number(request.flags) & AUDIT_FLAG) === 0 && response.auditFee !== "0";
+  const unaskedFee = (Number(request.flags) & AUDIT_FLAG) === 0 && BigInt(response.auditFee) !== surchargeOn(amount, turn.surchargePercent);
   if (!isPossible || unaskedFee || costOf(receipt) > BigInt(request.amountMax)) {
     throw new Error(WRONG_CHARGE);
   }

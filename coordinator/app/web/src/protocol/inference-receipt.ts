@@ -2,7 +2,6 @@
 import { compareText } from "./buyers-text";
 import { fail, fromBase64, type Hex, hash, hex, toHex } from "./bytes";
 import {
-  AUDIT_FLAG,
   AUDIT_RATIO,
   AUDIT_RESULT,
   amountOf,
@@ -11,6 +10,7 @@ import {
   INFERENCE_RESPONSE,
   INFERENCE_SESSION,
   INFERENCE_TURN,
+  isFeePossible,
   SEALED_FLAG,
 } from "./inference";
 import { isPaidResponse, readSaved } from "./paid-response";
@@ -204,7 +204,7 @@ function isPriced(file: ReceiptFile, session: Text, request: Text, response: Tex
   const [input, amount, fee] = [number(response, "inputTokens"), number(response, "amount"), number(response, "auditFee")];
   const price = (cached: bigint) => amountOf(prices, input, number(response, "outputTokens"), cached, request["cachedPrice"]);
   const exact = file.output === undefined || request["cachedPrice"] === undefined || amount === price(cachedTokens(file.output));
-  const feeIsAsked = fee === 0n || (Number(request["flags"]) & AUDIT_FLAG) !== 0;
+  const feeIsAsked = isFeePossible(Number(request["flags"]), amount, fee);
   const allowed = amount + fee <= number(request, "amountMax") && amount + fee <= number(session, "budget");
   return exact && price(input) <= amount && amount <= price(0n) && feeIsAsked && allowed;
 }

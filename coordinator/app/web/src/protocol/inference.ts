@@ -29,6 +29,17 @@ export const SEALED_FLAG = 2;
 /** Rules version 1 and the tier `full`. */
 export const FULL_TIER_FLAGS = 0x14;
 
+const SURCHARGE_RULES_VERSION = 5;
+
+/** A receipt does not hold its model's manifest, so any surcharge of up to 100 % is allowed. */
+export function isFeePossible(flags: number, amount: bigint, auditFee: bigint): boolean {
+  const paysSurcharge = flags >> 4 >= SURCHARGE_RULES_VERSION && (flags & SEALED_FLAG) === 0;
+  return (flags & AUDIT_FLAG) !== 0 || auditFee <= (paysSurcharge ? amount : 0n);
+}
+
+/** What a model's manifest adds to an amount, for the oracles. */
+export const surchargeOn = (amount: bigint, percent = 0): bigint => (amount * BigInt(percent)) / 100n;
+
 /** In token base units per million tokens. */
 export interface Prices {
   inputPrice: string;

@@ -136,7 +136,10 @@ public final class AgentTee {
         case AZURE ->
             probed(AzureVtpm.open(tpm(choice.tpm().orElse(AZURE_TPM))), choice, clock, beside);
         case "nitro" -> probed(NitroNsm.open(), choice, clock, beside);
-        case "simulator" -> simulated(choice, chainId, clock, beside);
+        case "simulator" ->
+            choice.gpus() && choice.checkpoints().isPresent()
+                ? simulatedVm(choice, chainId, clock, cards)
+                : simulated(choice, chainId, clock, beside);
         default ->
             throw new ConfigProblem(
                 "tee: The kind must be dstack, configfs-tsm, azure-vtpm, nitro or simulator, but is %s."
@@ -204,27 +207,34 @@ public final class AgentTee {
 
   private static AttestingTee simulated(
       Choice choice, long chainId, Clock clock, List<Companion> beside) {
+    SimulatedTdx host = simulatedHost(choice, chainId);
+    return new AttestingTee(host, at -> simulatedCollateral(host, choice, at), clock, beside);
+  }
+
+  /** As in a dstack VM, the quote covers the reports of the GPUs and their switches. */
+  private static Tee simulatedVm(Choice choice, long chainId, Clock clock, Gpu cards) {
+    SimulatedTdx host = simulatedHost(choice, chainId);
+    return new DstackTee(host, cards, (_, at) -> simulatedCollateral(host, choice, at), clock);
+  }
+
+  private static SimulatedTdx simulatedHost(Choice choice, long chainId) {
     Path file =
         choice
             .simulatorSecretFile()
             .orElseThrow(() -> new ConfigProblem("tee: A simulator needs simulatorSecretFile."));
-    SimulatedTdx simulated =
-        SimulatedTdx.start(
-            small(file, SECRET_BYTES_MAX, "a simulator's secret"),
-            choice.simulator().orElse(""),
-            chainId);
-    Optional<Path> more = choice.collateral();
-    return new AttestingTee(
-        simulated,
-        at -> {
-          List<Collateral.Item> all = new ArrayList<>(simulated.collateral(at));
-          if (more.isPresent()) {
-            all.addAll(collateral(more.get(), at));
-          }
-          return all;
-        },
-        clock,
-        beside);
+    return SimulatedTdx.start(
+        small(file, SECRET_BYTES_MAX, "a simulator's secret"),
+        choice.simulator().orElse(""),
+        chainId);
+  }
+
+  private static List<Collateral.Item> simulatedCollateral(
+      SimulatedTdx host, Choice choice, Instant at) throws PortException {
+    List<Collateral.Item> all = new ArrayList<>(host.collateral(at));
+    if (choice.collateral().isPresent()) {
+      all.addAll(collateral(choice.collateral().get(), at));
+    }
+    return all;
   }
 
   private static byte[] small(Path file, int bytesMax, String what) {

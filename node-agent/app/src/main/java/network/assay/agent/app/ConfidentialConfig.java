@@ -85,7 +85,7 @@ public record ConfidentialConfig(HostSettings host, Path memory, Path disk) {
           InitialSale.section(
               List.of(modelId(new ModelCatalog(contracts)).hex()),
               input,
-              input.divide(BigInteger.TEN),
+              host.cachedPrice().map(Amounts::parseDollars).orElse(input.divide(BigInteger.TEN)),
               Amounts.parseDollars(host.outputPrice()));
       section.put("slots", EngineCapacity.SLOTS_MAX);
       return new InitialSale.Sale(section, contracts.inference().params().bond(), Map.of());

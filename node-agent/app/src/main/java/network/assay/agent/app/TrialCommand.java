@@ -161,7 +161,7 @@ public final class TrialCommand implements Callable<Integer> {
       requireEnrolled(config, contracts);
       ListedModel model = chatModel(contracts);
       var committee = TrialCommittee.ask(contracts, oracles, model.id());
-      var session = new TrialSession(contracts, config.deviceKey(), payer(config), model.id());
+      var session = new TrialSession(contracts, config.deviceKey(), payer(config), model);
       TrialCost cost = session.quote();
       if (dryRun) {
         print(json ? cost.toJson() : cost.describe());

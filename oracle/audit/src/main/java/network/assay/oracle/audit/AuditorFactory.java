@@ -66,7 +66,7 @@ public final class AuditorFactory {
   /** Opens one copy of a model that Assay runs itself. */
   public static Auditor open(LocalModel model, RerunOptions options) {
     return switch (ModelKind.of(Workloads.of(model.manifest()).kind())) {
-      case SEALED_CHECKPOINT ->
+      case SEALED_CHECKPOINT, SEALED_VISION_CHECKPOINT ->
           throw new ModelException(
               model.manifest().name() + " is sold sealed only, so no oracle runs it.");
       case CHAT -> chat(model, options);

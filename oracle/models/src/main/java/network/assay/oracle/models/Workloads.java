@@ -19,7 +19,8 @@ public final class Workloads {
           new ChatWorkload(),
           new CheckpointWorkload(false),
           new CheckpointWorkload(true),
-          new CheckpointWorkload(ModelKind.SEALED_CHECKPOINT));
+          new CheckpointWorkload(ModelKind.SEALED_CHECKPOINT),
+          new CheckpointWorkload(ModelKind.SEALED_VISION_CHECKPOINT));
 
   private Workloads() {}
 

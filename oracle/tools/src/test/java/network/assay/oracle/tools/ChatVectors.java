@@ -202,6 +202,9 @@ final class ChatVectors {
     }
     add("another cost", receipt.toTree().put("cost", "1"), "rejected");
     add("an overcharge", PLAIN.receipt(11, "device").toTree(), "rejected");
+    add("a surcharge", PLAIN.surcharged(5, 4).toTree(), "accepted signedBytes");
+    add("a surcharge above the limit", PLAIN.surcharged(5, 11).toTree(), "rejected");
+    add("a surcharge under older rules", PLAIN.surcharged(4, 4).toTree(), "rejected");
     add("another device", PLAIN.receipt(10, "signer").toTree(), "rejected");
     var unsigned = new InferenceReceipt.Audit(InferenceReceipt.AuditState.PASSED, List.of());
     add("an unsigned audit", receipt.withAudit(unsigned).toTree(), "rejected");

@@ -20,6 +20,7 @@ import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.oracle.inference.chat.ChatFormat;
@@ -67,7 +68,8 @@ record SignedChat(ObjectNode request, ChatOutput output) {
   }
 
   InferenceReceipt sealedReceipt() {
-    InferenceReceipt receipt = receipt(10, "device", InferenceRequest.SEALED);
+    InferenceReceipt receipt =
+        receipt(10, "device", InferenceRules.FULL.flags() | InferenceRequest.SEALED, 0);
     Secp256k1.PrivateKey signer = key("enclave");
     var enclave = new Enclave(SESSION.device(), SESSION.model(), signer.address(), Bytes32.ZERO);
     var signed =
@@ -79,22 +81,21 @@ record SignedChat(ObjectNode request, ChatOutput output) {
   }
 
   InferenceReceipt receipt(long amount, String device) {
-    return receipt(amount, device, 0);
+    return receipt(amount, device, InferenceRules.FULL.flags(), 0);
   }
 
-  private InferenceReceipt receipt(long amount, String device, int flags) {
+  /** A receipt for 10 base units and an audit fee, although no audit was requested. */
+  InferenceReceipt surcharged(int rulesVersion, long fee) {
+    return receipt(10, "device", new InferenceRules(rulesVersion, InferenceTier.FULL).flags(), fee);
+  }
+
+  private InferenceReceipt receipt(long amount, String device, int flags, long auditFee) {
     var payload = new Payload(Keccak.hashUtf8("salt"), request.toString().getBytes(UTF_8));
     var turn =
         Optional.of(new ConversationTurn(0, Bytes32.ZERO, 0, BigInteger.ZERO))
             .filter(_ -> output.cachedTokens() > 0);
     var asked =
-        new InferenceRequest(
-            SESSION.digest(DOMAIN),
-            payload.hash(),
-            BUDGET,
-            InferenceRules.FULL.flags() | flags,
-            1,
-            turn);
+        new InferenceRequest(SESSION.digest(DOMAIN), payload.hash(), BUDGET, flags, 1, turn);
     var answered =
         new InferenceResponse(
             asked.digest(DOMAIN),
@@ -104,7 +105,7 @@ record SignedChat(ObjectNode request, ChatOutput output) {
             4,
             3,
             BigInteger.valueOf(amount),
-            BigInteger.ZERO);
+            BigInteger.valueOf(auditFee));
     return InferenceReceipt.delivered(
             DOMAIN,
             SESSION,

@@ -14,6 +14,7 @@ import network.assay.agent.app.AgentCommand;
 import network.assay.agent.app.AgentNode;
 import network.assay.contracts.client.testing.FaultProxy;
 import network.assay.contracts.client.testing.HostedPlan;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -43,6 +44,9 @@ record InferenceNetwork(Devnet devnet, FaultProxy hosted, MoneyStory story)
   static final String CHAT = HubModels.CHAT;
   static final String EMBEDDINGS = "intfloat/e5-small-v2";
 
+  /** The same embeddings, with a surcharge of 40 %. */
+  static final String SURCHARGED = "surcharged-embeddings";
+
   static final String HONEST = "honest";
   static final String FOUR_BIT = "four-bit";
   static final String INFLATING = "inflating";
@@ -70,10 +74,12 @@ record InferenceNetwork(Devnet devnet, FaultProxy hosted, MoneyStory story)
         keepOwnerOffline(devnet);
         devnet.startRoles(true);
         models.forEach(model -> devnet.list(model.manifest()));
+        devnet.list(models.get(1).manifest().named(SURCHARGED).withSurcharge(new Surcharge(40)));
         devnet
             .providers()
             .forEach(provider -> devnet.awaitTokenOffer(client, provider.name(), CHAT));
         devnet.awaitTokenOffer(client, HONEST, EMBEDDINGS);
+        devnet.awaitTokenOffer(client, HONEST, SURCHARGED);
         devnet.awaitTokenOffer(client, HONEST, HubModels.RERANKER);
       } catch (RuntimeException e) {
         devnet.close();

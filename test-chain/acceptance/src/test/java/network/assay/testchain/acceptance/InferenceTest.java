@@ -6,10 +6,12 @@ import static network.assay.testchain.acceptance.InferenceNetwork.ENCLAVE;
 import static network.assay.testchain.acceptance.InferenceNetwork.FOUR_BIT;
 import static network.assay.testchain.acceptance.InferenceNetwork.HONEST;
 import static network.assay.testchain.acceptance.InferenceNetwork.INFLATING;
+import static network.assay.testchain.acceptance.InferenceNetwork.SURCHARGED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -38,6 +40,7 @@ import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.coordinator.client.inference.ApiRequest;
 import network.assay.coordinator.client.inference.Completion;
 import network.assay.coordinator.client.inference.InferenceClient;
+import network.assay.coordinator.client.inference.ProxyServer;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.tools.OracleToolsCommand;
 import network.assay.oracle.verify.attest.Anchor;
@@ -369,6 +372,59 @@ class InferenceTest extends ConsumerStories {
               .isFalse();
         }
       }
+    }
+  }
+
+  @Test
+  void aSealedConversationGetsTheCachedPriceInEveryApi() throws Exception {
+    try (InferenceClient client =
+            devnet.inferenceClient("sealed turns").sealed(simulatorRules()).open();
+        ProxyServer proxy = ProxyServer.start(client, 0, false)) {
+      for (String route : ApiConversation.ROUTES) {
+        InferenceReceipt turn =
+            new ApiConversation(client, route, CHAT).secondTurn(proxy, "Sealed");
+
+        InferenceResponse bill = turn.response().message();
+        long cached = turn.cachedTokens().orElseThrow();
+        assertThat(turn.request().message().sealed()).isTrue();
+        assertThat(cached).as(route).isGreaterThan(bill.inputTokens() - 48);
+        assertThat(bill.total())
+            .isEqualTo(
+                turn.session()
+                    .prices()
+                    .amount(bill.inputTokens(), bill.outputTokens(), cached, 20_000));
+        later(() ->
+            assertThat(closed(bill.session()).charged()).isGreaterThanOrEqualTo(bill.total()));
+      }
+    }
+  }
+
+  @Test
+  void aModelsSurchargeIsChargedOnChainAndOnlyNewClientsSeeItsOffers() throws IOException {
+    String body =
+        "{\"model\":\"%s\",\"input\":\"%s\"}".formatted(SURCHARGED, "A long text. ".repeat(100));
+    try (InferenceClient client = devnet.inferenceClient("surcharged").open()) {
+      ApiRequest request = ApiRequest.of("/v1/embeddings", body);
+      Completion usual = client.complete(request);
+      Completion checked = client.complete(request.audited());
+
+      long amount = bill(usual).amount().longValueExact();
+      assertThat(bill(usual).auditFee()).isPositive().isEqualTo(amount * 40 / 100);
+      assertThat(bill(checked).auditFee()).isEqualTo(2 * amount + amount * 40 / 100);
+      assertThat(audited(client, checked).audit().state()).isEqualTo(AuditState.PASSED);
+      assertThat(verify(audited(client, usual))).contains("ACCEPTED");
+      later(() ->
+          assertThat(closed(bill(usual).session()).charged())
+              .isEqualTo(bill(usual).total().add(bill(checked).total())));
+    }
+    assertThat(page("/v1/inference/offers")).doesNotContain(SURCHARGED);
+    assertThat(page("/v1/models")).contains("\"surchargePercent\":40");
+    assertThat(page("/market")).contains("audits add 40 %");
+  }
+
+  private String page(String path) throws IOException {
+    try (InputStream in = devnet.coordinatorUrl().resolve(path).toURL().openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import network.assay.agent.app.AgentNode;
 import network.assay.agent.app.AgentSettings;
@@ -91,6 +92,7 @@ class SealedCheckpointsTest {
     memory = Files.createTempDirectory(Path.of("/dev/shm"), "assay");
     started.push(() -> CacheFiles.deleteTree(memory));
     vm = opened(new FakeDstack(folder.resolve("vm")));
+    vm.insertBoard();
     ProviderSetup provider =
         ProviderSetup.honest(PROVIDER, "cpu/x86-64", BigInteger.ONE, 1)
             .withSimulatedTee()
@@ -125,7 +127,8 @@ class SealedCheckpointsTest {
   private static String recipe() throws IOException {
     String script = AssayHome.find().resolve("node-agent/confidential/app-compose.sh").toString();
     Process process =
-        new ProcessBuilder(script, "assay@sha256:" + "1".repeat(64), "2".repeat(64)).start();
+        new ProcessBuilder(script, "--board", "assay@sha256:" + "1".repeat(64), "2".repeat(64))
+            .start();
     return new String(process.getInputStream().readAllBytes(), UTF_8);
   }
 
@@ -145,6 +148,7 @@ class SealedCheckpointsTest {
                 "attest",
                 "dstack",
                 "--json",
+                "--board",
                 "--policy=" + policy,
                 "--compose=" + Files.writeString(folder.resolve("app-compose.json"), application),
                 "--measurements="
@@ -164,7 +168,14 @@ class SealedCheckpointsTest {
             .orElseThrow();
     var host =
         new HostSettings(
-            Files.readString(key).strip(), network, model.name(), "3", "12", List.of(), false);
+            Files.readString(key).strip(),
+            network,
+            model.name(),
+            "3",
+            "12",
+            Optional.empty(),
+            List.of(),
+            false);
     Path config = new ConfidentialConfig(host, memory, disk()).write(PROGRESS::say);
     Map<String, String> simulated =
         Map.of(
@@ -197,10 +208,14 @@ class SealedCheckpointsTest {
   @Test
   void aSealedToolCallIsPaidThroughARebootAndOnlyItsBuyerReadsIt() throws Exception {
     AgentNode agent = boot();
-    assertThat(agent.status().tee()).isEqualTo("tdx through dstack, with one GPU");
+    assertThat(agent.status().tee()).isEqualTo("tdx through dstack, with 8 GPUs");
     DevnetSealed.awaitLoad(agent::status, PROGRESS);
     InferenceClient buyer = opened(DevnetSealed.client(devnet, "../buyer").open());
     Steps.until("the offer", () -> !buyer.offers().isEmpty());
+
+    assertThat(folder.resolve(DevnetSealed.ARGUMENTS_FILE))
+        .content()
+        .contains("--tensor-parallel-size 8 --disable-custom-all-reduce");
 
     InferenceReceipt receipt = buyToolCall(buyer);
     assertReceiptShowsTheTee(buyer.receiptFolder().resolve(receipt.id() + ".json"));
@@ -255,7 +270,7 @@ class SealedCheckpointsTest {
         .contains(
             "TEE CHECKED",
             "Trust rests on the TEE alone",
-            "SIMULATED TDX with 1 NVIDIA HOPPER",
+            "SIMULATED TDX with 8 NVIDIA HOPPER and 4 switches",
             HexFormat.of().formatHex(vm.configId),
             GRANITE + "@" + model.source().revision());
   }
@@ -335,7 +350,7 @@ class SealedCheckpointsTest {
   }
 
   /** Looks for the marker as text, in hexadecimal, and in each alignment of Base64. */
-  private static List<String> filesWithMarker(Path place) throws Exception {
+  static List<String> filesWithMarker(Path place) throws Exception {
     List<String> grep = new ArrayList<>(List.of("grep", "-rlsaF", place.toString(), "-e", MARKER));
     grep.add("-e" + HexFormat.of().formatHex(MARKER.getBytes(UTF_8)));
     for (int skipped = 0; skipped < 3; skipped++) {

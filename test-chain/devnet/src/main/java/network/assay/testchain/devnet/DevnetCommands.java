@@ -125,7 +125,7 @@ final class DevnetCommands implements Runnable {
               names = "--sealed",
               paramLabel = "NAME",
               description =
-                  "Also sell this hub model sealed only, on vLLM in a simulated TEE that proves nothing. Its name gets the prefix simulated-tee-. The first run installs 12 GB.")
+                  "Also sell this hub model sealed only, on vLLM in a simulated TEE with eight GPUs, which proves nothing. Its name gets the prefix simulated-tee-. The first run installs 12 GB.")
           Optional<String> sealed,
       @Option(names = "--json", description = "Print the result as JSON.") boolean json)
       throws IOException, InterruptedException {
@@ -279,7 +279,9 @@ final class DevnetCommands implements Runnable {
     DevnetLogging.to(new DevnetLayout(folder).log());
     Progress progress = new Progress(spec.commandLine().getErr());
     List<ProviderSetup> providers =
-        new DevnetProviders(folder).setups(Optional.ofNullable(images), simulatedTee);
+        new ArrayList<>(
+            new DevnetProviders(folder).setups(Optional.ofNullable(images), simulatedTee));
+    sealed.ifPresent(_ -> providers.add(DevnetSealed.provider()));
     CountDownLatch stop = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);
     Runtime.getRuntime()

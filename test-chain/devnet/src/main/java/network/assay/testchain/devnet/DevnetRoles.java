@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import network.assay.agent.app.AgentNode;
 import network.assay.agent.app.AgentSettings;
+import network.assay.agent.app.LoadedAgent;
 import network.assay.agent.app.inference.EngineOpener;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.coordinator.app.CoordinatorConfig;
@@ -82,12 +83,12 @@ final class DevnetRoles {
                 "provider " + provider.name(),
                 model.manifest().name(),
                 () -> engines.apply(model, options));
+    LoadedAgent config = AgentSettings.load(layout.agentConfig(provider.name()), Map.of());
     AgentNode node =
         parts.add(
-            AgentNode.start(
-                AgentSettings.load(layout.agentConfig(provider.name()), Map.of()),
-                provider.ports(),
-                tracked::open));
+            provider.name().equals(DevnetSealed.PROVIDER)
+                ? AgentNode.startOn(new SimulatedBoard(), config)
+                : AgentNode.start(config, provider.ports(), tracked::open));
     synchronized (agents) {
       agents.put(provider.name(), node);
     }

@@ -1,10 +1,12 @@
 package network.assay.testchain.devnet;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,7 @@ import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
 import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.manifest.SealedServing;
 import network.assay.oracle.models.listing.ListingOptions;
 import network.assay.oracle.models.store.ModelStore;
 import network.assay.oracle.verify.attest.compose.Verifiers;
@@ -24,12 +27,19 @@ import network.assay.oracle.verify.attest.policy.PolicyParser;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A checkpoint that a development network sells sealed only, from its simulated TEE. */
+/** A checkpoint that a development network sells sealed only, from a simulated TEE and board. */
 public final class DevnetSealed {
-  /** The provider that has the simulated TEE. */
-  static final String PROVIDER = "two";
+  /** The provider that has the simulated board. */
+  static final String PROVIDER = "board";
+
+  /** In the network's folder: the arguments with which the agent last started vLLM. */
+  public static final String ARGUMENTS_FILE = "vllm-arguments.txt";
 
   private DevnetSealed() {}
+
+  static ProviderSetup provider() {
+    return ProviderSetup.honest(PROVIDER, "cpu/" + PROVIDER, BigInteger.ONE, 1).withSimulatedTee();
+  }
 
   /** Every offer and page shows the name, so it says that the TEE is simulated. */
   static String nameOf(String source) {
@@ -40,7 +50,7 @@ public final class DevnetSealed {
     try {
       return ModelStore.standard()
           .checkpoints()
-          .sealedOnly(source, ListingOptions.defaults(), progress::say)
+          .sealedOnly(source, ListingOptions.defaults(), SealedServing.DEFAULT, progress::say)
           .named(nameOf(source));
     } catch (ModelException e) {
       throw new DevnetException(String.valueOf(e.getMessage()), e);
@@ -55,13 +65,18 @@ public final class DevnetSealed {
     }
   }
 
-  /** Writes a program that starts vLLM with a context and a precision that suit this machine. */
+  /** Writes a program that starts vLLM unsplit, with a context and a precision for this machine. */
   public static Path program(Manifest model, Path folder) throws IOException {
     String vllm =
         DevnetCheckpoint.options().program().orElseThrow().toString().replace("'", "'\\''");
     String script =
-        "#!/bin/sh\nexec '%s' \"$@\" --max-model-len %s %s\n"
+        """
+        #!/bin/sh
+        echo "$@" > "$(dirname "$0")/%s"
+        exec '%s' "$@" --tensor-parallel-size 1 --max-model-len %s %s
+        """
             .formatted(
+                ARGUMENTS_FILE,
                 vllm,
                 Math.min(DevnetCheckpoint.CONTEXT_TOKENS, model.contextTokens()),
                 String.join(" ", DevnetCheckpoint.fastestSetup().flags()));
@@ -75,7 +90,12 @@ public final class DevnetSealed {
     Map<String, Object> sales = new HashMap<>(TokenSales.honest().toConfig());
     sales.put("models", List.of(model.name()));
     ObjectNode config = (ObjectNode) JsonMapper.shared().readTree(layout.agentConfig(PROVIDER));
-    config.putPOJO("inference", sales);
+    config.putPOJO("inference", sales).putArray("models");
+    SimulatedBoard board = new SimulatedBoard();
+    Path collateral = layout.agent(PROVIDER).resolve("collateral");
+    board.writeCollateral(collateral, Instant.now());
+    SimulatedHardware.trust(layout, board);
+    config.withObject("/tee").put("gpus", true).put("collateral", collateral.toString());
     config
         .withObject("/tee/checkpoints")
         .put("folder", layout.folder().resolve("sealed-weights").toString())
@@ -85,14 +105,15 @@ public final class DevnetSealed {
 
   /** A buyer that trusts this network's simulator, and applies its oracles' policy. */
   public static InferenceClient.Builder client(Devnet devnet, String name) throws IOException {
-    Path folder = devnet.layout().folder().resolve("simulator");
-    return devnet
-        .inferenceClient(name)
-        .sealed(
-            new DocumentRules(
-                Verifiers.all(),
-                Simulator.anchors(Files.readAllBytes(folder.resolve("root.pem"))),
-                PolicyParser.parse(Files.readAllBytes(folder.resolve("policy.json")))));
+    return devnet.inferenceClient(name).sealed(rules(devnet.layout()));
+  }
+
+  public static DocumentRules rules(DevnetLayout layout) throws IOException {
+    Path folder = layout.folder().resolve("simulator");
+    return new DocumentRules(
+        Verifiers.all(),
+        Simulator.anchors(Files.readAllBytes(folder.resolve("root.pem"))),
+        PolicyParser.parse(Files.readAllBytes(folder.resolve("policy.json"))));
   }
 
   static void offer(Devnet devnet, Manifest model, Progress progress) throws IOException {

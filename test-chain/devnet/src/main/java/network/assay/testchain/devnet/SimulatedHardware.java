@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
@@ -12,16 +13,17 @@ import java.util.Map;
 import network.assay.agent.evidence.tee.simulator.TdxSimulator;
 import network.assay.oracle.verify.attest.job.Simulator;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A development network's simulated TEE: a secret of its own, the root that follows from it, and
  * the policy with which its oracles judge. Nothing outside this network believes it.
  */
-final class SimulatedHardware {
+public final class SimulatedHardware {
   private SimulatedHardware() {}
 
   /** The oracles' setting; writes the files that it names. */
-  static Map<String, Object> write(DevnetLayout layout) {
+  public static Map<String, Object> write(DevnetLayout layout) {
     Path folder = DevnetFiles.made(layout.folder().resolve("simulator"));
     Path root = folder.resolve("root.pem");
     Path policy = folder.resolve("policy.json");
@@ -43,7 +45,7 @@ final class SimulatedHardware {
   }
 
   /** The agent's setting. */
-  static Map<String, Object> tee(DevnetLayout layout, boolean containers) {
+  public static Map<String, Object> tee(DevnetLayout layout, boolean containers) {
     var _ = secret(layout);
     return Map.of(
         "kind",
@@ -54,6 +56,18 @@ final class SimulatedHardware {
         file(layout).toAbsolutePath().toString(),
         "simulator",
         Simulator.SENTENCE);
+  }
+
+  /** Makes the oracles accept a simulated board too. Call it before they start. */
+  static void trust(DevnetLayout layout, SimulatedBoard board) throws IOException {
+    Path folder = layout.folder().resolve("simulator");
+    Files.writeString(folder.resolve("root.pem"), board.rootsPem(), StandardOpenOption.APPEND);
+    ObjectNode policy = JsonMapper.shared().valueToTree(policy());
+    ObjectNode gpus = policy.withObject("/families/nvidia-gpu");
+    gpus.putArray("accept").addObject().put("architecture", "HOPPER");
+    gpus.putObject("limits").put("board.required", 1);
+    policy.withArray("/families/nvidia-switch/accept").addObject().put("architecture", "LS10");
+    JsonMapper.shared().writeValue(folder.resolve("policy.json"), policy);
   }
 
   private static Map<String, Object> policy() {

@@ -1,5 +1,6 @@
 package network.assay.contracts.protocol.inference;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -113,11 +114,18 @@ public final class InferenceReceiptCheck {
         request.allowsAmount(prices, response) && fitsOutput,
         "The amount does not follow from the token counts and the session's prices.");
     require(
-        request.auditRequested() || response.auditFee().signum() == 0,
+        request.auditRequested() || response.auditFee().compareTo(surchargeMax()) <= 0,
         "An audit fee is charged, but no audit was requested.");
     require(
         response.total().compareTo(request.amountMax().min(receipt.session().budget())) <= 0,
         "The response costs more than the consumer authorised.");
+  }
+
+  /** A receipt does not hold its model's manifest, so any surcharge within the limit is allowed. */
+  private BigInteger surchargeMax() {
+    return request.paysSurcharge()
+        ? new Surcharge(Surcharge.PERCENT_MAX).on(response.amount())
+        : BigInteger.ZERO;
   }
 
   private void checkEnclave(Countersignature signed) {

@@ -73,7 +73,35 @@ public record InferenceRequest(
   public boolean hasValidFlags() {
     return InferenceRules.ofFlags(flags).isPresent()
         && !(sealed() && auditRequested())
-        && (turn.isEmpty() || (!sealed() && rules().version() >= ConversationTurn.RULES_VERSION));
+        && (turn.isEmpty()
+            || (sealed() ? hasSecretScope() : rules().version() >= ConversationTurn.RULES_VERSION));
+  }
+
+  /** Whether the payload is sealed together with a {@link PayloadSealing.Scoped secret scope}. */
+  public boolean hasSecretScope() {
+    return sealed() && namesVersion(PayloadSealing.SCOPED_RULES_VERSION);
+  }
+
+  /** Whether the request pays its model's {@link Surcharge}. */
+  public boolean paysSurcharge() {
+    return !sealed() && namesVersion(Surcharge.RULES_VERSION);
+  }
+
+  private boolean namesVersion(int oldest) {
+    return InferenceRules.ofFlags(flags).filter(rules -> rules.version() >= oldest).isPresent();
+  }
+
+  /**
+   * A response's {@code auditFee}: the fee of a requested audit, and the model's surcharge.
+   *
+   * @param fullPrice the price of the tokens without a discount
+   * @param amount their price after any discount
+   */
+  public BigInteger auditFee(
+      int auditFactor, Surcharge surcharge, BigInteger fullPrice, BigInteger amount) {
+    BigInteger requested =
+        auditRequested() ? fullPrice.multiply(BigInteger.valueOf(auditFactor)) : BigInteger.ZERO;
+    return paysSurcharge() ? requested.add(surcharge.on(amount)) : requested;
   }
 
   /** The price of a response of which so many input tokens are cached. */
@@ -103,7 +131,7 @@ public record InferenceRequest(
         .orElseThrow(() ->
             new ProtocolException(
                 "UNKNOWN_RULES",
-                "a known tier, and rules up to version " + InferenceRules.RATIOS,
+                "a known tier, and rules up to version " + InferenceRules.NEWEST,
                 "flags " + flags));
   }
 

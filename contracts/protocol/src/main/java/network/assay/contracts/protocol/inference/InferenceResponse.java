@@ -13,7 +13,7 @@ import network.assay.contracts.protocol.TypedStruct;
  * @param outputHash see {@link Payload#commit}
  * @param transcriptHash see {@link Payload#commit}
  * @param amount the price of the tokens
- * @param auditFee charged in addition for a requested audit, else zero
+ * @param auditFee charged in addition, for the oracles; see {@link InferenceRequest#auditFee}
  */
 public record InferenceResponse(
     Bytes32 request,

@@ -19,6 +19,12 @@ public record InferenceRules(int version, InferenceTier tier) {
    */
   public static final int RATIOS = 4;
 
+  /**
+   * Adds sealed turns and {@link Surcharge surcharges}, and only requests with one of those name
+   * it. It does not imply {@link #RATIOS}, which oracles still announce for each model.
+   */
+  public static final int NEWEST = 5;
+
   /** The rules of a request that names none. */
   public static final InferenceRules UNVERSIONED = new InferenceRules(0, InferenceTier.NONE);
 
@@ -30,14 +36,14 @@ public record InferenceRules(int version, InferenceTier tier) {
   public static InferenceRules agreed(int offeredVersion, InferenceTier tier) {
     return offeredVersion <= 0
         ? UNVERSIONED
-        : new InferenceRules(Math.min(offeredVersion, RATIOS), tier);
+        : new InferenceRules(Math.min(offeredVersion, NEWEST), tier);
   }
 
   /** Empty if this build does not know the version or the tier. */
   public static Optional<InferenceRules> ofFlags(int flags) {
     int version = flags >> 4;
     int tier = (flags >> 2) & 3;
-    return version <= RATIOS && tier < (version == 0 ? 1 : TIERS.size())
+    return version <= NEWEST && tier < (version == 0 ? 1 : TIERS.size())
         ? Optional.of(new InferenceRules(version, TIERS.get(tier)))
         : Optional.empty();
   }

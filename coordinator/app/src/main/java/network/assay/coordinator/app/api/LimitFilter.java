@@ -29,6 +29,7 @@ import org.springframework.web.filter.OncePerRequestFilter;
 public final class LimitFilter extends OncePerRequestFilter {
   private static final String SIGNED = "/v1/inference/requests";
   private static final String COUNT = "/v1/inference/count";
+  private static final String EVIDENCE = "/v1/inference/evidence/";
   private static final Set<String> INFERENCE =
       Set.of(SIGNED, SIGNED + "/stored", "/v1/chat/completions", "/v1/embeddings", "/v1/rerank");
 
@@ -121,10 +122,15 @@ public final class LimitFilter extends OncePerRequestFilter {
   }
 
   /**
-   * A proxy of release 0.5.0 counts every long prompt, and must still reach offers and sessions.
+   * A proxy of release 0.5.0 counts every long prompt, and must still reach offers and sessions. So
+   * must a sealed proxy that has just fetched the evidence of every offer.
    */
   private String rateKey(HttpServletRequest request) {
-    return clients.key(request) + (request.getServletPath().equals(COUNT) ? COUNT : "");
+    String path = request.getServletPath();
+    if (path.startsWith(EVIDENCE)) {
+      return clients.key(request) + EVIDENCE;
+    }
+    return clients.key(request) + (path.equals(COUNT) ? COUNT : "");
   }
 
   private void charge(HttpServletRequest request, int requests) {

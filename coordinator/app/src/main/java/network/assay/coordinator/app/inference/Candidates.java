@@ -12,6 +12,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceOffer;
 import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.oracle.inference.routing.RequestShape;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.Call;
@@ -120,7 +121,8 @@ record Candidates(
   }
 
   BigInteger costMax(InferenceOffer offer) {
-    return market.cost(offer.prices(), usage, ask.audit()).max(BigInteger.ONE);
+    Surcharge surcharge = ask.model().manifest().surcharge();
+    return market.cost(offer.prices(), surcharge, usage, ask.audit()).max(BigInteger.ONE);
   }
 
   /**

@@ -1,8 +1,9 @@
 package network.assay.coordinator.app.inference;
 
-import com.google.protobuf.ByteString;
+import java.util.Base64;
 import java.util.Optional;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.inference.CacheTerms;
 import network.assay.contracts.protocol.inference.ConversationTurn;
@@ -17,19 +18,22 @@ import network.assay.contracts.wire.EnclaveEvidence;
 import network.assay.contracts.wire.InferenceOfferMessage;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.verify.attest.Hashes;
 
 /**
  * An offer whose signature and enclave statement were checked. Consumers and oracles judge the
  * enclave's evidence.
  *
- * @param evidence empty outside a TEE
+ * @param evidence in Base64, so that all lists share one copy; empty outside a TEE
+ * @param evidenceHash the SHA-256 of its bytes, by which clients fetch it
  */
 public record DeviceOffer(
     SignedMessage<InferenceOffer> signed,
     String hardware,
     Service service,
     Optional<Enclave> enclave,
-    ByteString evidence) {
+    String evidence,
+    Bytes32 evidenceHash) {
   private static final int HARDWARE_CHARS_MAX = 128;
   private static final int EVIDENCE_BYTES_MAX = 256 * 1024;
   private static final int WAKE_MAX_S = 86_400;
@@ -37,12 +41,14 @@ public record DeviceOffer(
   /**
    * What the device says about its engine. Each request signs its own rules and tier.
    *
+   * @param sealedRules the newest rules version of a sealed request
    * @param contextTokens 0 for the manifest's
    * @param upTo040 whether the agent is of release 0.4.0 or older
    * @param wakeS how long the model's last start took, by the device's word; 0 while it is awake
    */
   public record Service(
       InferenceRules rules,
+      int sealedRules,
       int contextTokens,
       String sampler,
       Optional<CacheTerms> cache,
@@ -55,8 +61,10 @@ public record DeviceOffer(
       if (!message.getSampler().matches("[a-z0-9-]{0,32}")) {
         throw invalid("An offer's sampler must be a short name.");
       }
+      InferenceRules rules = InferenceRules.agreed(message.getRules(), tier);
       return new Service(
-          InferenceRules.agreed(message.getRules(), tier),
+          rules,
+          Math.clamp(message.getSealedRules(), rules.version(), InferenceRules.NEWEST),
           message.getContextTokens(),
           message.getSampler(),
           CacheTerms.stated(message.getCachedPrice(), message.getCacheS(), prices)
@@ -112,15 +120,18 @@ public record DeviceOffer(
           hardware,
           Service.read(message, offer.prices()),
           Optional.empty(),
-          ByteString.EMPTY);
+          "",
+          Bytes32.ZERO);
     }
     Enclave enclave = enclave(message.getEnclave(), offer, domain);
+    byte[] evidence = message.getEnclave().getEvidence().toByteArray();
     return new DeviceOffer(
         signed,
         hardware,
         Service.read(message, offer.prices()),
         Optional.of(enclave),
-        message.getEnclave().getEvidence());
+        Base64.getEncoder().encodeToString(evidence),
+        Bytes32.of(Hashes.sha256(evidence)));
   }
 
   private static Enclave enclave(

@@ -6,6 +6,7 @@ import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.coordinator.pay.DepositAddresses;
 import network.assay.oracle.inference.workload.Usage;
@@ -30,10 +31,10 @@ public record MarketTerms(
     return domain.chainId().longValueExact();
   }
 
-  /** What a request is charged for this usage, including the fee of a requested audit. */
-  BigInteger cost(TokenPrices prices, Usage usage, boolean audit) {
+  /** What an unsealed request is charged for this usage, including the oracles' fees. */
+  BigInteger cost(TokenPrices prices, Surcharge surcharge, Usage usage, boolean audit) {
     BigInteger amount = prices.amount(usage.inputTokens(), usage.outputTokens());
-    return audit ? amount.add(params.auditFee(amount)) : amount;
+    return amount.add(surcharge.on(amount)).add(audit ? params.auditFee(amount) : BigInteger.ZERO);
   }
 
   /** Where the budget of a session in the deposit lane is paid to. */

@@ -23,6 +23,7 @@ import network.assay.contracts.protocol.inference.InferenceOffer;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.service.network.SaleStatus.OfferState;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.routing.Router;
@@ -77,6 +78,10 @@ public final class OfferBook {
 
     public boolean isSealedOnly() {
       return model.listed().manifest().modelKind().isSealedOnly();
+    }
+
+    public Surcharge surcharge() {
+      return model.listed().manifest().surcharge();
     }
 
     Router.Target target() {
@@ -249,6 +254,15 @@ public final class OfferBook {
         .map(DeviceOffer::rules)
         .filter(rules -> rules.tier() != InferenceTier.REDUCED)
         .orElse(InferenceRules.UNVERSIONED);
+  }
+
+  /** The TEE evidence with this SHA-256, in Base64, if a connected device offers it. */
+  public Optional<String> evidence(Bytes32 hash) {
+    return links.values().stream()
+        .flatMap(link -> link.offersWithSleeping().values().stream())
+        .filter(offer -> offer.enclave().isPresent() && offer.evidenceHash().equals(hash))
+        .map(DeviceOffer::evidence)
+        .findAny();
   }
 
   /** The discount that a session's device offers now. */

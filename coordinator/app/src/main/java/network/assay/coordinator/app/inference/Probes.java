@@ -18,6 +18,7 @@ import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.oracle.inference.routing.Router;
 import org.slf4j.Logger;
@@ -154,8 +155,12 @@ final class Probes {
       return;
     }
     TokenPrices prices = terms.terms().prices();
+    Surcharge surcharge = model.listed().manifest().surcharge();
     BigInteger budget =
-        chain.terms().cost(prices, model.codec().usageMax(body.get()), true).min(COST_MAX);
+        chain
+            .terms()
+            .cost(prices, surcharge, model.codec().usageMax(body.get()), true)
+            .min(COST_MAX);
     try (OwnRequests.Session session = own.open(terms.terms(), budget)) {
       int number = suspicion.bought.incrementAndGet();
       // Counted first, because a device can keep a request open.

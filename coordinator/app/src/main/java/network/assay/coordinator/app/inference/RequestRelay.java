@@ -161,7 +161,7 @@ public final class RequestRelay {
     if (!request.hasValidFlags()) {
       throw RequestRefused.invalid(
           "request",
-          "The flags must be 0, 1 (audit) or 2 (sealed), plus a known tier and rules version. A turn needs version 3, and cannot be sealed.");
+          "The flags must be 0, 1 (audit) or 2 (sealed), plus a known tier and rules version. A turn needs version 3, or 5 if it is sealed.");
     }
     if (!request.sealed() && !Payload.parse(payload).hash().equals(request.payloadHash())) {
       throw RequestRefused.invalid(

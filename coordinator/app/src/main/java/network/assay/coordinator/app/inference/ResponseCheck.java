@@ -93,7 +93,11 @@ final class ResponseCheck {
   Optional<String> charge() {
     BigInteger fullPrice = response.fullPrice(receipt.session().prices());
     BigInteger fee =
-        request.auditRequested() ? market.params().auditFee(fullPrice) : BigInteger.ZERO;
+        request.auditFee(
+            market.params().auditFactor(),
+            model.listed().manifest().surcharge(),
+            fullPrice,
+            response.amount());
     if (!request.allowsAmount(receipt.session().prices(), response)
         || !response.auditFee().equals(fee)) {
       return Optional.of("Its amount or audit fee does not follow from its token counts.");

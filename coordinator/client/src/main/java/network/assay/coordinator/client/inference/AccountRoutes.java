@@ -29,7 +29,7 @@ record AccountRoutes(InferenceClient client, String key) {
 
   List<ModelOffer> offers() {
     Optional<NamedKey> named = named();
-    return client.offers().stream()
+    return client.selector().all().stream()
         .filter(offer ->
             named.isEmpty() || named.get().allows(name -> client.selector().means(name, offer)))
         .toList();

@@ -12,7 +12,6 @@ import java.util.Set;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
-import network.assay.contracts.protocol.inference.CacheTerms;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.coordinator.client.inference.OfferSelector.Listed;
 import network.assay.oracle.inference.conversation.internal.CacheScope;
@@ -223,15 +222,11 @@ final class DeviceChoice {
   }
 
   private double expectedCost(ModelOffer offer) {
-    return cache(offer)
+    return offer
+        .cache()
         .map(terms ->
             client.conversations().cost(holder(offer), shape, pieces, offer.prices(), terms))
         .orElseGet(() -> shape.costAt(offer.prices()));
-  }
-
-  /** Nobody could check the discount of a sealed request. */
-  private Optional<CacheTerms> cache(ModelOffer offer) {
-    return offer.cache().filter(_ -> client.settings().enclaveRules.isEmpty());
   }
 
   /** Each key is a holder of its own, so that no discount reveals another key's prompt. */
@@ -247,7 +242,9 @@ final class DeviceChoice {
 
   /** Starts the request's turn in a session, if its offer has a discount. */
   Optional<Conversations.Turn> turn(PaidSession session) {
-    return cache(session.offer)
+    return session
+        .offer
+        .cache()
         .map(terms ->
             client.conversations().begin(holder(session.offer), session.id, pieces, terms));
   }

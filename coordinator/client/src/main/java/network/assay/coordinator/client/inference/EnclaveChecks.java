@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.TeeSummary;
@@ -15,6 +16,8 @@ import network.assay.oracle.inference.manifest.ManifestJson;
 import network.assay.oracle.inference.sealed.EnclaveProof;
 import network.assay.oracle.inference.sealed.ProofFolder;
 import network.assay.oracle.verify.Finding;
+import network.assay.oracle.verify.attest.AttestException;
+import network.assay.oracle.verify.attest.Hashes;
 import network.assay.oracle.verify.attest.job.EvidencePackage;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 import network.assay.oracle.verify.attest.job.TeeMachine;
@@ -26,14 +29,18 @@ import network.assay.oracle.verify.inference.EnclaveCheck;
  */
 final class EnclaveChecks {
   private static final int REMEMBERED_MAX = 4_096;
-  private static final long ACCEPTED_AGE_MAX_S = 60;
 
-  private record Accepted(long atS, Optional<TeeMachine> machine) {}
+  /** The result for one piece of evidence. The machine is known once any was accepted. */
+  private record Verdict(
+      Bytes32 evidenceHash,
+      boolean wasCurrent,
+      Optional<String> cause,
+      Optional<TeeMachine> machine) {}
 
   private final HardwareRules rules;
   private final Eip712Domain domain;
   private final InstantSource clock;
-  private final Map<Bytes32, Accepted> accepted =
+  private final Map<Bytes32, Verdict> verdicts =
       Collections.synchronizedMap(BoundedMap.lru(REMEMBERED_MAX));
 
   /** For each enclave, when the evidence was made that this process has stored. */
@@ -59,23 +66,45 @@ final class EnclaveChecks {
       return Optional.of(
           "An offer does not come from a TEE, which --sealed requires. GET /v1/models lists the models that you can buy sealed.");
     }
-    long nowS = clock.instant().getEpochSecond();
-    Accepted known = accepted.get(id);
-    if (known != null && Math.abs(nowS - known.atS()) < ACCEPTED_AGE_MAX_S) {
-      return Optional.empty();
+    if (offer.evidence().length == 0) {
+      return Optional.of("The coordinator has not sent an offer's evidence.");
     }
-    Finding finding = EnclaveCheck.check(domain, enclave.get(), offer.evidence(), rules, nowS);
-    if (finding.holds()) {
-      accepted.put(
-          id,
-          new Accepted(
-              nowS,
-              known != null
-                  ? known.machine()
-                  : rules.describe(EvidencePackage.parse(offer.evidence()), id)));
-    }
-    return cause(finding)
+    return verdict(id, enclave.get(), offer.evidence())
+        .cause()
         .map(why -> "Your attestation policy does not accept an offer's evidence: " + why + ".");
+  }
+
+  /**
+   * A board has hundreds of signatures, so its evidence is checked once. Only its age can change
+   * the result, because collateral is judged at the time when the evidence was made.
+   */
+  private Verdict verdict(Bytes32 id, Enclave enclave, byte[] evidence) {
+    long nowS = clock.instant().getEpochSecond();
+    Bytes32 hash = Bytes32.of(Hashes.sha256(evidence));
+    boolean isCurrent = isCurrent(evidence, nowS);
+    Verdict known = verdicts.get(id);
+    if (known != null && known.evidenceHash().equals(hash) && known.wasCurrent() == isCurrent) {
+      return known;
+    }
+    Optional<String> cause = cause(EnclaveCheck.check(domain, enclave, evidence, rules, nowS));
+    Optional<TeeMachine> machine =
+        Optional.ofNullable(known)
+            .flatMap(Verdict::machine)
+            .or(() ->
+                cause.isEmpty()
+                    ? rules.describe(EvidencePackage.parse(evidence), id)
+                    : Optional.empty());
+    Verdict verdict = new Verdict(hash, isCurrent, cause, machine);
+    verdicts.put(id, verdict);
+    return verdict;
+  }
+
+  private static boolean isCurrent(byte[] evidence, long nowS) {
+    try {
+      return EnclaveCheck.isCurrent(EvidencePackage.parse(evidence).madeAt(), nowS);
+    } catch (ProtocolException | AttestException _) {
+      return false;
+    }
   }
 
   private static Optional<String> cause(Finding finding) {
@@ -90,7 +119,7 @@ final class EnclaveChecks {
 
   /**
    * Stores evidence that is valid at the time of a request, unless that has been done. The check is
-   * repeated, because {@link #objection} remembers the enclave and not the bytes.
+   * repeated for that time, which may be later than the list's.
    */
   void store(ModelOffer offer, Manifest model, long requestedAtS, ProofFolder folder)
       throws IOException {
@@ -105,7 +134,7 @@ final class EnclaveChecks {
             EnclaveCheck.check(
                 domain, offer.enclave().orElseThrow(), evidence, rules, requestedAtS));
     if (cause.isPresent()) {
-      accepted.remove(id);
+      verdicts.remove(id);
       throw Errors.invalidResponse("Your attestation policy refuses its evidence: " + cause.get());
     }
     long newAtS = EvidencePackage.parse(evidence).madeAt();
@@ -115,8 +144,8 @@ final class EnclaveChecks {
 
   /** What the receipt says about an offer that was accepted. */
   Optional<TeeSummary> summary(ModelOffer offer, Manifest model) {
-    return Optional.ofNullable(accepted.get(offer.signed().message().attestation()))
-        .flatMap(Accepted::machine)
+    return Optional.ofNullable(verdicts.get(offer.signed().message().attestation()))
+        .flatMap(Verdict::machine)
         .map(machine -> EnclaveProof.summary(machine, model));
   }
 }

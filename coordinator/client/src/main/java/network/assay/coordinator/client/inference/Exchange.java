@@ -20,8 +20,7 @@ import network.assay.contracts.protocol.inference.PayloadSealing;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.TeeSummary;
 import network.assay.oracle.inference.conversation.internal.Conversations;
-import network.assay.oracle.inference.workload.Answer;
-import network.assay.oracle.inference.workload.Call;
+import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Usage;
@@ -110,10 +109,7 @@ final class Exchange {
   /** Sends the request, passes on its text, and returns the checked receipt with its content. */
   InferenceReceipt run(MarketApi api, MarketApi.Route route, Consumer<String> onText) {
     try {
-      byte[] sent =
-          codec.isPresent()
-              ? PayloadSealing.seal(session.offer.enclave().orElseThrow().sealKey(), id, payload)
-              : payload.toBytes();
+      byte[] sent = codec.isPresent() ? sealedPayload() : payload.toBytes();
       return check(
           api.request(
               request,
@@ -126,6 +122,14 @@ final class Exchange {
     } catch (ProtocolException | JacksonException | IllegalArgumentException e) {
       throw Errors.invalidResponse("It is malformed: " + e.getMessage());
     }
+  }
+
+  private byte[] sealedPayload() {
+    Bytes32 sealKey = session.offer.enclave().orElseThrow().sealKey();
+    return request.message().hasSecretScope()
+        ? PayloadSealing.sealScoped(
+            sealKey, id, new PayloadSealing.Scoped(KeyScopes.secretFor(sealKey), payload))
+        : PayloadSealing.seal(sealKey, id, payload);
   }
 
   private String text(JsonNode delta) {
@@ -157,8 +161,13 @@ final class Exchange {
     }
     InferenceResponse response = receipt.response().message();
     BigInteger fee =
-        session.offer.auditFee(
-            request.message().auditRequested(), response.fullPrice(session.terms.prices()));
+        request
+            .message()
+            .auditFee(
+                session.offer.terms().auditFactor(),
+                session.offer.surcharge(),
+                response.fullPrice(session.terms.prices()),
+                response.amount());
     if (!response.auditFee().equals(fee)) {
       throw Errors.invalidResponse("The audit fee is not the market's.");
     }
@@ -171,7 +180,7 @@ final class Exchange {
     return receipt;
   }
 
-  /** Nobody else can check a sealed response. */
+  /** Nobody else can check a sealed response, or its discount. */
   private void checkSealed(
       RequestCodec exact, InferenceReceipt receipt, byte[] output, JsonNode sealedTranscript) {
     if (!receipt
@@ -185,9 +194,14 @@ final class Exchange {
       throw Errors.invalidResponse("The transcript is not the one that the device signed.");
     }
     Finding finding =
-        exact.check(
-            new Call(payload.body(), id, request.message().rules()),
-            new Answer(output, transcript, usage(receipt)));
+        new SignedAnswer(
+                session.terms,
+                request.message(),
+                receipt.response().message(),
+                payload,
+                output,
+                transcript)
+            .check(exact::check);
     if (!finding.holds()) {
       throw Errors.invalidResponse("It failed the exact checks: " + finding);
     }

@@ -132,7 +132,7 @@ public final class InferenceClient implements AutoCloseable {
 
   /** The offers that this client accepts, cheapest first. A request wakes a sleeping one. */
   public List<ModelOffer> offers() {
-    return parts.offers().all();
+    return parts.offers().allWithEvidence();
   }
 
   OfferSelector selector() {

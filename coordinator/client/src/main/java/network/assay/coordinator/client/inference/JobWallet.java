@@ -65,7 +65,7 @@ record JobWallet(InferenceClient client, Map<String, Api> apis, boolean audit, S
 
   @Override
   public boolean isOffered(String model) {
-    return client.offers().stream()
+    return client.selector().all().stream()
         .anyMatch(offer -> offer.name().equals(model) || offer.model().hex().equals(model));
   }
 

@@ -20,7 +20,17 @@ final class KeyScopes {
   /** Hides the keys' names from providers. Like the conversations, it ends with the process. */
   private static final byte[] SECRET = new SecureRandom().generateSeed(Bytes32.SIZE);
 
+  private static final byte[] SEALED_SECRET = new SecureRandom().generateSeed(Bytes32.SIZE);
+
   private KeyScopes() {}
+
+  /**
+   * The secret scope of this process's sealed requests to one enclave. It outlasts their sessions,
+   * and an enclave that is broken into learns no other's.
+   */
+  static Bytes32 secretFor(Bytes32 sealKey) {
+    return Keccak.hash(SEALED_SECRET, sealKey.toArray());
+  }
 
   /** The body with the key's scope. The owner uses the wallet's own cache. */
   static byte[] apply(String key, String route, byte[] body) {

@@ -9,6 +9,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.internal.SessionWake;
@@ -91,16 +93,24 @@ final class MarketApi {
             + query
             + (reduced ? "tier=reduced&" : "")
             + (sealed ? "sealed=true&" : "")
-            + "sleeping=true",
+            + "evidence=hash&rules="
+            + InferenceRules.NEWEST
+            + "&sleeping=true",
         null,
         QUERY_TIMEOUT);
+  }
+
+  byte[] evidence(Bytes32 hash) {
+    String base64 =
+        call("evidence/" + hash.hex(), null, QUERY_TIMEOUT).path("evidence").asString("");
+    return Base64.getDecoder().decode(base64);
   }
 
   /** A coordinator of release 0.4.0 or older ignores the parameter. */
   void reportMiss(String model) {
     JsonNode _ =
         call(
-            "offers?model=" + URLEncoder.encode(model, UTF_8) + "&missed=true",
+            "offers?model=" + URLEncoder.encode(model, UTF_8) + "&evidence=hash&missed=true",
             null,
             QUERY_TIMEOUT);
   }

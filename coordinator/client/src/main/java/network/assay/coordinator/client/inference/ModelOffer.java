@@ -12,7 +12,9 @@ import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceOffer;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.protocol.inference.PayloadSealing;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.Usage;
@@ -23,7 +25,9 @@ import tools.jackson.databind.JsonNode;
  * covered by the device's signature.
  *
  * @param evidence the enclave's hardware evidence; empty outside a TEE
+ * @param rules those of this client's requests, which may be newer if they are sealed
  * @param wakeS if the model must wake first, how long its last start took; otherwise 0
+ * @param surcharge what this client pays on top of the prices; none if it seals its requests
  */
 public record ModelOffer(
     SignedMessage<InferenceOffer> signed,
@@ -36,7 +40,36 @@ public record ModelOffer(
     MarketTerms terms,
     InferenceRules rules,
     Optional<CacheTerms> cache,
-    int wakeS) {
+    int wakeS,
+    Surcharge surcharge) {
+  /** An offer without a surcharge. */
+  public ModelOffer(
+      SignedMessage<InferenceOffer> signed,
+      String name,
+      String kind,
+      String precision,
+      int contextTokens,
+      Optional<Enclave> enclave,
+      byte[] evidence,
+      MarketTerms terms,
+      InferenceRules rules,
+      Optional<CacheTerms> cache,
+      int wakeS) {
+    this(
+        signed,
+        name,
+        kind,
+        precision,
+        contextTokens,
+        enclave,
+        evidence,
+        terms,
+        rules,
+        cache,
+        wakeS,
+        Surcharge.NONE);
+  }
+
   /** An offer whose model is awake. */
   public ModelOffer(
       SignedMessage<InferenceOffer> signed,
@@ -106,6 +139,7 @@ public record ModelOffer(
    */
   public record MarketTerms(long timeS, int auditFactor, long sessionMaxS, BigInteger depositMin) {}
 
+  /** An offer for a client whose requests are not sealed. */
   static ModelOffer parse(JsonNode offer, JsonNode listing) {
     InferenceOffer signed = InferenceOffer.fromWords(words(offer.path("offer")));
     return new ModelOffer(
@@ -128,7 +162,43 @@ public record ModelOffer(
             InferenceTier.ofLabel(offer.path("tier").asString("")).orElse(InferenceTier.REDUCED)),
         CacheTerms.stated(
             offer.path("cachedPrice").asLong(-1), offer.path("cacheS").asInt(0), signed.prices()),
-        Math.max(0, offer.path("wakeS").asInt(0)));
+        Math.max(0, offer.path("wakeS").asInt(0)),
+        new Surcharge(
+            Math.clamp(offer.path("surchargePercent").asInt(0), 0, Surcharge.PERCENT_MAX)));
+  }
+
+  /** This offer for sealed requests. They get the discount only with a secret scope. */
+  ModelOffer sealedUnder(int rulesVersion) {
+    InferenceRules sealed =
+        rulesVersion > rules.version() ? InferenceRules.agreed(rulesVersion, rules.tier()) : rules;
+    return new ModelOffer(
+        signed,
+        name,
+        kind,
+        precision,
+        contextTokens,
+        enclave,
+        evidence,
+        terms,
+        sealed,
+        cache.filter(_ -> sealed.version() >= PayloadSealing.SCOPED_RULES_VERSION),
+        wakeS);
+  }
+
+  ModelOffer withEvidence(byte[] fetched) {
+    return new ModelOffer(
+        signed,
+        name,
+        kind,
+        precision,
+        contextTokens,
+        enclave,
+        fetched,
+        terms,
+        rules,
+        cache,
+        wakeS,
+        surcharge);
   }
 
   private static byte[] words(JsonNode hex) {
@@ -160,7 +230,8 @@ public record ModelOffer(
         terms,
         rules,
         cache,
-        wakeS);
+        wakeS,
+        surcharge);
   }
 
   Router.Target target() {
@@ -175,6 +246,11 @@ public record ModelOffer(
     return signed.message().prices();
   }
 
+  /** The prices with the surcharge, which price limits count. */
+  public TokenPrices totalPrices() {
+    return surcharge.addedTo(prices());
+  }
+
   /**
    * An upper bound on what a request can cost, found without a tokenizer. Where the workload gives
    * no bound, a conversation fits the context, and a batch of texts has at most two tokens for each
@@ -187,20 +263,18 @@ public record ModelOffer(
                 prices().amount(inputTokensMax(most), Math.min(contextTokens, most.outputTokens())))
             .orElseGet(
                 () -> prices().amount(contextTokens + 2L * request.body().length, contextTokens));
-    return amount.add(auditFee(request.audit(), amount)).max(BigInteger.ONE);
+    BigInteger requestedAudit =
+        amount.multiply(BigInteger.valueOf(request.audit() ? terms.auditFactor() : 0));
+    return amount.add(surcharge.on(amount)).add(requestedAudit).max(BigInteger.ONE);
   }
 
   /** How many output tokens this amount pays for, within the context. */
   long outputTokensFor(BigInteger amount) {
     BigInteger context = BigInteger.valueOf(contextTokens);
-    BigInteger price = prices().amount(0, contextTokens);
+    BigInteger price = totalPrices().amount(0, contextTokens);
     return price.compareTo(amount) <= 0
         ? contextTokens
         : amount.multiply(context).divide(price).longValueExact();
-  }
-
-  BigInteger auditFee(boolean audit, BigInteger amount) {
-    return audit ? amount.multiply(BigInteger.valueOf(terms.auditFactor())) : BigInteger.ZERO;
   }
 
   /**

@@ -14,10 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.internal.LastKnown;
@@ -28,6 +30,7 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.TeeSummary;
+import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.contracts.support.PrintableText;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.Manifest;
@@ -40,6 +43,7 @@ import tools.jackson.databind.JsonNode;
 /** Finds the offers that the consumer accepts, and trusts the coordinator for none of the terms. */
 final class OfferSelector {
   private static final int OFFERS_MAX = 1_000;
+  private static final int FETCHES_AT_ONCE = 8;
   private static final int SPELLINGS_MAX = 4_096;
   private static final Pattern MODEL_ID = Pattern.compile("0x[0-9a-fA-F]{64}");
 
@@ -79,6 +83,7 @@ final class OfferSelector {
       Collections.synchronizedMap(BoundedMap.lru(SPELLINGS_MAX));
 
   private final Optional<EnclaveChecks> enclaves;
+  private final OfferEvidence evidence;
   private final Set<Bytes32> warnedOf = Collections.newSetFromMap(BoundedMap.lru(OFFERS_MAX));
   private volatile Instant checkedAt = Instant.EPOCH;
   private final AbsentOffers absent;
@@ -99,6 +104,7 @@ final class OfferSelector {
     this.absent = new AbsentOffers(settings);
     this.enclaves =
         settings.enclaveRules.map(rules -> new EnclaveChecks(rules, domain, settings.clock));
+    this.evidence = new OfferEvidence(api);
     this.budget = budget;
     this.sleepers = sleepers;
     this.router = router;
@@ -107,14 +113,22 @@ final class OfferSelector {
     this.domain = domain;
   }
 
-  /** Every acceptable offer, cheapest first. */
+  /** Every acceptable offer, cheapest first. Only a client that seals fetches their evidence. */
   List<ModelOffer> all() {
+    return acceptable(listed(Optional.empty()));
+  }
+
+  List<ModelOffer> allWithEvidence() {
+    return acceptable(listed(Optional.empty(), this::parseWithEvidence));
+  }
+
+  private List<ModelOffer> acceptable(List<Listed> offers) {
     expireChecks();
     Map<String, Optional<ListedModel>> found = new HashMap<>();
     Function<String, Optional<ListedModel>> lookup =
         name -> found.computeIfAbsent(name, this::inCatalog);
     List<ModelOffer> acceptable =
-        listed(Optional.empty()).stream()
+        offers.stream()
             .filter(each -> settings.chain.isEmpty() || hasItsName(each.offer, lookup))
             .flatMap(each -> {
               ModelOffer priced = keepingPrices(each, this::isWithinPriceMax).offer;
@@ -248,7 +262,7 @@ final class OfferSelector {
   }
 
   private boolean isWithinPriceMax(ModelOffer offer) {
-    return Math.max(offer.prices().input(), offer.prices().output()) <= settings.priceMax;
+    return new TokenPrices(settings.priceMax, settings.priceMax).covers(offer.totalPrices());
   }
 
   /** Tells providers of unmet demand. The coordinator cannot see that its offers did not suit. */
@@ -283,6 +297,7 @@ final class OfferSelector {
       Listed priced = keepingPrices(each, this::isWithinPriceMax);
       id.filter(wanted -> !wanted.equals(each.offer.model()))
           .map(_ -> "An offer is for another model than the one with this name.")
+          .or(() -> surchargeObjection(model, each.offer))
           .or(() -> objection(each.offer, priced.offer))
           .ifPresentOrElse(
               why -> listing.objections.put(each.offer.device(), why),
@@ -290,6 +305,13 @@ final class OfferSelector {
     }
     listing.offers.forEach(each -> absent.accepted(each.offer));
     return listing;
+  }
+
+  /** The device does not sign the surcharge, and a wrong one would defeat the price limits. */
+  private Optional<String> surchargeObjection(String model, ModelOffer offer) {
+    return manifest(model)
+        .filter(listed -> enclaves.isEmpty() && !listed.surcharge().equals(offer.surcharge()))
+        .map(_ -> "An offer states another surcharge than its model's manifest.");
   }
 
   private void expireChecks() {
@@ -345,6 +367,11 @@ final class OfferSelector {
   }
 
   private List<Listed> listed(Optional<String> model) {
+    return listed(model, enclaves.isPresent() ? this::parseWithEvidence : ModelOffer::parse);
+  }
+
+  private List<Listed> listed(
+      Optional<String> model, BiFunction<JsonNode, JsonNode, ModelOffer> parser) {
     JsonNode listing =
         api.offers(model, settings.tier == InferenceTier.REDUCED, enclaves.isPresent());
     try {
@@ -353,12 +380,21 @@ final class OfferSelector {
           .path("offers")
           .valueStream()
           .limit(OFFERS_MAX)
-          .map(offer -> withLoad(ModelOffer.parse(offer, listing), offer))
+          .gather(
+              Gatherers.mapConcurrent(
+                  FETCHES_AT_ONCE, entry -> withLoad(parser.apply(entry, listing), entry)))
           .sorted(Comparator.comparing(Listed::offer, CHEAPEST_FIRST))
           .toList();
     } catch (ProtocolException | JacksonException | IllegalArgumentException e) {
       throw Errors.invalidResponse("The coordinator's list of offers is malformed.");
     }
+  }
+
+  private ModelOffer parseWithEvidence(JsonNode entry, JsonNode listing) {
+    ModelOffer offer = evidence.addTo(ModelOffer.parse(entry, listing), entry);
+    // Entries are parsed in parallel, so this checks new evidence on all cores. It is remembered.
+    var _ = enclaves.flatMap(checks -> checks.objection(offer));
+    return enclaves.isPresent() ? offer.sealedUnder(entry.path("sealedRules").asInt(0)) : offer;
   }
 
   private Listed withLoad(ModelOffer offer, JsonNode entry) {
@@ -407,7 +443,11 @@ final class OfferSelector {
       return Optional.of("An offer has expired.");
     }
     if (!isWithinPriceMax(priced)) {
-      return Optional.of("An offer costs more than --max-price.");
+      return Optional.of(
+          offer.surcharge().isNone()
+              ? "An offer costs more than --max-price."
+              : "An offer costs more than --max-price, with its model's surcharge of %d %%."
+                  .formatted(offer.surcharge().percent()));
     }
     if (offer.rules().tier() == InferenceTier.REDUCED && settings.tier != InferenceTier.REDUCED) {
       return Optional.of("An offer has the reduced tier, which needs --tier reduced.");

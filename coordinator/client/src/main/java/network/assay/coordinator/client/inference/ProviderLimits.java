@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
+import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.coordinator.client.inference.OfferSelector.Listed;
 import network.assay.oracle.inference.routing.RequestShape;
 import network.assay.oracle.inference.workload.Fields;
@@ -122,7 +123,7 @@ final class ProviderLimits {
   }
 
   boolean allowsPriceOf(ModelOffer offer) {
-    return offer.prices().input() <= inputPriceMax && offer.prices().output() <= outputPriceMax;
+    return new TokenPrices(inputPriceMax, outputPriceMax).covers(offer.totalPrices());
   }
 
   private int rank(ModelOffer offer) {

@@ -209,15 +209,21 @@ final class ProxyRoutes {
                 "outputPrice",
                 Long.toString(ModelKind.of(offer.kind()).isChat() ? offer.prices().output() : 0));
     offer.cache().ifPresent(cache -> model.put("cachedPrice", Long.toString(cache.price())));
+    if (!offer.surcharge().isNone()) {
+      model.put("surchargePercent", offer.surcharge().percent());
+    }
     boolean isChat = ModelKind.of(offer.kind()).isChat();
     ObjectNode pricing =
         model
             .put("name", offer.name())
             .putObject("pricing")
-            .put("prompt", perToken(offer.prices().input()))
-            .put("completion", perToken(isChat ? offer.prices().output() : 0))
+            .put("prompt", perToken(offer.totalPrices().input()))
+            .put("completion", perToken(isChat ? offer.totalPrices().output() : 0))
             .put("request", "0");
-    offer.cache().ifPresent(cache -> pricing.put("input_cache_read", perToken(cache.price())));
+    offer
+        .cache()
+        .ifPresent(cache ->
+            pricing.put("input_cache_read", perToken(offer.surcharge().addedTo(cache.price()))));
     model.put("pricing_unit", "USD per token");
     model.set(
         "supported_parameters", MarketApi.JSON.valueToTree(isChat ? CHAT_PARAMETERS : List.of()));

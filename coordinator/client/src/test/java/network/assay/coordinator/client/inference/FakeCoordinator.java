@@ -91,11 +91,15 @@ public final class FakeCoordinator implements AutoCloseable {
   final Map<Bytes32, InferenceReceipt> receipts = new ConcurrentHashMap<>();
   final List<InferenceRequest> requests = new CopyOnWriteArrayList<>();
   final List<String> payloads = new CopyOnWriteArrayList<>();
+  final List<Bytes32> secrets = new CopyOnWriteArrayList<>();
   final List<String> offerQueries = new CopyOnWriteArrayList<>();
   volatile Instant now = START;
   volatile Consumer<ObjectNode> listingEdit = _ -> {};
   volatile Optional<RequestRefused> refusal = Optional.empty();
   volatile boolean refusesClose;
+
+  /** What it sends for any hash. */
+  volatile byte[] evidence = FakeDevice.evidence();
 
   /** Whether it lacks the routes that came after release 0.2.0. */
   volatile boolean released;
@@ -184,6 +188,8 @@ public final class FakeCoordinator implements AutoCloseable {
         onRoute.accept(path.get(3));
         switch (path.get(3) + (path.size() > 4 ? "/id" : "")) {
           case "offers" -> json(exchange, 200, listing(exchange.getRequestURI().getQuery()));
+          case "evidence/id" ->
+              json(exchange, 200, MarketApi.JSON.createObjectNode().put("evidence", evidence));
           case "count" ->
               json(
                   exchange,
@@ -327,10 +333,7 @@ public final class FakeCoordinator implements AutoCloseable {
     byte[] sent = Base64.getDecoder().decode(body.path("payload").asString());
     payloads.add(new String(sent, UTF_8));
     Bytes32 id = request.digest(DOMAIN);
-    Payload payload =
-        request.sealed()
-            ? PayloadSealing.open(FakeDevice.SEAL_SECRET, id, sent)
-            : Payload.parse(sent);
+    Payload payload = request.sealed() ? unseal(request, sent) : Payload.parse(sent);
     onRequest.accept(payload.body());
     InferenceReceipt receipt =
         device.answer(session, new SignedMessage<>(request, signature(body)), payload);
@@ -345,6 +348,16 @@ public final class FakeCoordinator implements AutoCloseable {
     } catch (IOException _) {
       disconnected = true;
     }
+  }
+
+  private Payload unseal(InferenceRequest request, byte[] sent) {
+    Bytes32 id = request.digest(DOMAIN);
+    if (!request.hasSecretScope()) {
+      return PayloadSealing.open(FakeDevice.SEAL_SECRET, id, sent);
+    }
+    PayloadSealing.Scoped scoped = PayloadSealing.openScoped(FakeDevice.SEAL_SECRET, id, sent);
+    secrets.add(scoped.secret());
+    return scoped.payload();
   }
 
   private void serveStored(HttpExchange exchange, JsonNode body) throws IOException {

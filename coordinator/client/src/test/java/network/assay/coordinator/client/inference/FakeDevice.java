@@ -21,6 +21,7 @@ import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.oracle.verify.attest.Family;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -60,6 +61,7 @@ final class FakeDevice {
   volatile Runnable onWake = () -> wakeS = 0;
   volatile Fault fault = Fault.NONE;
   volatile boolean inTee;
+  volatile Surcharge surcharge = Surcharge.NONE;
   volatile String enclaveKey = "enclave";
   volatile String kind = "echo";
   volatile List<String> pieces = PIECES;
@@ -92,12 +94,15 @@ final class FakeDevice {
     if (!tier.isEmpty()) {
       json.put("tier", tier).put("rules", 9);
     }
+    if (!surcharge.isNone()) {
+      json.put("surchargePercent", surcharge.percent()).put("rules", Surcharge.RULES_VERSION);
+    }
     return inTee
         ? json.put("enclave", Hex.encode(enclave.words())).put("evidence", evidence())
         : json;
   }
 
-  private static byte[] evidence() {
+  static byte[] evidence() {
     return Bytes.start()
         .u40(FakeCoordinator.START.getEpochSecond())
         .u8(1)
@@ -147,6 +152,6 @@ final class FakeDevice {
         input,
         output,
         fault == Fault.INFLATED_AMOUNT ? amount.add(BigInteger.ONE) : amount,
-        withFee ? amount.multiply(BigInteger.TWO) : BigInteger.ZERO);
+        withFee ? amount.multiply(BigInteger.TWO) : request.auditFee(2, surcharge, amount, amount));
   }
 }

@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.inference;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,10 +16,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.inference.Charge;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.TeeSummary;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.chat.Channel;
@@ -34,6 +38,7 @@ import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Workload;
 import network.assay.oracle.models.checkpoint.CheckpointWorkload;
 import network.assay.oracle.verify.Finding;
+import network.assay.oracle.verify.attest.Hashes;
 import network.assay.oracle.verify.attest.job.EvidencePackage;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 import network.assay.oracle.verify.attest.job.TeeMachine;
@@ -43,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A model that is sold sealed only, through the proxy. Its device's answer is scripted. */
 class SealedApisTest {
@@ -193,6 +199,75 @@ class SealedApisTest {
       }
     }
     assertThat(folder.resolve("evidence").toFile().list()).hasSize(1);
+  }
+
+  /** Makes the list that of a coordinator of this release. */
+  private void listAsThisRelease() {
+    String hash = Hex.encode(Hashes.sha256(FakeDevice.evidence()));
+    market.devices.remove(market.dear);
+    market.listingEdit =
+        listing ->
+            ((ObjectNode) listing.at("/offers/0"))
+                .put("rules", 3)
+                .put("sealedRules", 5)
+                .put("evidenceHash", hash)
+                .remove("evidence");
+  }
+
+  @Test
+  void evidenceIsFetchedOnceByItsHash() throws IOException {
+    listAsThisRelease();
+    List<String> routes = new CopyOnWriteArrayList<>();
+    market.onRoute = routes::add;
+    try (InferenceClient client = settings().sealed(new AnyTee()).open()) {
+      assertThat(client.offers().getFirst().evidence()).isEqualTo(FakeDevice.evidence());
+      assertThat(new ProofFolder(client.receiptFolder()).find(ask(client).receipt())).isPresent();
+    }
+    assertThat(routes).containsOnlyOnce("evidence");
+  }
+
+  @Test
+  void otherEvidenceThanTheListNamesGetsNoPrompt() throws IOException {
+    listAsThisRelease();
+    market.evidence = new byte[10];
+    try (InferenceClient client = settings().sealed(new AnyTee()).open()) {
+      assertThatThrownBy(() -> ask(client)).hasMessageContaining("other evidence");
+    }
+    assertThat(market.payloads).isEmpty();
+  }
+
+  @Test
+  void theSecretScopeIsInNoReceipt() throws IOException {
+    listAsThisRelease();
+    try (InferenceClient client = settings().sealed(new AnyTee()).open()) {
+      InferenceReceipt receipt = ask(client).receipt();
+      ask(client);
+
+      assertThat(market.secrets).hasSize(2).containsOnly(market.secrets.getFirst());
+      Payload kept = receipt.content().orElseThrow().payload();
+      assertThat(Hex.encode(kept.toBytes()) + new String(kept.body(), UTF_8))
+          .doesNotContain(market.secrets.getFirst().hex().substring(2), "prompt_cache_key");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, true", "3, false"})
+  void aSealedTurnNeedsTheNewRulesAndAProofOfItsDiscount(int sealedRules, boolean isTurn)
+      throws IOException {
+    listAsThisRelease();
+    market.listingEdit =
+        market.listingEdit.andThen(listing ->
+            ((ObjectNode) listing.at("/offers/0"))
+                .put("sealedRules", sealedRules)
+                .put("cachedPrice", 1)
+                .put("cacheS", 300));
+    try (InferenceClient client = settings().sealed(new AnyTee()).open()) {
+      if (isTurn) {
+        assertThatThrownBy(() -> ask(client)).hasMessageContaining("WRONG_DISCOUNT");
+      } else {
+        assertThat(ask(client).receipt().request().message().turn()).isEmpty();
+      }
+    }
   }
 
   @Test

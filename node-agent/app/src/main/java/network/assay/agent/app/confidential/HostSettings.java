@@ -5,6 +5,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.config.ConfigLoader;
@@ -17,6 +18,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param key the provider's private key
  * @param inputPrice dollars for a million tokens, as is the output price
+ * @param cachedPrice the same for cached input; by default a tenth of the input price
  * @param rpc replaces the network's published endpoints
  * @param leave whether to stop selling, and leave the market once all pay is released
  */
@@ -27,6 +29,7 @@ public record HostSettings(
     String model,
     String inputPrice,
     String outputPrice,
+    Optional<String> cachedPrice,
     @DefaultValue List<URI> rpc,
     @DefaultValue("false") boolean leave) {
   public HostSettings {
@@ -39,6 +42,10 @@ public record HostSettings(
     }
     if (price("inputPrice", inputPrice).add(price("outputPrice", outputPrice)).signum() == 0) {
       throw new IllegalArgumentException("'inputPrice' or 'outputPrice' must be above zero.");
+    }
+    if (cachedPrice.isPresent()
+        && price("cachedPrice", cachedPrice.get()).compareTo(price("inputPrice", inputPrice)) > 0) {
+      throw new IllegalArgumentException("'cachedPrice' must not be above 'inputPrice'.");
     }
   }
 

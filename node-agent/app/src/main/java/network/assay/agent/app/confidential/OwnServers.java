@@ -44,9 +44,7 @@ public record OwnServers(
     List<ChildServer> started = new ArrayList<>();
     try {
       progress.accept("Starting the renderer");
-      ChildServer renderer =
-          new ChildServer(
-              (port, log) -> rendering.start(port, Optional.of(log), _ -> {}), failureLog);
+      ChildServer renderer = new ChildServer(rendering::startInTee, failureLog);
       started.add(renderer);
       progress.accept("Starting vLLM");
       List<String> command = ServeCommand.inTee(hosting.program(), manifest, folder, gpus.size());

@@ -10,6 +10,7 @@ import network.assay.agent.execute.cards.LoadPrice;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.RatioLimits;
@@ -96,6 +97,10 @@ final class HostedModel implements AutoCloseable {
 
   boolean isSealedOnly() {
     return listing.manifest().modelKind().isSealedOnly();
+  }
+
+  Surcharge surcharge() {
+    return listing.manifest().surcharge();
   }
 
   Optional<ModelEnclave> enclave() {

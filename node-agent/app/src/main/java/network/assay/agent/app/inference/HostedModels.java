@@ -224,7 +224,9 @@ final class HostedModels implements AutoCloseable {
     long sinceMs = nowMs - 1_000L * turns.terms().lifetimeS();
     for (ServedResponse served : context.journal().uncontinued(sinceMs, RESTORED_TURNS_MAX)) {
       Bytes32 request = served.response().request();
-      if (served.session().model().equals(model.id()) && served.request().turn().isPresent()) {
+      if (served.session().model().equals(model.id())
+          && served.request().turn().isPresent()
+          && !served.request().sealed()) {
         context
             .journal()
             .content(request)

@@ -99,4 +99,8 @@ final class ModelEnclave {
   Payload open(Bytes32 request, byte[] sealed) {
     return PayloadSealing.open(sealSecret, request, sealed);
   }
+
+  PayloadSealing.Scoped openScoped(Bytes32 request, byte[] sealed) {
+    return PayloadSealing.openScoped(sealSecret, request, sealed);
+  }
 }

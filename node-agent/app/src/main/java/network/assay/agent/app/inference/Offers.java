@@ -9,8 +9,11 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.CacheTerms;
 import network.assay.contracts.protocol.inference.ConversationTurn;
 import network.assay.contracts.protocol.inference.InferenceOffer;
+import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.protocol.inference.PayloadSealing;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.wire.EnclaveEvidence;
@@ -34,6 +37,7 @@ final class Offers {
       Optional<CacheTerms> cache,
       String hardware,
       InferenceRules rules,
+      InferenceRules sealedRules,
       Optional<EngineProfile> profile,
       Bytes32 attestation,
       EnclaveEvidence evidence,
@@ -120,15 +124,41 @@ final class Offers {
     return model.ratioLimits().isPresent() && guard.tier(model) == InferenceTier.REDUCED;
   }
 
-  /** Whether a request that names these rules may be served. */
-  boolean serves(HostedModel model, InferenceRules asked) {
-    return rules(model).serves(asked)
-        && (asked.version() >= InferenceRules.RATIOS || !needsRatios(model));
+  /** Whether the rules that a request names may be served. */
+  boolean serves(HostedModel model, InferenceRequest request) {
+    InferenceRules asked = request.rules();
+    return (request.sealed() ? sealedRules(model) : rules(model)).serves(asked)
+        && (asked.version() >= InferenceRules.RATIOS || !needsRatios(model))
+        && (asked.version() >= Surcharge.RULES_VERSION || model.surcharge().isNone())
+        && (coverage.rules(model.id()) >= InferenceRules.RATIOS || !impliesRatios(model, request));
+  }
+
+  /**
+   * Whether oracles without a reference server would refuse the request's whole window. A device at
+   * {@code full} also serves requests that name {@code reduced}, so any consumer could send one.
+   */
+  private static boolean impliesRatios(HostedModel model, InferenceRequest request) {
+    InferenceRules asked = request.rules();
+    return asked.version() == InferenceRules.RATIOS
+        || (asked.version() > InferenceRules.RATIOS
+            && !request.sealed()
+            && asked.tier() == InferenceTier.REDUCED
+            && model.ratioLimits().isPresent());
   }
 
   /** The newest rules and the best tier that this model is sold under. */
   InferenceRules rules(HostedModel model) {
-    return InferenceRules.agreed(coverage.rules(model.id()), guard.tier(model));
+    return model
+        .surcharge()
+        .rulesFor(InferenceRules.agreed(coverage.rules(model.id()), guard.tier(model)));
+  }
+
+  /** The same for sealed requests, which have a secret scope once the oracles know it. */
+  private InferenceRules sealedRules(HostedModel model) {
+    int scoped = PayloadSealing.SCOPED_RULES_VERSION;
+    return model.enclave().isPresent() && coverage.knows(model.id(), scoped)
+        ? new InferenceRules(scoped, guard.tier(model))
+        : rules(model);
   }
 
   /** The longest prompt and answer that the oracles can audit. */
@@ -184,7 +214,9 @@ final class Offers {
     return model
         .turns()
         .map(ServedTurns::terms)
-        .filter(_ -> !model.isSealedOnly())
+        .filter(_ ->
+            !model.isSealedOnly()
+                || sealedRules(model).version() >= PayloadSealing.SCOPED_RULES_VERSION)
         .filter(_ -> rules(model).version() >= ConversationTurn.RULES_VERSION);
   }
 
@@ -196,6 +228,7 @@ final class Offers {
         cache(model),
         model.engine().hardware(),
         rules(model),
+        sealedRules(model),
         model.engine().profile().map(profile -> profile.within(contextTokens(model))),
         enclave.map(ModelEnclave::id).orElse(Bytes32.ZERO),
         enclave.map(ModelEnclave::evidence).orElseGet(EnclaveEvidence::getDefaultInstance),
@@ -235,7 +268,7 @@ final class Offers {
         .cache()
         .ifPresent(cache -> message.setCachedPrice(cache.price()).setCacheS(cache.lifetimeS()));
     if (!terms.attestation().isZero()) {
-      message.setEnclave(terms.evidence());
+      message.setEnclave(terms.evidence()).setSealedRules(terms.sealedRules().version());
     }
     return message.build();
   }

@@ -120,7 +120,13 @@ final class OracleCoverage {
     Function<OracleListing, Integer> rules = listing -> listing.rules(model);
     return withSpares(model, rules)
         .filter(version -> version >= InferenceRules.RATIOS)
+        .map(_ -> InferenceRules.RATIOS)
         .orElseGet(() -> Math.min(agreed(model, rules).orElse(0), InferenceRules.VERSION));
+  }
+
+  /** Whether the required oracles know this version. The others certify no window that has it. */
+  boolean knows(Bytes32 model, int version) {
+    return withSpares(model, OracleListing::newestRules).orElse(0) >= version;
   }
 
   /** The longest prompt and answer that the required number of oracles can audit. */

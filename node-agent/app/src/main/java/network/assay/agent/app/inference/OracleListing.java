@@ -28,6 +28,11 @@ record OracleListing(AuditedModels audited, long readAtMs) {
     return index < audited.getModelRulesCount() ? audited.getModelRules(index) : audited.getRules();
   }
 
+  /** Unlike the version for a model, this one says nothing about a reference server. */
+  int newestRules() {
+    return audited.getRules();
+  }
+
   private int indexOf(Bytes32 model) {
     return audited.getModelsList().indexOf(bytes(model));
   }

@@ -25,7 +25,6 @@ import network.assay.contracts.wire.InferenceCall;
 import network.assay.contracts.wire.InferenceResult;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.WindowEntry;
-import network.assay.oracle.inference.conversation.internal.CacheScope;
 import network.assay.oracle.inference.conversation.internal.PrefixChain;
 import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.intake.ResponseIntake;
@@ -133,7 +132,7 @@ final class RequestServer {
   private ResponseOpening stored(SignedCall call) {
     if (!call.request().sealed()) {
       // Request and signature are public in receipts. Only the payload proves the right to read.
-      var _ = call.payload(Optional.empty());
+      var _ = call.open(Optional.empty());
     }
     return context
         .journal()
@@ -176,8 +175,9 @@ final class RequestServer {
   private Priced price(SignedCall call, HostedModel model, BooleanSupplier cancelled)
       throws InterruptedException {
     Optional<ModelEnclave> enclave = offers.enclave(model);
-    Payload payload = call.payload(enclave);
-    Bytes32 scope = CacheScope.of(payload.body());
+    SignedCall.Opened opened = call.open(enclave);
+    Payload payload = opened.payload();
+    Bytes32 scope = opened.scope();
     Call.Serving serving = serving(call, scope, model);
     Call work = new Call(payload.body(), call.id(), call.request().rules(), serving);
     Optional<TurnBilling> turn =
@@ -185,12 +185,12 @@ final class RequestServer {
             .turn()
             .map(_ -> new TurnBilling(model, call, payload, scope, context.monotonicMs()));
     budgets
-        .reserve(call.request().session(), call.session().budget(), costMax(call, ONE_TOKEN))
+        .reserve(call.request().session(), call.session().budget(), costMax(call, model, ONE_TOKEN))
         .close();
     Usage usageMax =
         confidential(call, () -> model.usageMax(work, call.session().consumer(), cancelled));
     guard.requireUnfailed(model, call.request(), work);
-    return new Priced(model, enclave, payload, work, turn, costMax(call, usageMax));
+    return new Priced(model, enclave, payload, work, turn, costMax(call, model, usageMax));
   }
 
   private ResponseOpening answer(
@@ -224,7 +224,7 @@ final class RequestServer {
       Optional<TurnBilling.Billed> billed = turn.map(each -> each.bill(generated));
       Answer answer = billed.map(TurnBilling.Billed::answer).orElse(generated);
       InferenceResponse response =
-          response(call, payload, answer, billed.map(TurnBilling.Billed::cachedTokens).orElse(0));
+          response(call, priced, answer, billed.map(TurnBilling.Billed::cachedTokens).orElse(0));
       if (!reservation.covers(response.total())) {
         throw new IllegalStateException("The engine reported more tokens than the request allows.");
       }
@@ -272,6 +272,7 @@ final class RequestServer {
             unsigned,
             chain,
             context.params(),
+            model.surcharge(),
             work.serving().contextTokens(),
             model.engine().codec());
     if (fault.isPresent()) {
@@ -286,8 +287,10 @@ final class RequestServer {
    */
   private Call.Serving serving(SignedCall call, Bytes32 scope, HostedModel model) {
     byte[] wallet = call.session().consumer().toArray();
-    // A TEE's host can fake the chain, and so a session of any wallet. It cannot fake the signer.
-    byte[] signer = call.request().sealed() ? call.session().signer().toArray() : new byte[0];
+    // A TEE's host can fake the chain, and so a session of any wallet. It can fake neither a secret
+    // scope nor the signer, but only the scope outlasts a session.
+    boolean isBySigner = call.request().sealed() && !call.request().hasSecretScope();
+    byte[] signer = isBySigner ? call.session().signer().toArray() : new byte[0];
     return new Call.Serving(
         Keccak.hash(cacheSecret, wallet, scope.toArray(), signer), offers.contextTokens(model));
   }
@@ -307,7 +310,7 @@ final class RequestServer {
     if (model.isSealedOnly() && !call.request().sealed()) {
       throw RequestRefused.sealedOnly(model.listing().manifest().name());
     }
-    if (!offers.serves(model, call.request().rules())) {
+    if (!offers.serves(model, call.request())) {
       throw Refusals.sessionEnded(
           "The device does not sell this model at the request's tier and rules version.");
     }
@@ -336,10 +339,10 @@ final class RequestServer {
         || session.output() - asked.output() > asked.output();
   }
 
-  private BigInteger costMax(SignedCall call, Usage usageMax) {
+  private BigInteger costMax(SignedCall call, HostedModel model, Usage usageMax) {
     BigInteger amount =
         call.session().prices().amount(usageMax.inputTokens(), usageMax.outputTokens());
-    BigInteger cost = amount.add(auditFee(call, amount));
+    BigInteger cost = amount.add(auditFee(call, model, amount, amount));
     if (cost.compareTo(call.request().amountMax()) > 0) {
       throw Refusals.invalid(
           "AMOUNT_TOO_LOW",
@@ -349,15 +352,20 @@ final class RequestServer {
     return cost;
   }
 
-  private BigInteger auditFee(SignedCall call, BigInteger amount) {
-    return call.request().auditRequested() ? context.params().auditFee(amount) : BigInteger.ZERO;
+  private BigInteger auditFee(
+      SignedCall call, HostedModel model, BigInteger fullPrice, BigInteger amount) {
+    return call.request()
+        .auditFee(context.params().auditFactor(), model.surcharge(), fullPrice, amount);
   }
 
   private InferenceResponse response(
-      SignedCall call, Payload payload, Answer answer, int cachedTokens) {
+      SignedCall call, Priced priced, Answer answer, int cachedTokens) {
+    Payload payload = priced.payload();
     Usage usage = answer.usage();
     TokenPrices prices = call.session().prices();
     BigInteger fullPrice = prices.amount(usage.inputTokens(), usage.outputTokens());
+    BigInteger amount =
+        call.request().amount(prices, usage.inputTokens(), usage.outputTokens(), cachedTokens);
     return new InferenceResponse(
         call.id(),
         call.request().session(),
@@ -365,8 +373,8 @@ final class RequestServer {
         payload.commit(answer.transcript()),
         usage.inputTokens(),
         usage.outputTokens(),
-        call.request().amount(prices, usage.inputTokens(), usage.outputTokens(), cachedTokens),
-        auditFee(call, fullPrice));
+        amount,
+        auditFee(call, priced.model(), fullPrice, amount));
   }
 
   private WindowEntry sign(

@@ -9,10 +9,12 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
+import network.assay.contracts.protocol.inference.PayloadSealing;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.wire.InferenceCall;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.WindowEntry;
+import network.assay.oracle.inference.conversation.internal.CacheScope;
 import network.assay.oracle.inference.workload.RequestRefused;
 
 /**
@@ -51,9 +53,16 @@ record SignedCall(
     if (!request.hasValidFlags()) {
       throw RequestRefused.invalid(
           "flags",
-          "A request must name known rules. A sealed one can be neither audited nor a turn, and a turn needs rules version 3.");
+          "A request must name known rules, and a sealed one cannot be audited. A turn needs rules version 3, or 5 if it is sealed.");
     }
     return new SignedCall(wire, request.digest(domain), request, session);
+  }
+
+  /** A call's payload, with the scope of the prompt cache that it uses. */
+  record Opened(Payload payload, Bytes32 scope) {
+    static Opened of(Payload payload) {
+      return new Opened(payload, CacheScope.of(payload.body()));
+    }
   }
 
   /**
@@ -62,24 +71,33 @@ record SignedCall(
    * @param enclave needed for a sealed request
    * @throws RequestRefused if the call carries anything else
    */
-  Payload payload(Optional<ModelEnclave> enclave) {
+  Opened open(Optional<ModelEnclave> enclave) {
     byte[] bytes = wire.getPayload().toByteArray();
-    Payload payload;
+    Opened opened;
     try {
-      payload =
+      opened =
           request.sealed()
-              ? enclave.orElseThrow(SignedCall::otherEnclave).open(id, bytes)
-              : Payload.parse(bytes);
+              ? unseal(enclave.orElseThrow(SignedCall::otherEnclave), bytes)
+              : Opened.of(Payload.parse(bytes));
     } catch (ProtocolException e) {
       throw request.sealed()
           ? otherEnclave()
           : RequestRefused.invalid("", "The payload is malformed: " + e.getMessage());
     }
-    if (!payload.hash().equals(request.payloadHash())) {
+    if (!opened.payload().hash().equals(request.payloadHash())) {
       throw Refusals.invalid(
           "WRONG_PAYLOAD", "The payload does not match the hash in the signed request.");
     }
-    return payload;
+    return opened;
+  }
+
+  private Opened unseal(ModelEnclave enclave, byte[] sealed) {
+    if (!request.hasSecretScope()) {
+      return Opened.of(enclave.open(id, sealed));
+    }
+    PayloadSealing.Scoped scoped = enclave.openScoped(id, sealed);
+    return new Opened(
+        scoped.payload(), CacheScope.within(scoped.secret(), scoped.payload().body()));
   }
 
   /** Enclave keys change at every restart, so the client must fetch the offer again. */

@@ -70,7 +70,10 @@ final class TurnBilling {
             billed.answer().usage().inputTokens(),
             scope,
             images,
-            StoredTurn.of(call.id(), content, base()),
+            // Sealed content is encrypted under a key of its own, so no later turn repeats it.
+            call.request().sealed()
+                ? StoredTurn.withoutContent(call.id())
+                : StoredTurn.of(call.id(), content, base()),
             nowMs),
         predecessor.filter(earlier -> earlier.isExtendedBy(billed.cachedTokens())));
   }

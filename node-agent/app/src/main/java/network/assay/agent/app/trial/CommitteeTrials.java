@@ -34,7 +34,7 @@ public record CommitteeTrials(
   @Override
   public Attempt prepare(ListedModel model) throws PortException {
     var committee = TrialCommittee.ask(contracts, oracles, model.id());
-    var session = new TrialSession(contracts, device, payer, model.id());
+    var session = new TrialSession(contracts, device, payer, model);
     var _ = session.quote();
     var trial =
         new Trial(

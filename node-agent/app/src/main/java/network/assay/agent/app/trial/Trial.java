@@ -73,7 +73,9 @@ public final class Trial {
    */
   private InferenceRules rules(InferenceTier tier) {
     boolean hasLimits = RatioLimits.of(model.manifest()).isPresent();
-    return InferenceRules.agreed(committee.rulesVersion(), hasLimits ? InferenceTier.FULL : tier);
+    InferenceRules usual =
+        InferenceRules.agreed(committee.rulesVersion(), hasLimits ? InferenceTier.FULL : tier);
+    return model.manifest().surcharge().rulesFor(usual);
   }
 
   /** Generates and signs one answer to each prompt. */

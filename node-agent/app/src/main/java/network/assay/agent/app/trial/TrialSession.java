@@ -35,6 +35,7 @@ import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.SessionClose;
 import network.assay.contracts.protocol.inference.SessionFinal;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.contracts.protocol.payment.PaymentAuthorization;
 import network.assay.contracts.protocol.payment.PaymentMethods;
@@ -42,6 +43,7 @@ import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.WindowEntry;
+import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.intake.ResponseIntake;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -72,6 +74,7 @@ public final class TrialSession {
   private final Secp256k1.PrivateKey payer;
   private final Eip712Domain domain;
   private final InferenceParams params;
+  private final Surcharge surcharge;
   private final InferenceSession terms;
   private final Bytes32 id;
 
@@ -91,23 +94,25 @@ public final class TrialSession {
       AssayContracts contracts,
       Secp256k1.PrivateKey device,
       Secp256k1.PrivateKey payer,
-      Bytes32 model)
+      ListedModel model)
       throws PortException {
     this.contracts = contracts;
     this.device = device;
     this.payer = payer;
     this.domain = contracts.inference().domain();
     this.params = contracts.inference().params();
+    this.surcharge = model.manifest().surcharge();
     BigInteger budget =
         BigInteger.ONE
             .add(params.auditFee(BigInteger.ONE))
+            .add(surcharge.on(BigInteger.ONE))
             .multiply(BigInteger.valueOf(TrialPrompt.values().length));
     this.terms =
         new InferenceSession(
             payer.address(),
             signer.address(),
             device.address(),
-            model,
+            model.id(),
             PRICES.input(),
             PRICES.output(),
             budget,
@@ -161,7 +166,7 @@ public final class TrialSession {
             draft.payload(),
             answer.output(),
             answer.transcript());
-    ResponseIntake.check(unsigned, params, contextTokens, codec)
+    ResponseIntake.check(unsigned, params, surcharge, contextTokens, codec)
         .ifPresent(fault -> {
           throw new ModelException(
               "The engine's answer was not sent, because it " + fault.problem() + ".");
@@ -195,7 +200,7 @@ public final class TrialSession {
         usage.inputTokens(),
         usage.outputTokens(),
         amount,
-        params.auditFee(amount));
+        draft.request().auditFee(params.auditFactor(), surcharge, amount, amount));
   }
 
   private SignedStruct signed(TypedStruct message, Secp256k1.PrivateKey key) {

@@ -2,16 +2,26 @@ package network.assay.agent.app.inference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.protocol.inference.Payload;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.service.AssayVersion;
+import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.EngineProfile;
 import network.assay.oracle.inference.workload.Sampler;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OfferedRulesTest extends ProviderTestBase {
   private static final int REDUCED =
@@ -41,9 +51,53 @@ class OfferedRulesTest extends ProviderTestBase {
     assertThat(coordinator.send(provider.call(session, "hi", REDUCED + 16)).error())
         .isEqualTo("409 SESSION_ENDED");
     assertThat(coordinator.send(provider.call(session, "hi", REDUCED + 32)).error())
+        .isEqualTo("409 SESSION_ENDED");
+    assertThat(coordinator.send(provider.call(session, "hi", REDUCED + 48)).error())
         .isEqualTo("400 INVALID_REQUEST");
     assertThat(coordinator.send(provider.call(session, "hi", REDUCED)).response().amount())
         .isEqualTo(20);
+  }
+
+  @Test
+  void aModelWithASurchargeChargesItAndRefusesOlderRules() {
+    Manifest manifest = Provider.LISTING.manifest().withSurcharge(new Surcharge(40));
+    provider.catalog = List.of(new ListedModel(Provider.MODEL, Address.ZERO, manifest));
+    provider.start();
+    InferenceSession session = provider.open(1_000);
+    int newest = new InferenceRules(InferenceRules.NEWEST, InferenceTier.NONE).flags();
+
+    assertThat(coordinator.offers.getFirst().getRules()).isEqualTo(InferenceRules.NEWEST);
+    for (int older = 0; older < InferenceRules.NEWEST; older++) {
+      assertThat(coordinator.send(provider.call(session, "hi", older << 4)).error())
+          .isEqualTo("409 SESSION_ENDED");
+    }
+    Payload payload = provider.payload("hi");
+    InferenceRequest withoutSurcharge = provider.request(session, payload, 41, newest);
+    assertThat(
+            coordinator.send(Provider.call(session, withoutSurcharge, payload.toBytes())).error())
+        .isEqualTo("400 AMOUNT_TOO_LOW");
+    assertThat(coordinator.send(provider.call(session, "hi", newest)).response())
+        .returns(BigInteger.valueOf(20), InferenceResponse::amount)
+        .returns(BigInteger.valueOf(8), InferenceResponse::auditFee);
+    assertThat(provider.commitWindow().window().auditFees()).isEqualTo(8);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 409 SESSION_ENDED", "4, served"})
+  void aSurchargedCheckpointServesTheReducedTierOnlyIfTheOraclesHaveRatios(
+      int modelRules, String outcome) {
+    Manifest manifest = Provider.checkpoint(true).manifest().withSurcharge(new Surcharge(40));
+    provider.modelName = "test/echo";
+    provider.catalog = List.of(new ListedModel(Provider.MODEL, Address.ZERO, manifest));
+    provider.engine.profile =
+        Optional.of(new EngineProfile(Sampler.VLLM_GPU, InferenceTier.FULL, 1, 20));
+    provider.oracles.forEach(oracle -> oracle.modelRules = List.of(modelRules));
+    provider.start();
+    int reduced = new InferenceRules(InferenceRules.NEWEST, InferenceTier.REDUCED).flags();
+
+    var exchange = coordinator.send(provider.call(provider.open(1_000), "hi", reduced));
+
+    assertThat(exchange.last().hasResult() ? "served" : exchange.error()).isEqualTo(outcome);
   }
 
   @Test

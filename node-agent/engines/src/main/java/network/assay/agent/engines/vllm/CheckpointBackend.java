@@ -12,6 +12,7 @@ import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.inference.workload.EngineProfile;
+import network.assay.oracle.inference.workload.Sampler;
 import network.assay.oracle.models.checkpoint.CalibrationPrompts;
 import network.assay.oracle.models.checkpoint.CheckpointCodec;
 import network.assay.oracle.models.checkpoint.LongSample;
@@ -39,13 +40,21 @@ public final class CheckpointBackend extends VllmServer {
 
   @Override
   public EngineProfile identify() {
-    requireSeededSpeculation();
     engine = new TokenEngine(server, manifest.name());
+    if (!isReplayed()) {
+      return profile(Sampler.VLLM_GPU, engine.model());
+    }
+    requireSeededSpeculation();
     int[] prompt =
         codec.prompt(CalibrationPrompts.all(codec, false, TEST_TOKENS).getFirst()).tokens();
     List<Generation.Token> tokens = new ArrayList<>();
     engine.generate(test(prompt), List.of(), tokens::add);
     return profile(samplerOf(prompt, tokens), engine.model());
+  }
+
+  /** No oracle replays the sampler of a model that is sold sealed only, so it may speculate. */
+  private boolean isReplayed() {
+    return !manifest.modelKind().isSealedOnly();
   }
 
   /**
@@ -88,7 +97,9 @@ public final class CheckpointBackend extends VllmServer {
           @Override
           public boolean accept(Generation.Token token) {
             int id = known(codec.vocabulary(), token);
-            requireReplayed(replay, draft, token);
+            if (isReplayed()) {
+              requireReplayed(replay, draft, token);
+            }
             draft.add(
                 id,
                 draft.size() < CheckpointCodec.LOGIT_POSITIONS

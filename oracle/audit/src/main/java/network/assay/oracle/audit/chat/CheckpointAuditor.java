@@ -185,6 +185,17 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
     return ratios.isPresent() ? InferenceRules.RATIOS : InferenceRules.VERSION;
   }
 
+  /** A band would fail an honest answer at a reduced tier that has ratio limits. */
+  @Override
+  public boolean judges(InferenceRules named) {
+    boolean lacksRatios =
+        named.version() == InferenceRules.NEWEST
+            && named.tier() == InferenceTier.REDUCED
+            && ratios.isEmpty()
+            && RatioLimits.of(manifest).isPresent();
+    return !lacksRatios && Auditor.super.judges(named);
+  }
+
   @Override
   public boolean hasBranches() {
     return engine.model().hasBranches();

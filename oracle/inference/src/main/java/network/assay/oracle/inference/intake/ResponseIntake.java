@@ -9,6 +9,7 @@ import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.oracle.inference.conversation.internal.PrefixChain;
 import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.workload.Answer;
@@ -36,9 +37,18 @@ public final class ResponseIntake {
 
   /** Everything that oracles check before they run the model, apart from the signatures. */
   public static Optional<Fault> check(
-      SignedAnswer signed, InferenceParams params, int contextTokens, RequestCodec codec) {
+      SignedAnswer signed,
+      InferenceParams params,
+      Surcharge surcharge,
+      int contextTokens,
+      RequestCodec codec) {
     return checkAll(
-        signed, params, contextTokens, () -> checkHashes(signed), () -> signed.check(codec::check));
+        signed,
+        params,
+        surcharge,
+        contextTokens,
+        () -> checkHashes(signed),
+        () -> signed.check(codec::check));
   }
 
   /**
@@ -50,11 +60,13 @@ public final class ResponseIntake {
       SignedAnswer signed,
       Optional<PrefixChain.Hashed> chain,
       InferenceParams params,
+      Surcharge surcharge,
       int contextTokens,
       RequestCodec codec) {
     return checkAll(
         signed,
         params,
+        surcharge,
         contextTokens,
         Optional::empty,
         () -> signed.check(codec::check, () -> chain));
@@ -63,10 +75,11 @@ public final class ResponseIntake {
   private static Optional<Fault> checkAll(
       SignedAnswer signed,
       InferenceParams params,
+      Surcharge surcharge,
       int contextTokens,
       Supplier<Optional<Fault>> hashes,
       Supplier<Finding> exactChecks) {
-    return checkTerms(signed.session(), signed.request(), signed.response(), params)
+    return checkTerms(signed.session(), signed.request(), signed.response(), params, surcharge)
         .or(() -> checkContext(signed.request(), signed.response(), contextTokens))
         .or(() -> checkSize(signed.output().length, signed.transcript().length))
         .or(hashes)
@@ -77,12 +90,16 @@ public final class ResponseIntake {
       InferenceSession session,
       InferenceRequest request,
       InferenceResponse response,
-      InferenceParams params) {
+      InferenceParams params,
+      Surcharge surcharge) {
     if (InferenceRules.ofFlags(request.flags()).isEmpty()) {
       return fault("UNKNOWN_RULES", "names rules that this node does not know");
     }
+    if (!surcharge.isNone() && request.rules().version() < Surcharge.RULES_VERSION) {
+      return fault("UNKNOWN_RULES", "names rules that do not know its model's surcharge");
+    }
     BigInteger amount = response.fullPrice(session.prices());
-    BigInteger fee = request.auditRequested() ? params.auditFee(amount) : BigInteger.ZERO;
+    BigInteger fee = request.auditFee(params.auditFactor(), surcharge, amount, response.amount());
     if (!request.allowsAmount(session.prices(), response) || !response.auditFee().equals(fee)) {
       return fault(
           "WRONG_AMOUNT",

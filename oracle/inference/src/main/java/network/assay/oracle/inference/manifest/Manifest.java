@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import network.assay.contracts.protocol.inference.Surcharge;
 
 /**
  * Everything that nodes must agree on to serve and audit a model.
@@ -36,6 +37,9 @@ public record Manifest(
 
   /** The setting that marks a chat model's weights as the unquantised reference for any engine. */
   public static final String REFERENCE = "reference";
+
+  /** The setting with the model's {@link Surcharge}. */
+  public static final String SURCHARGE_PERCENT = "surchargePercent";
 
   /** The entry of a checkpoint's calibration that says which cheaper models its band rules out. */
   public static final String RULES_OUT = "rulesOut";
@@ -75,11 +79,43 @@ public record Manifest(
         newName, kind, precision, contextTokens, source, files, settings, bands, calibration);
   }
 
-  /** This checkpoint as one that is sold only with sealed prompts. */
+  /** This checkpoint as one for text that is sold only with sealed prompts. */
   public Manifest sealedOnly() {
     String sealed = ModelKind.SEALED_CHECKPOINT.id();
     return new Manifest(
         name, sealed, precision, contextTokens, source, files, settings, Map.of(), calibration);
+  }
+
+  /** The same for a checkpoint that reads images, and keeps reading them. */
+  public Manifest sealedOnlyWithImages() {
+    String sealed = ModelKind.SEALED_VISION_CHECKPOINT.id();
+    return new Manifest(
+        name, sealed, precision, contextTokens, source, files, settings, Map.of(), calibration);
+  }
+
+  /** This manifest with further settings. */
+  public Manifest withSettings(Map<String, String> more) {
+    Map<String, String> all = new TreeMap<>(settings);
+    all.putAll(more);
+    return withOnlySettings(all);
+  }
+
+  private Manifest withOnlySettings(Map<String, String> all) {
+    return new Manifest(
+        name, kind, precision, contextTokens, source, files, all, bands, calibration);
+  }
+
+  /** The surcharge is the lister's choice. All other settings follow from the model's files. */
+  public Manifest withSurcharge(Surcharge surcharge) {
+    Map<String, String> all = new TreeMap<>(settings);
+    all.compute(
+        SURCHARGE_PERCENT,
+        (_, _) -> surcharge.isNone() ? null : Integer.toString(surcharge.percent()));
+    return withOnlySettings(all);
+  }
+
+  public Surcharge surcharge() {
+    return new Surcharge(Integer.parseInt(settings.getOrDefault(SURCHARGE_PERCENT, "0")));
   }
 
   /** This manifest with a shorter context, for local runs that need less memory. */

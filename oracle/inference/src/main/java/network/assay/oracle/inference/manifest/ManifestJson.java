@@ -2,8 +2,11 @@ package network.assay.oracle.inference.manifest;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import network.assay.contracts.client.assay.CatalogCalls;
 import network.assay.contracts.protocol.Bytes32;
@@ -19,6 +22,15 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ManifestJson {
   public static final String FORMAT = "assay-model/1";
 
+  /**
+   * The format of a manifest with one of {@link #BINDING_SETTINGS}. Releases up to 0.6.0 would
+   * ignore those settings, and this format makes them ignore the whole model instead.
+   */
+  private static final String FORMAT_2 = "assay-model/2";
+
+  private static final Set<String> BINDING_SETTINGS =
+      Set.of(Manifest.SURCHARGE_PERCENT, SealedServing.CACHE_PRECISION, SealedServing.DRAFT_TOKENS);
+
   private static final JsonMapper JSON = JsonMapper.shared();
 
   private ManifestJson() {}
@@ -26,7 +38,7 @@ public final class ManifestJson {
   /** Compact UTF-8 JSON with fields in a fixed order and map keys sorted. */
   public static byte[] write(Manifest manifest) {
     ObjectNode out = JSON.createObjectNode();
-    out.put("format", FORMAT)
+    out.put("format", formatOf(manifest))
         .put("name", manifest.name())
         .put("kind", manifest.kind())
         .put("precision", manifest.precision())
@@ -43,6 +55,10 @@ public final class ManifestJson {
     manifest.bands().forEach(out.putObject("bands")::put);
     manifest.calibration().forEach(out.putObject("calibration")::put);
     return JSON.writeValueAsBytes(out);
+  }
+
+  private static String formatOf(Manifest manifest) {
+    return Collections.disjoint(manifest.settings().keySet(), BINDING_SETTINGS) ? FORMAT : FORMAT_2;
   }
 
   private static void write(ModelFile file, ObjectNode out) {
@@ -76,8 +92,8 @@ public final class ManifestJson {
   }
 
   private static Manifest read(JsonNode in) {
-    if (!FORMAT.equals(in.path("format").stringValue(""))) {
-      throw new ModelException("The manifest's format is not " + FORMAT + ".");
+    if (!List.of(FORMAT, FORMAT_2).contains(text(in.path("format")))) {
+      throw new ModelException("The manifest's format is not " + FORMAT + " or " + FORMAT_2 + ".");
     }
     JsonNode source = in.path("source");
     return new Manifest(

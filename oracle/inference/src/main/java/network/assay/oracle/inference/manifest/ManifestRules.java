@@ -2,6 +2,7 @@ package network.assay.oracle.inference.manifest;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import network.assay.contracts.protocol.inference.Surcharge;
 
 /** What a manifest must satisfy. Anyone can publish one, so every field is untrusted. */
 public final class ManifestRules {
@@ -51,6 +52,20 @@ public final class ManifestRules {
             && manifest.files().values().stream().allMatch(file -> file.bytes() <= FILE_BYTES_MAX),
         "files");
     require(hasValidBands(manifest), "bands");
+    require(hasValidTerms(manifest), "settings");
+  }
+
+  /** Only a model that oracles re-run has a surcharge, and only the others have TEE settings. */
+  private static boolean hasValidTerms(Manifest manifest) {
+    String percent = manifest.settings().get(Manifest.SURCHARGE_PERCENT);
+    boolean hasServing = !SealedServing.of(manifest).equals(SealedServing.DEFAULT);
+    if (manifest.modelKind().isSealedOnly()) {
+      return percent == null;
+    }
+    return !hasServing
+        && (percent == null
+            || (percent.matches("[1-9][0-9]{0,2}")
+                && Integer.parseInt(percent) <= Surcharge.PERCENT_MAX));
   }
 
   private static boolean hasValidBands(Manifest manifest) {

@@ -21,6 +21,13 @@ public enum ModelKind {
   /** A checkpoint for text that only a TEE sells, and that no oracle runs. It has no band. */
   SEALED_CHECKPOINT(
       "sealed-checkpoint", Trait.CHAT, Trait.AS_PUBLISHED, Trait.OWN_ENGINE, Trait.UNCHECKED_BAND),
+  SEALED_VISION_CHECKPOINT(
+      "sealed-vision-checkpoint",
+      Trait.CHAT,
+      Trait.AS_PUBLISHED,
+      Trait.OWN_ENGINE,
+      Trait.UNCHECKED_BAND,
+      Trait.IMAGES),
   /** Anyone can list a manifest, so it may have a kind that this version does not know. */
   UNKNOWN("");
 
@@ -58,7 +65,7 @@ public enum ModelKind {
 
   /** Whether every request must be sealed, so that trust rests on the TEE alone. */
   public boolean isSealedOnly() {
-    return this == SEALED_CHECKPOINT;
+    return this == SEALED_CHECKPOINT || this == SEALED_VISION_CHECKPOINT;
   }
 
   public boolean readsImages() {

@@ -33,7 +33,12 @@ public interface Auditor extends AutoCloseable {
     return Assessment.of(audit(call, answer));
   }
 
-  /** The newest rules version under which this auditor judges. */
+  /** Whether this auditor can judge a request that names these rules. */
+  default boolean judges(InferenceRules named) {
+    return named.version() <= rules() || named.version() == InferenceRules.NEWEST;
+  }
+
+  /** The rules version that oracles announce for this model. */
   default int rules() {
     return InferenceRules.VERSION;
   }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import network.assay.contracts.protocol.inference.Surcharge;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +29,42 @@ class ManifestJsonTest {
   }
 
   @Test
+  void aSettingThatOlderReleasesWouldIgnoreNeedsAFormatThatTheyRefuse() {
+    Manifest surcharged = MANIFEST.withSurcharge(new Surcharge(40));
+    Manifest fast = MANIFEST.sealedOnly().withSettings(new SealedServing(true, 3).toSettings());
+
+    for (Manifest manifest : List.of(surcharged, fast)) {
+      String text = new String(ManifestJson.write(manifest), StandardCharsets.UTF_8);
+      assertThat(parse(text)).isEqualTo(manifest);
+      assertThatThrownBy(() -> parse(text.replace("assay-model/2", "assay-model/1")))
+          .hasMessageContaining("canonical");
+    }
+    assertThat(surcharged.surcharge().percent()).isEqualTo(40);
+    assertThat(SealedServing.of(fast)).isEqualTo(new SealedServing(true, 3));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, surchargePercent, 101",
+    "false, surchargePercent, 0",
+    "false, surchargePercent, 040",
+    "false, surchargePercent, -5",
+    "false, draftTokens, 1",
+    "false, cachePrecision, fp8",
+    "true, surchargePercent, 40",
+    "true, draftTokens, 9",
+    "true, draftTokens, 1 --trust-remote-code",
+    "true, cachePrecision, fp8 --trust-remote-code"
+  })
+  void aSettingOutsideItsTypeOrKindIsRefused(boolean isSealedOnly, String key, String value) {
+    Manifest manifest =
+        (isSealedOnly ? MANIFEST.sealedOnly() : MANIFEST).withSettings(Map.of(key, value));
+
+    assertThatThrownBy(() -> ManifestJson.parse(ManifestJson.write(manifest)))
+        .isInstanceOf(ModelException.class);
+  }
+
+  @Test
   void theCanonicalBytesNeverChange() {
     assertThat(ManifestJson.write(MANIFEST)).asString(StandardCharsets.UTF_8).isEqualTo(TEXT);
     assertThat(parse(TEXT)).isEqualTo(MANIFEST);
@@ -37,7 +75,8 @@ class ManifestJsonTest {
       delimiter = '|',
       textBlock =
           """
-          model/1 | model/2 | format
+          model/1 | model/3 | format
+          model/1 | model/2 | canonical
           :8192 | : 8192 | canonical
           :8192 | :8192,"extra":1 | canonical
           :8192 | :8192,"contextTokens":8192 | canonical

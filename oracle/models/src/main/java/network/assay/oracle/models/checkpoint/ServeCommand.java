@@ -1,6 +1,7 @@
 package network.assay.oracle.models.checkpoint;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -9,6 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
+import network.assay.oracle.inference.manifest.SealedServing;
 import network.assay.oracle.models.vllm.EngineCapacity;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -79,8 +81,11 @@ public final class ServeCommand {
         : Map.of();
   }
 
+  /** Empty for a model that is sold sealed only, because no oracle compares its logits. */
   public static Map<String, String> exactVariables(Manifest manifest) {
-    return exactVariables(architectureOf(manifest), manifest.precision());
+    return manifest.modelKind().isSealedOnly()
+        ? Map.of()
+        : exactVariables(architectureOf(manifest), manifest.precision());
   }
 
   /** A listing of release 0.4.0 does not state its architecture. */
@@ -112,9 +117,27 @@ public final class ServeCommand {
             COMMON_FLAGS,
             PROVIDER_FLAGS,
             gpus > 1 ? splitFlags(folder, gpus) : List.<String>of(),
-            exactFlags(architectureOf(manifest)))
+            manifest.modelKind().isSealedOnly()
+                ? flagsOf(SealedServing.of(manifest))
+                : exactFlags(architectureOf(manifest)))
         .flatMap(List::stream)
         .toList();
+  }
+
+  /**
+   * Drafts come only from the checkpoint's own head. vLLM's other methods need a second model, or
+   * copy text from other consumers' answers.
+   */
+  private static List<String> flagsOf(SealedServing serving) {
+    List<String> flags = new ArrayList<>();
+    if (serving.hasFp8Cache()) {
+      flags.addAll(List.of("--kv-cache-dtype", "fp8"));
+    }
+    if (serving.draftTokens() > 0) {
+      flags.add("--speculative-config");
+      flags.add("{\"method\":\"mtp\",\"num_speculative_tokens\":" + serving.draftTokens() + "}");
+    }
+    return flags;
   }
 
   /**

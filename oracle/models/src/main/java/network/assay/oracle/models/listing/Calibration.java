@@ -29,6 +29,7 @@ import network.assay.oracle.models.vllm.Sizing;
  *
  * @param ratios present if the reference server reads the checkpoint
  * @param sizing what this machine could sell; absent in reports up to release 0.5.0
+ * @param rerunFactor the time of an audit, relative to serving; absent up to release 0.6.0
  */
 public record Calibration(
     String reference,
@@ -36,7 +37,8 @@ public record Calibration(
     List<Distances> controls,
     String referenceLogits,
     Optional<RatioCalibration> ratios,
-    Optional<Sizing> sizing) {
+    Optional<Sizing> sizing,
+    Optional<Double> rerunFactor) {
   /** Below this ratio, a band between the two failed honest answers in measurements. */
   public static final double SEPARATION_MIN = 1.75;
 
@@ -61,7 +63,14 @@ public record Calibration(
 
   public Calibration(
       String reference, List<Distances> honest, List<Distances> controls, String referenceLogits) {
-    this(reference, honest, controls, referenceLogits, Optional.empty(), Optional.empty());
+    this(
+        reference,
+        honest,
+        controls,
+        referenceLogits,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Runs each engine in turn, so the machine needs memory for only one. */
@@ -168,7 +177,8 @@ public record Calibration(
         Optional.empty(),
         honest
             .getFirst()
-            .sizing(runs.manifest().contextTokens(), "A band does not limit the context."));
+            .sizing(runs.manifest().contextTokens(), "A band does not limit the context."),
+        reference.rerunFactor(honest));
   }
 
   static String referenceLogitsOf(List<CalibrationRuns.Trace> exact) {
@@ -190,7 +200,8 @@ public record Calibration(
         referenceLogits,
         ratios.map(own -> own.merged(other.ratios.orElseThrow())),
         sizing.flatMap(
-            own -> other.sizing.map(its -> its.contextTokens() < own.contextTokens() ? its : own)));
+            own -> other.sizing.map(its -> its.contextTokens() < own.contextTokens() ? its : own)),
+        Stream.concat(rerunFactor.stream(), other.rerunFactor.stream()).max(Double::compare));
   }
 
   static <T> List<T> joined(List<T> first, List<T> second) {

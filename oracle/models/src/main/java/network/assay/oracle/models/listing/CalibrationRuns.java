@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -89,8 +90,38 @@ final class CalibrationRuns {
    */
   record Trace(int prompt, int[] answer, List<TopLogits> rows) {}
 
-  /** One engine's traces. The reference server and the runs of release 0.5.0 have no capacity. */
-  record Run(String setup, String version, List<Trace> traces, Optional<EngineCapacity> capacity) {
+  /**
+   * One engine's traces. The reference server and the runs of release 0.5.0 have no capacity.
+   *
+   * @param workMs without the engine's start; absent up to release 0.6.0
+   */
+  record Run(
+      String setup,
+      String version,
+      List<Trace> traces,
+      Optional<EngineCapacity> capacity,
+      Optional<Long> workMs) {
+    static Run timed(
+        EngineSetup setup,
+        TokenEngine engine,
+        Optional<EngineCapacity> capacity,
+        Function<TokenEngine, List<Trace>> work) {
+      long startNs = System.nanoTime();
+      List<Trace> traces = work.apply(engine);
+      long workMs = Duration.ofNanos(System.nanoTime() - startNs).toMillis();
+      return new Run(setup.name(), engine.version(), traces, capacity, Optional.of(workMs));
+    }
+
+    /** This evaluation's time for the answers of these runs, relative to serving the first's. */
+    Optional<Double> rerunFactor(List<Run> served) {
+      return workMs.flatMap(rerunMs ->
+          served
+              .getFirst()
+              .workMs()
+              .map(servedMs ->
+                  Calibration.rounded((double) rerunMs / served.size() / Math.max(1, servedMs))));
+    }
+
     Optional<Sizing> sizing(int contextTokens, String reason) {
       return capacity.map(
           engine -> new Sizing(engine.slots(), contextTokens, engine.slotsReason() + " " + reason));
@@ -248,11 +279,7 @@ final class CalibrationRuns {
                 .toList();
     return kept(
         List.of("reference", setup, exactly.size(), precision, textOf(all)),
-        () ->
-            onReference(
-                setup,
-                engine ->
-                    new Run(setup.name(), engine.version(), work.apply(engine), Optional.empty())));
+        () -> onReference(setup, engine -> Run.timed(setup, engine, Optional.empty(), work)));
   }
 
   /** Starts the reference server once, to learn whether it reads this checkpoint. */
@@ -350,8 +377,7 @@ final class CalibrationRuns {
             if (contextTokens != AUTO_CONTEXT) {
               progress.accept("Calibrating: running " + tasks.size() + " prompts");
             }
-            return new Run(
-                setup.name(), engine.version(), work.apply(engine), Optional.of(capacity));
+            return Run.timed(setup, engine, Optional.of(capacity), work);
           }
         });
   }

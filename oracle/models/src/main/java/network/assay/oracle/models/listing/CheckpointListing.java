@@ -23,6 +23,7 @@ import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.manifest.RatioLimits;
+import network.assay.oracle.inference.manifest.SealedServing;
 import network.assay.oracle.models.checkpoint.CheckpointSettings;
 import network.assay.oracle.models.checkpoint.LongSample;
 import network.assay.oracle.models.checkpoint.ReferenceLogits;
@@ -46,11 +47,18 @@ public record CheckpointListing(Hub hub, Path folder) {
   /** The result of {@code assay models calibrate}. */
   public record Report(Manifest manifest, Calibration calibration) {
     public ObjectNode toJson() {
-      return JSON.createObjectNode()
-          .put("assay", AssayVersion.NUMBER)
-          .put("band", manifest.band(Manifest.DISTANCE))
-          .set("calibration", JSON.valueToTree(calibration))
+      ObjectNode json =
+          JSON.createObjectNode()
+              .put("assay", AssayVersion.NUMBER)
+              .put("band", manifest.band(Manifest.DISTANCE));
+      suggestedSurcharge().ifPresent(percent -> json.put("suggestedSurchargePercent", percent));
+      return json.set("calibration", JSON.valueToTree(calibration))
           .put("manifest", new String(ManifestJson.write(manifest), UTF_8));
+    }
+
+    /** In percent. Empty if the calibration measured no times. */
+    public Optional<Integer> suggestedSurcharge() {
+      return calibration.rerunFactor().map(AuditCost::ofReruns).map(AuditCost::surchargePercent);
     }
 
     /** With the runs in another machine's report for the same files. */
@@ -140,20 +148,41 @@ public record CheckpointListing(Hub hub, Path folder) {
   /**
    * The manifest of a checkpoint that is sold sealed only. It needs the renderer, but no weights.
    */
-  public Manifest sealedOnly(String source, ListingOptions options, Consumer<String> progress) {
+  public Manifest sealedOnly(
+      String source, ListingOptions options, SealedServing serving, Consumer<String> progress) {
     PublishedFiles files = PublishedFiles.of(hub, source, progress);
+    requireDraftHead(files, serving.draftTokens());
     Parsers parsers = CheckpointDraft.of(files, options, LocalDate.EPOCH).parsers();
     Path own = folderOf(List.of(files.repository(), files.version(), parsers, "sealed only"));
-    Path kept = own.resolve("manifest.json");
+    Path kept = own.resolve(options.isTextOnly() ? "manifest.json" : "manifest-images.json");
     return locked(
         own,
         () -> {
           if (!Files.exists(kept)) {
             Manifest manifest = describe(CheckpointDraft.of(files, options, date(own)), progress);
-            AtomicWriter.CACHE.write(kept, ManifestJson.write(manifest.sealedOnly()));
+            AtomicWriter.CACHE.write(
+                kept,
+                ManifestJson.write(
+                    manifest.modelKind().readsImages()
+                        ? manifest.sealedOnlyWithImages()
+                        : manifest.sealedOnly()));
           }
-          return ManifestJson.parse(Files.readAllBytes(kept));
+          return ManifestJson.parse(Files.readAllBytes(kept)).withSettings(serving.toSettings());
         });
+  }
+
+  /** vLLM would refuse to start, but only after the listing has been paid for. */
+  private static void requireDraftHead(PublishedFiles files, int draftTokens) {
+    int layers = files.config().draftLayers();
+    if (draftTokens > 0 && layers <= 0) {
+      throw new ModelException(
+          files.name() + " has no head for multi-token prediction. Leave out --draft-tokens.");
+    }
+    if (draftTokens > layers && layers > 0 && draftTokens % layers != 0) {
+      throw new ModelException(
+          "%s drafts with %d layers, so --draft-tokens must be at most that, or a multiple of it."
+              .formatted(files.name(), layers));
+    }
   }
 
   private static Manifest describe(CheckpointDraft draft, Consumer<String> progress) {

@@ -1,6 +1,7 @@
 package network.assay.oracle.models.listing;
 
 import java.util.List;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -45,6 +46,15 @@ public record ModelConfig(JsonNode json, JsonNode quantization) {
   /** How many experts each token uses; 0 for a dense model. */
   public int experts() {
     return EXPERTS_KEYS.stream()
+        .flatMap(key -> json.findValues(key).stream())
+        .mapToInt(value -> value.intValue(0))
+        .max()
+        .orElse(0);
+  }
+
+  /** How many layers the checkpoint has for drafting further tokens; usually 0 or 1. */
+  int draftLayers() {
+    return Stream.of("num_nextn_predict_layers", "mtp_num_hidden_layers", "num_mtp_modules")
         .flatMap(key -> json.findValues(key).stream())
         .mapToInt(value -> value.intValue(0))
         .max()

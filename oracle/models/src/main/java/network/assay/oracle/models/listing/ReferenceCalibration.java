@@ -146,7 +146,8 @@ final class ReferenceCalibration {
                 Calibration.joined(engines.subList(0, honest.size()), emulated),
                 reduced,
                 controls.isCurrent() ? bandControls : wrong)),
-        generated.getFirst().sizing(lengthOf(published.getLast()), choice.reason()));
+        generated.getFirst().sizing(lengthOf(published.getLast()), choice.reason()),
+        passes.rerunFactor(generated));
   }
 
   /** This machine's GPU may keep activations in 16 bits, and the limits must admit newer ones. */

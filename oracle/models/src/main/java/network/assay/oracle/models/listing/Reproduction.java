@@ -30,6 +30,7 @@ public record Reproduction(
     if (!draft
         .calibrated(listed.bands(), listed.calibration())
         .named(listed.name())
+        .withSurcharge(listed.surcharge())
         .equals(listed)) {
       problems.add("Its settings are not those that its files give.");
     }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.files.DiskSpace;
 import network.assay.oracle.inference.files.FileHashes;
@@ -340,7 +341,7 @@ public final class ModelStore {
     if (!files.keySet().equals(manifest.files().keySet())
         || !converted.precision().equals(manifest.precision())
         || converted.contextTokens() != manifest.contextTokens()
-        || !converted.settings().equals(manifest.settings())) {
+        || !converted.settings().equals(manifest.withSurcharge(Surcharge.NONE).settings())) {
       throw mismatch(
           manifest, "The conversion gives other files or settings than the manifest states.");
     }

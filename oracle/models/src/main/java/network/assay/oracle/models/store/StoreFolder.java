@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.files.DiskSpace;
@@ -73,7 +74,8 @@ record StoreFolder(Path root) {
   }
 
   private Path originMarker(Manifest manifest) {
-    Manifest conversion = manifest.named("").calibrated(Map.of(), Map.of());
+    Manifest conversion =
+        manifest.named("").calibrated(Map.of(), Map.of()).withSurcharge(Surcharge.NONE);
     return root.resolve("origins").resolve(Hashes.sha256Hex(ManifestJson.write(conversion)));
   }
 

@@ -1,8 +1,12 @@
 package network.assay.oracle.models.vllm;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.oracle.inference.manifest.ModelException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -40,6 +44,22 @@ public record EnginePrompt(int[] tokens, int[] unexpanded, List<String> images) 
             .put("type", "image_url")
             .put("url", url));
     return images.isEmpty() ? request : request.put("return_token_ids", true);
+  }
+
+  /**
+   * The request for this prompt in one consumer's cache. vLLM's salt does not cover its caches of
+   * images, so each image also gets an id that depends on the key.
+   */
+  ObjectNode requestInCache(String model, Bytes32 cacheKey) {
+    ObjectNode request = request(model, new int[0]);
+    if (cacheKey.isZero()) {
+      return request;
+    }
+    for (JsonNode part : request.path("content_parts")) {
+      byte[] url = part.path("url").asString().getBytes(UTF_8);
+      ((ObjectNode) part).put("uuid", Keccak.hash(cacheKey.toArray(), url).hex());
+    }
+    return request.put("cache_salt", cacheKey.hex());
   }
 
   /** Another version of vLLM, or other flags, may turn an image into other tokens. */

@@ -80,11 +80,19 @@ public record RendererSetup(
    * the repository.
    */
   public VllmProcess start(int port, Consumer<String> progress) {
-    return start(port, Optional.empty(), progress);
+    return start(port, Optional.empty(), List.of(), progress);
   }
 
-  /** The same with another log than the one beside that copy. */
-  public VllmProcess start(int port, Optional<Path> log, Consumer<String> progress) {
+  /**
+   * The same for sealed prompts, with another log than the one beside that copy. It keeps no cache
+   * of images, which all consumers would share: a fast answer would confirm a guessed image.
+   */
+  public VllmProcess startInTee(int port, Path log) {
+    return start(port, Optional.of(log), List.of("--mm-processor-cache-gb", "0"), _ -> {});
+  }
+
+  private VllmProcess start(
+      int port, Optional<Path> log, List<String> flags, Consumer<String> progress) {
     Path program = RendererInstallation.of(version).program(progress);
     Path folder = stage();
     List<String> command =
@@ -101,6 +109,7 @@ public record RendererSetup(
                 "--disable-uvicorn-access-log",
                 "--allowed-media-domains",
                 "none.invalid"));
+    command.addAll(flags);
     if (!toolParser.isEmpty()) {
       command.addAll(List.of("--enable-auto-tool-choice", "--tool-call-parser", toolParser));
     }

@@ -105,7 +105,10 @@ public final class TokenEngine {
       int batchTokens,
       Generation.Listener listener) {
     ObjectNode request =
-        generation.prompt().request(model.name(), new int[0]).put("reasoning_ended", true);
+        generation
+            .prompt()
+            .requestInCache(model.name(), generation.cacheKey())
+            .put("reasoning_ended", true);
     ObjectNode parameters =
         generation.addSampling(request.putObject("sampling_params")).put("detokenize", false);
     generation.addBias(parameters);
@@ -114,9 +117,6 @@ public final class TokenEngine {
       parameters
           .putObject("structured_outputs")
           .put("structural_tag", generation.sampling().grammar());
-    }
-    if (!generation.cacheKey().isZero()) {
-      request.put("cache_salt", generation.cacheKey().hex());
     }
     request.putObject("stream_options").put("include_usage", true);
     EnginePrompt prompt = generation.prompt();

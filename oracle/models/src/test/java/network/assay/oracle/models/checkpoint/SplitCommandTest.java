@@ -10,7 +10,9 @@ import java.util.Map;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelFile;
 import network.assay.oracle.inference.manifest.ModelKind;
+import network.assay.oracle.inference.manifest.SealedServing;
 import network.assay.oracle.models.vllm.EngineCapacity;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +32,33 @@ class SplitCommandTest {
           Map.of());
 
   @TempDir Path folder;
+
+  @Test
+  void aSealedOnlyModelRunsWithItsManifestsSettingsAndWithoutTheLimitsOfAudits() {
+    Manifest audited =
+        new Manifest(
+            "a/b",
+            ModelKind.VISION_CHECKPOINT.id(),
+            "fp8",
+            100,
+            MODEL.source(),
+            MODEL.files(),
+            Map.of(),
+            Map.of(),
+            Map.of(ServeCommand.ARCHITECTURE, "Qwen3MoeForCausalLM"));
+    Manifest sealed =
+        audited.sealedOnlyWithImages().withSettings(new SealedServing(true, 3).toSettings());
+
+    assertThat(ServeCommand.exactVariables(audited)).containsKey("VLLM_USE_DEEP_GEMM");
+    assertThat(ServeCommand.exactVariables(sealed)).isEmpty();
+    assertThat(ServeCommand.inTee("vllm", sealed, folder, 1))
+        .doesNotContain("--language-model-only")
+        .endsWith(
+            "--kv-cache-dtype",
+            "fp8",
+            "--speculative-config",
+            "{\"method\":\"mtp\",\"num_speculative_tokens\":3}");
+  }
 
   @ParameterizedTest
   @CsvSource(

@@ -66,7 +66,8 @@ class RatioCalibrationTest {
             List.of(new Calibration.Distances("with 4-bit weights", List.of(1.0))),
             "",
             Optional.of(ratios),
-            Optional.of(new Sizing(64, 4_300, "A reason.")));
+            Optional.of(new Sizing(64, 4_300, "A reason.")),
+            Optional.of(14.0));
     return new CheckpointListing.Report(calibration.applyTo(DRAFT), calibration);
   }
 
@@ -110,6 +111,7 @@ class RatioCalibrationTest {
         "",
         Optional.of(
             new RatioCalibration(0.1, group("honest", 0.8, 1.0), List.of(), wrong, 4_300, sample)),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -215,7 +217,7 @@ class RatioCalibrationTest {
   @Test
   void aKeptRunKeepsItsCapacity() {
     var capacity = new EngineCapacity(8_192, Optional.of(50_000L));
-    var run = new CalibrationRuns.Run("", "", List.of(), Optional.of(capacity));
+    var run = new CalibrationRuns.Run("", "", List.of(), Optional.of(capacity), Optional.of(7L));
     JsonMapper json = JsonMapper.shared();
     assertThat(json.readValue(json.writeValueAsBytes(run), CalibrationRuns.Run.class))
         .isEqualTo(run);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
@@ -76,6 +77,16 @@ class ModelStoreTest {
         .containsOnlyKeys(Manifest.TOKENIZER);
     assertThat(toy.conversions).hasValue(2);
     assertThat(folder.resolve("node/models/tmp")).isEmptyDirectory();
+  }
+
+  @Test
+  void aSurchargeIsNoPartOfTheConversion() {
+    Manifest manifest = add("acme/tiny").withSurcharge(new Surcharge(40));
+
+    for (String node : List.of("registrar", "node")) {
+      assertThat(store(node).load(manifest, _ -> {}).path(Manifest.WEIGHTS)).hasContent("WEIGHTS");
+    }
+    assertThat(toy.conversions).hasValue(2);
   }
 
   @Test

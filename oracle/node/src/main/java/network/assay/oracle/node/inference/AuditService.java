@@ -97,7 +97,7 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
     Set<Bytes32> down = downtime.models();
     AuditedModels.Builder models =
         AuditedModels.newBuilder()
-            .setRules(InferenceRules.VERSION)
+            .setRules(InferenceRules.NEWEST)
             .setVersion(AssayVersion.NUMBER)
             .setSamplesByBlock(true)
             .setAuditLagS(MarketAudits.lagS(markets))

@@ -16,6 +16,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.protocol.telemetry.score.Device;
 import network.assay.oracle.inference.answers.NextTokens;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -57,6 +58,7 @@ public final class FakeAuditor implements Auditor, RequestCodec, Auditors, NextT
   public volatile boolean down;
 
   public volatile boolean sealedOnly;
+  public volatile Surcharge surcharge = Surcharge.NONE;
 
   private volatile SupervisedAuditor supervised =
       new SupervisedAuditor(this, InstantSource.system());
@@ -200,6 +202,11 @@ public final class FakeAuditor implements Auditor, RequestCodec, Auditors, NextT
     return loaded().contains(model)
         ? Optional.of(supervised)
         : Optional.ofNullable(otherModels.get(model));
+  }
+
+  @Override
+  public Surcharge surcharge(Bytes32 model) {
+    return surcharge;
   }
 
   @Override

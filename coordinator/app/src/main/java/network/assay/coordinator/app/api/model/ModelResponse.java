@@ -28,10 +28,12 @@ public record ModelResponse(
     @Schema(
             description =
                 "Token base units per million cached input tokens; absent without a discount")
-        @Nullable BigInteger cachedPrice) {
+        @Nullable BigInteger cachedPrice,
+    @Schema(description = "Added to those prices, for the oracles; or absent")
+        @Nullable Integer surchargePercent) {
 
   public static ModelResponse builtIn(String id, Bytes32 hash) {
     return new ModelResponse(
-        id, "model", 0, "assay", hash, null, null, null, null, null, null, null, null, null);
+        id, "model", 0, "assay", hash, null, null, null, null, null, null, null, null, null, null);
   }
 }

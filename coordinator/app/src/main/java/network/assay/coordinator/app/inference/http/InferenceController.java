@@ -21,6 +21,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.SignedMessage;
@@ -32,6 +33,7 @@ import network.assay.coordinator.app.inference.DemandCounter;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.ModelDirectory;
 import network.assay.coordinator.app.inference.Purchases;
+import network.assay.coordinator.app.inference.Refusals;
 import network.assay.coordinator.app.inference.RequestRelay;
 import network.assay.coordinator.app.inference.RequestRelay.Mode;
 import network.assay.coordinator.app.inference.StoredSession;
@@ -80,6 +82,11 @@ public class InferenceController {
       @Parameter(description = "true also lists the models that are sold only with sealed prompts")
           @RequestParam("sealed")
           Optional<String> sealed,
+      @Parameter(description = "5 or more also lists the models with a surcharge")
+          @RequestParam("rules")
+          Optional<Integer> rules,
+      @Parameter(description = "hash leaves out the TEE evidence") @RequestParam("evidence")
+          Optional<String> evidence,
       HttpServletRequest request) {
     Optional<Bytes32> model = name.map(this::modelId);
     long nowS = inference.offers().nowS();
@@ -88,12 +95,29 @@ public class InferenceController {
             model,
             tier.equals(Optional.of(InferenceTier.REDUCED.label())),
             sleeping.equals(Optional.of("true")),
-            sealed.equals(Optional.of("true")));
+            sealed.equals(Optional.of("true")),
+            Math.clamp(rules.orElse(0), InferenceRules.RATIOS, InferenceRules.NEWEST),
+            evidence.equals(Optional.of("hash")));
     List<InferenceViews.Offer> offers = lists.of(query, nowS);
     if (model.isPresent() && (offers.isEmpty() || missed.equals(Optional.of("true")))) {
       inference.demandCounter().foundNoOffer(model.get(), request.getRemoteAddr());
     }
     return InferenceViews.Market.of(inference.chain().terms(), nowS, offers);
+  }
+
+  record Evidence(
+      @Schema(description = "In Base64, not checked by the coordinator") String evidence) {}
+
+  @Operation(summary = "The TEE evidence of a current offer, by its evidenceHash")
+  @GetMapping("/v1/inference/evidence/{hash}")
+  Evidence evidence(@PathVariable("hash") String hash) {
+    return inference
+        .offers()
+        .evidence(Bytes32.fromHex(hash))
+        .map(Evidence::new)
+        .orElseThrow(() ->
+            Refusals.of(
+                404, "NOT_FOUND", "No offer has this evidence now. List the offers again."));
   }
 
   @Operation(

@@ -85,6 +85,7 @@ public final class InferenceRoutes implements ModelsController.ManifestModels {
         cheapest
             .flatMap(DeviceOffer::cache)
             .map(cache -> BigInteger.valueOf(cache.price()))
-            .orElse(null));
+            .orElse(null),
+        manifest.surcharge().isNone() ? null : manifest.surcharge().percent());
   }
 }

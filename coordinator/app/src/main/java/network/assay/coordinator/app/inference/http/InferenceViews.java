@@ -71,6 +71,8 @@ final class InferenceViews {
       String precision,
       int contextTokens,
       @Schema(description = "The newest rules version that a request may name") int rules,
+      @Schema(description = "The same for a sealed request; only in a TEE")
+          @Nullable Integer sealedRules,
       @Schema(description = "full, reduced, or empty for a model with its own bands") String tier,
       @Schema(
               description =
@@ -91,6 +93,8 @@ final class InferenceViews {
           @Nullable BigInteger cachedPrice,
       @Schema(description = "How long a response can be continued at that price")
           @Nullable Integer cacheS,
+      @Schema(description = "Added to the price of unsealed answers, for the oracles; or absent")
+          @Nullable Integer surchargePercent,
       String hardware,
       int freeSlots,
       @Schema(description = "A recent average that this replica measured")
@@ -98,12 +102,13 @@ final class InferenceViews {
       @Schema(description = "Of recent requests; very slow answers count") int errorPercent,
       @Schema(description = "The Enclave statement's words; only in a TEE")
           @Nullable String enclave,
-      @Schema(description = "The TEE evidence in Base64, not checked by the coordinator")
+      @Schema(description = "The TEE evidence in Base64, unchecked; up to 12 MiB in a list")
           @Nullable String evidence,
+      @Schema(description = "Its SHA-256; only in a TEE") @Nullable Bytes32 evidenceHash,
       @Schema(description = "Present if the model must wake first: how long its last start took")
           @Nullable Integer wakeS) {
 
-    static Offer of(OfferBook.Available available) {
+    static Offer of(OfferBook.Available available, @Nullable String evidence) {
       DeviceOffer offer = available.offer();
       InferenceOffer terms = offer.terms();
       Manifest manifest = available.model().listed().manifest();
@@ -118,6 +123,7 @@ final class InferenceViews {
           manifest.precision(),
           available.contextTokens(),
           offer.rules().version(),
+          offer.enclave().map(_ -> offer.service().sealedRules()).orElse(null),
           offer.rules().tier().label(),
           available.precisionEnforced().orElse(null),
           AuditMethod.of(manifest).checksPrecision() ? null : false,
@@ -127,12 +133,14 @@ final class InferenceViews {
           BigInteger.valueOf(terms.outputPrice()),
           offer.cache().map(cache -> BigInteger.valueOf(cache.price())).orElse(null),
           offer.cache().map(CacheTerms::lifetimeS).orElse(null),
+          available.surcharge().isNone() ? null : available.surcharge().percent(),
           offer.hardware(),
           available.freeSlots(),
           available.measured().firstTokenMs().stream().boxed().findFirst().orElse(null),
           available.measured().errorPercent(),
           offer.enclave().map(enclave -> Hex.encode(enclave.words())).orElse(null),
-          offer.enclave().map(_ -> base64(offer.evidence().toByteArray())).orElse(null),
+          offer.enclave().isEmpty() ? null : evidence,
+          offer.enclave().map(_ -> offer.evidenceHash()).orElse(null),
           offer.isAsleep() ? offer.service().wakeS() : null);
     }
   }

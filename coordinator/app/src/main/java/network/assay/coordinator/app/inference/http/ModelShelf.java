@@ -133,7 +133,7 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
         inference.auditRecords().of(id),
         request(inference, offers.getFirst()),
         offers.stream().anyMatch(OfferBook.Available::suitsChatPage),
-        new TokenPrices(cheapest.terms().inputPrice(), cheapest.terms().outputPrice()));
+        manifest.surcharge().addedTo(cheapest.terms().prices()));
   }
 
   /** The id if the name leads to another model. */
@@ -167,7 +167,12 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
     if (!AuditMethod.of(manifest).checksPrecision()) {
       caveat = ", not checked by one audit";
     }
-    return tier == InferenceTier.NONE ? manifest.precision() : tier.label() + " tier" + caveat;
+    String promise =
+        tier == InferenceTier.NONE ? manifest.precision() : tier.label() + " tier" + caveat;
+    return available.surcharge().isNone()
+        ? promise
+        : "%s; audits add %d %% to these prices"
+            .formatted(promise, available.surcharge().percent());
   }
 
   private static String proxyHint(OfferBook.Available available) {

@@ -13,6 +13,7 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.GasEstimator;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.OwnTransaction;
@@ -89,25 +90,18 @@ final class ModelAddCommand implements Callable<Integer> {
   private Optional<Path> calibration = Optional.empty();
 
   @Option(
-      names = "--sealed-only",
+      names = "--surcharge",
+      paramLabel = "PERCENT",
       description =
-          "List a checkpoint for text that only TEEs sell, and that no oracle runs. Needs no GPU and no calibration.")
-  private boolean isSealedOnly;
+          "Add 1 to 100 percent to each unsealed answer's price, for the oracles' audits. 'models calibrate' suggests a figure. Default: none.")
+  private int surchargePercent;
 
+  @Mixin private SealedOptions sealed = new SealedOptions();
   @Mixin private CheckpointOptions checkpoint = new CheckpointOptions();
 
   @Override
   public Integer call() {
-    if (quant != null && (asCheckpoint || calibration.isPresent() || checkpoint.isGiven())) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "A checkpoint is not converted, so it takes no --quant. List the publisher's quantised repository instead.");
-    }
-    if (isSealedOnly && (quant != null || calibration.isPresent() || checkpoint.calibrates())) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--sealed-only neither converts nor calibrates. Leave out --quant, --calibration, --context, --control, --also and --vllm-flags.");
-    }
+    requireConsistentOptions();
     String chosen = ModelImport.name(source, Optional.ofNullable(name));
     Deployment at = options.addressBook();
     if (at.find(CatalogCalls.CONTRACT).isEmpty()) {
@@ -117,6 +111,32 @@ final class ModelAddCommand implements Callable<Integer> {
     OwnTransaction wallet = options.registrar(endpoint.rpc(options));
     return wallet.withSender(
         (rpc, sender) -> add(chosen, rpc, new AssayContracts(rpc, at), sender));
+  }
+
+  private void requireConsistentOptions() {
+    if (quant != null && (asCheckpoint || calibration.isPresent() || checkpoint.isGiven())) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "A checkpoint is not converted, so it takes no --quant. List the publisher's quantised repository instead.");
+    }
+    if (sealed.isSealedOnly()
+        && (quant != null || calibration.isPresent() || checkpoint.calibrates())) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--sealed-only neither converts nor calibrates. Leave out --quant, --calibration, --context, --control, --also and --vllm-flags.");
+    }
+    Optional<String> problem = sealed.problem(checkpoint.listing()).or(this::surchargeProblem);
+    if (problem.isPresent()) {
+      throw new ParameterException(spec.commandLine(), problem.get());
+    }
+  }
+
+  private Optional<String> surchargeProblem() {
+    if (surchargePercent < 0 || surchargePercent > Surcharge.PERCENT_MAX) {
+      return Optional.of("--surcharge must be 0 to " + Surcharge.PERCENT_MAX + " percent.");
+    }
+    return Optional.of("No oracle re-runs a sealed-only model, so it takes no --surcharge.")
+        .filter(_ -> surchargePercent > 0 && sealed.isSealedOnly());
   }
 
   private int add(
@@ -129,7 +149,7 @@ final class ModelAddCommand implements Callable<Integer> {
       requireGas(rpc, registration);
       registration.requireDeposit();
     }
-    Manifest manifest = manifest(chosen, progress);
+    Manifest manifest = manifest(chosen, progress).withSurcharge(new Surcharge(surchargePercent));
     boolean added = catalog.find(ManifestJson.id(manifest).hex()).isEmpty();
     if (added) {
       requireGas(rpc, registration);
@@ -145,8 +165,8 @@ final class ModelAddCommand implements Callable<Integer> {
 
   private Manifest manifest(String chosen, Consumer<String> progress) {
     ModelStore store = ModelStore.standard();
-    if (isSealedOnly) {
-      return store.checkpoints().sealedOnly(source, checkpoint.listing(), progress).named(chosen);
+    if (sealed.isSealedOnly()) {
+      return sealed.manifest(source, checkpoint.listing(), progress).named(chosen);
     }
     if (calibration.isPresent()) {
       if (!checkpoint.listing().flags().isEmpty()) {

@@ -12,6 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Output;
@@ -117,7 +118,7 @@ final class ModelCalibrateCommand implements Callable<Integer> {
         spec,
         options.json(),
         report.toJson(),
-        "%s%nband       %s, which rules out %s%n%s%n%sList it with: ./assay models add %s %s"
+        "%s%nband       %s, which rules out %s%n%s%n%s%sList it with: ./assay models add %s %s%s"
             .formatted(
                 table(report.calibration()),
                 manifest.band(Manifest.DISTANCE),
@@ -128,10 +129,35 @@ final class ModelCalibrateCommand implements Callable<Integer> {
                     .sizing()
                     .map(size -> "sizing     " + size.summary() + "\n")
                     .orElse(""),
+                surcharge(report),
                 model,
                 out.map(file -> "--calibration " + file)
-                    .orElse("--checkpoint" + checkpoint.listing().flags())));
+                    .orElse("--checkpoint" + checkpoint.listing().flags()),
+                report
+                    .suggestedSurcharge()
+                    .filter(percent -> percent > 0)
+                    .map(percent -> " --surcharge " + Math.min(percent, Surcharge.PERCENT_MAX))
+                    .orElse("")));
     return 0;
+  }
+
+  private static String surcharge(CheckpointListing.Report report) {
+    return report
+        .suggestedSurcharge()
+        .map(percent ->
+            String.format(
+                Locale.ROOT,
+                "surcharge  %s, because an audit takes %.1f times as long as serving here%n",
+                advice(percent),
+                report.calibration().rerunFactor().orElseThrow()))
+        .orElse("");
+  }
+
+  private static String advice(int percent) {
+    if (percent > Surcharge.PERCENT_MAX) {
+      return percent + " % would be needed, which exceeds the limit; consider --sealed-only";
+    }
+    return percent == 0 ? "none is needed" : percent + " % is suggested";
   }
 
   private void warnOfShorterContext(CheckpointListing.Report report) {

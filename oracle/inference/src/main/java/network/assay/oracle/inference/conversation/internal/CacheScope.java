@@ -25,6 +25,14 @@ public final class CacheScope {
     request.put(FIELD, PREFIX + name);
   }
 
+  /**
+   * The scope of a sealed request that comes with a secret. Nobody without the secret can name it,
+   * and the request's own scope still divides it.
+   */
+  public static Bytes32 within(Bytes32 secret, byte[] body) {
+    return Keccak.hash(secret.toArray(), of(body).toArray());
+  }
+
   /** The hash of a request's scope, or zero if it has none. */
   public static Bytes32 of(byte[] body) {
     try (JsonParser in = JsonMapper.shared().createParser(body)) {

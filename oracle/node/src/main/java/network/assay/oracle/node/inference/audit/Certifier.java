@@ -60,7 +60,8 @@ public final class Certifier {
   private Acknowledged acknowledge(Bytes32 id, InferenceWindow window, WindowProposal proposal) {
     Address provider = admit(window);
     List<Claim> claims =
-        new WindowRules(context.domain(), context.market().params())
+        new WindowRules(
+                context.domain(), context.market().params(), context.surcharge(window.model()))
             .check(
                 window, proposal.getEntriesList(), enclaves.accept(window, proposal.getEnclave()));
     SupervisedAuditor auditor = context.auditor(window.model());

@@ -95,7 +95,8 @@ public final class OpeningIntake {
       throw Refusal.invalid(
           "NOT_SUPPORTED", "This market audits a response only after its commit.");
     }
-    new WindowRules(context.domain(), params).checkRequested(claim);
+    new WindowRules(context.domain(), params, context.surcharge(claim.session().model()))
+        .checkRequested(claim);
     context.requireFit(claim);
     if (openings.find(claim.response().leaf()).isEmpty()) {
       Opening opening = Opening.bind(claim, message);

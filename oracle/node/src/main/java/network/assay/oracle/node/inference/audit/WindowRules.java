@@ -12,6 +12,7 @@ import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.InferenceWindow;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.protocol.inference.Windows;
 import network.assay.contracts.wire.WindowEntry;
 import network.assay.oracle.inference.intake.ResponseIntake;
@@ -20,7 +21,7 @@ import network.assay.oracle.node.inference.market.Claim;
 import network.assay.oracle.node.inference.market.MarketRules;
 
 /** The checks of a proposed window that need neither chain nor store. */
-record WindowRules(Eip712Domain domain, InferenceParams params) {
+record WindowRules(Eip712Domain domain, InferenceParams params, Surcharge surcharge) {
   /**
    * Returns the window's claims in order, or throws a refusal.
    *
@@ -85,7 +86,8 @@ record WindowRules(Eip712Domain domain, InferenceParams params) {
 
   private void checkTerms(Claim claim) {
     claim.require(
-        ResponseIntake.checkTerms(claim.session(), claim.request(), claim.response(), params));
+        ResponseIntake.checkTerms(
+            claim.session(), claim.request(), claim.response(), params, surcharge));
   }
 
   private void checkSignatures(Claim claim, Optional<Enclave> enclave) {

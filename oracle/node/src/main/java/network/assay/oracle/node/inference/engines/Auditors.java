@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.Surcharge;
 
 /** The models that this oracle can re-run. Answers from memory. */
 public interface Auditors {
@@ -31,6 +32,11 @@ public interface Auditors {
   /** Whether this oracle certifies the model on a TEE's evidence alone. */
   default boolean isSealedOnly(Bytes32 model) {
     return false;
+  }
+
+  /** The surcharge of a loaded model. */
+  default Surcharge surcharge(Bytes32 model) {
+    return Surcharge.NONE;
   }
 
   Set<Bytes32> loaded();

@@ -18,6 +18,7 @@ import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.store.Store;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.oracle.audit.AuditorFactory;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
@@ -79,7 +80,7 @@ public final class ModelLoader implements Auditors, AutoCloseable {
   private final Map<Bytes32, SupervisedAuditor> auditors = new ConcurrentHashMap<>();
   private final Map<Bytes32, Model> models = new ConcurrentHashMap<>();
   private final Map<Bytes32, Long> retryAtPoll = new HashMap<>();
-  private final Set<Bytes32> sealedOnly = ConcurrentHashMap.newKeySet();
+  private final Map<Bytes32, Manifest> manifests = new ConcurrentHashMap<>();
   private volatile boolean closed;
   private volatile boolean catalogRead;
   private long polls;
@@ -192,6 +193,7 @@ public final class ModelLoader implements Auditors, AutoCloseable {
     String name = model.manifest().name();
     try {
       Auditor auditor = open(model);
+      manifests.put(model.id(), model.manifest());
       auditors.put(model.id(), new SupervisedAuditor(auditor, clock));
       String detail = auditor.answersQuestions() || isSealedOnly(model.id()) ? "" : DECLINES;
       AuditSetup setup = AuditSetup.of(model.manifest(), auditor);
@@ -214,7 +216,6 @@ public final class ModelLoader implements Auditors, AutoCloseable {
           progress -> models.put(model.id(), describe(model, State.LOADING, progress)));
     }
     requireOptIn(model.id(), wanted);
-    sealedOnly.add(model.id());
     return new SealedOnlyAuditor();
   }
 
@@ -237,7 +238,14 @@ public final class ModelLoader implements Auditors, AutoCloseable {
 
   @Override
   public boolean isSealedOnly(Bytes32 model) {
-    return sealedOnly.contains(model);
+    Manifest manifest = manifests.get(model);
+    return manifest != null && manifest.modelKind().isSealedOnly();
+  }
+
+  @Override
+  public Surcharge surcharge(Bytes32 model) {
+    Manifest manifest = manifests.get(model);
+    return manifest == null ? Surcharge.NONE : manifest.surcharge();
   }
 
   private static Model describe(ListedModel model, State state, String detail) {

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.oracle.inference.answers.NextTokens;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
@@ -111,6 +112,11 @@ final class RerunWorkers {
     public Assessment assess(Call call, Answer answer) {
       return onWorker(call, copy -> copy.assess(call, answer))
           .orElseGet(() -> Assessment.of(Finding.inconclusive(STOPPING)));
+    }
+
+    @Override
+    public boolean judges(InferenceRules named) {
+      return all.getFirst().judges(named);
     }
 
     @Override

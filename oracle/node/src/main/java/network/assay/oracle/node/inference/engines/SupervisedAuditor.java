@@ -12,6 +12,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.cache.BoundedMap;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.oracle.inference.answers.NextTokens;
 import network.assay.oracle.inference.conversation.internal.SignedAnswer;
@@ -180,6 +181,11 @@ public final class SupervisedAuditor implements Auditor, NextTokens.Source {
   @Override
   public Assessment assess(Call call, Answer answer) {
     return shared(() -> auditor.assess(call, answer));
+  }
+
+  @Override
+  public boolean judges(InferenceRules named) {
+    return auditor.judges(named);
   }
 
   @Override

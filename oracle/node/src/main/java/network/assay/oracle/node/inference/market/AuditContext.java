@@ -6,6 +6,7 @@ import network.assay.contracts.client.store.Store;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.TypedStruct;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.oracle.inference.intake.ResponseIntake;
 import network.assay.oracle.node.chain.Chain;
@@ -59,6 +60,12 @@ public record AuditContext(
           new ResponseIntake.Fault(
               "SEALED_ONLY", "is not sealed, although its model is sold sealed only"));
     }
+  }
+
+  /** Only a loaded model's surcharge is known, so any other is refused. */
+  public Surcharge surcharge(Bytes32 model) {
+    SupervisedAuditor _ = auditor(model);
+    return auditors.surcharge(model);
   }
 
   /** Refuses a model that this oracle cannot run at the moment. */

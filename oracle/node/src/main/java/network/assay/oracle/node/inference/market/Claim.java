@@ -77,10 +77,10 @@ public record Claim(
     return hasRulesOf(auditor) && checkContext(auditor).isEmpty();
   }
 
+  /** Nobody re-runs a sealed response, so under the newest rules its tier does not matter. */
   public boolean hasRulesOf(Auditor auditor) {
-    return InferenceRules.ofFlags(request.flags())
-        .filter(rules -> rules.version() <= auditor.rules())
-        .isPresent();
+    return request.hasSecretScope()
+        || InferenceRules.ofFlags(request.flags()).filter(auditor::judges).isPresent();
   }
 
   public void requireFit(Auditor auditor) {

@@ -27,6 +27,9 @@ import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.EnclaveEvidence;
@@ -272,6 +275,20 @@ class CertifyTest {
         .isEqualTo("WRONG_SEALING");
     assertThat(refused(propose(device.serve(HONEST, InferenceRequest.SEALED, new byte[1]))))
         .isEqualTo("WRONG_SEALING");
+  }
+
+  @Test
+  void aModelsSurchargeMustBeChargedExactlyAndUnderItsRules() {
+    committee.auditors.getFirst().surcharge = new Surcharge(40);
+    committee.start(List.of(0), 0, Optional.empty());
+    int newest = new InferenceRules(InferenceRules.NEWEST, InferenceTier.FULL).flags();
+    Opening served = device.serve(HONEST, newest, new byte[1]);
+    Opening older = device.serve(HONEST, InferenceRules.FULL.flags(), new byte[1]);
+
+    assertThat(refused(billed(served, 20, 50, 0))).isEqualTo("WRONG_AMOUNT");
+    assertThat(refused(billed(served, 20, 50, 21))).isEqualTo("WRONG_AMOUNT");
+    assertThat(refused(billed(older, 20, 50, 0))).isEqualTo("UNKNOWN_RULES");
+    Bytes32 _ = committee.certify(0, propose(1, Bytes32.ZERO, List.of(billed(served, 20, 50, 20))));
   }
 
   @Test

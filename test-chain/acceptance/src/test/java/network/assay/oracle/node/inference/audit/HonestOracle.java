@@ -6,6 +6,7 @@ import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.inference.InferenceWindow;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.contracts.protocol.inference.Windows;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.oracle.inference.workload.Auditor;
@@ -28,7 +29,7 @@ public record HonestOracle(Eip712Domain domain, InferenceParams params, Auditor 
               Bytes32.ZERO,
               List.of(claim.response()));
       var _ =
-          new WindowRules(domain, params)
+          new WindowRules(domain, params, Surcharge.NONE)
               .check(window, List.of(content.getEntry()), Optional.empty());
       return Opening.bind(claim, content).signed().check(auditor::audit);
     } catch (Refusal refusal) {
