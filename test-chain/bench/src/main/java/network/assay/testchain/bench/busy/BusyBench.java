@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import network.assay.testchain.bench.busy.roles.ProxyRole;
+import network.assay.testchain.bench.busy.roles.SimulatedTees;
 import network.assay.testchain.bench.busy.roles.Testnet;
 import network.assay.testchain.bench.busy.standin.StandInEngine;
 import network.assay.testchain.bench.report.Results;
@@ -13,10 +14,17 @@ import network.assay.testchain.devnet.Progress;
 import tools.jackson.databind.JsonNode;
 
 /** Runs teams of coding agents through a network of real processes. */
-record BusyBench(BusyLoad load, Progress progress) {
+record BusyBench(BusyLoad load, boolean isSealed, Progress progress) {
+  BusyBench(BusyLoad load, Progress progress) {
+    this(load, false, progress);
+  }
+
   Results run(Path folder) throws IOException {
     Results results = Results.empty();
     try (Testnet network = new Testnet(folder, load.devices(), load.teams(), progress)) {
+      if (isSealed) {
+        SimulatedTees.install(network, folder);
+      }
       network.startRoles(progress);
       JsonNode offer = network.offer();
       results.figures().put("a device's slots", offer.path("freeSlots").asLong());
@@ -33,7 +41,11 @@ record BusyBench(BusyLoad load, Progress progress) {
           "%,d of %,d turns were answered. Waiting for their windows and audits."
               .formatted(turns.answered().size(), load.requests()));
       settlement.commitWindows(turns.answered().size(), results);
-      settlement.awaitAudits(results);
+      if (isSealed) {
+        settlement.countUnsealed(results);
+      } else {
+        settlement.awaitAudits(results);
+      }
       resources.addRoles(results.figures());
       progress.say("Stopping the proxies, and waiting for their refunds.");
       settlement.closeSessions(results);

@@ -56,9 +56,12 @@ public final class BusyBenchCommand extends BenchmarkCommand {
       description = "Unfinished uploads at a time. Default: ${DEFAULT-VALUE}.")
   private int slowUploads = 24;
 
+  @Option(names = "--sealed", description = "Seal every prompt, for agents in simulated TEEs.")
+  private boolean isSealed;
+
   @Override
   protected BenchReport measure(Path folder) throws IOException {
-    BusyBench bench = new BusyBench(load(), progress());
+    BusyBench bench = new BusyBench(load(), isSealed, progress());
     DevnetLogging.to(folder.resolve("assay.log"));
     // The roles would outlive a benchmark that gets SIGTERM.
     Runtime.getRuntime()

@@ -63,6 +63,16 @@ final class Settlement {
         .add(Goal.atMost("failed, inconclusive or unfinished audits", notPassed, 0, "audits"));
   }
 
+  /** No oracle can audit a sealed answer, so this takes the place of the audits' goals. */
+  void countUnsealed(Results results) {
+    long unsealed =
+        network.proxies().stream()
+            .flatMap(proxy -> proxy.bills().stream())
+            .filter(bill -> !bill.isSealed())
+            .count();
+    results.goals().add(Goal.atMost("receipts of unsealed requests", unsealed, 0, "receipts"));
+  }
+
   void closeSessions(Results results) {
     network.stopProxies();
     Map<Address, Long> costs = new HashMap<>();

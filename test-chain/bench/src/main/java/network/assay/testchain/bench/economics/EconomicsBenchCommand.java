@@ -1,6 +1,7 @@
 package network.assay.testchain.bench.economics;
 
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -8,8 +9,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.IntToLongFunction;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.inference.Surcharge;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchmarkCommand;
 import network.assay.testchain.bench.report.PartResults;
@@ -56,6 +59,9 @@ public final class EconomicsBenchCommand extends BenchmarkCommand {
   private final PartResults results = new PartResults();
   private final Map<String, String> notes = new LinkedHashMap<>();
 
+  /** Dollars a day, by the committee's size. No oracle runs a sealed model, so it fits them all. */
+  private final Map<Integer, Long> sealedBreakEven = new LinkedHashMap<>();
+
   @Override
   protected BenchReport measure(Path folder) {
     if (!prices.isValid()
@@ -69,6 +75,7 @@ public final class EconomicsBenchCommand extends BenchmarkCommand {
     noHardhat.ifPresent(reason -> notes.put("amsterdam", "not measured: " + reason));
     for (int oracles : new LinkedHashSet<>(sizes)) {
       DailyAccounts osaka = add("osaka", TestChain::startUnsaved, folder, oracles);
+      sealedBreakEven.put(oracles, Math.round(osaka.sealedBreakEven()));
       if (results.goals().isEmpty()) {
         addGoals(osaka);
       }
@@ -136,8 +143,62 @@ public final class EconomicsBenchCommand extends BenchmarkCommand {
     String prefix = "model_" + model.billions() + "b_";
     results.figure(
         prefix + "reference_memory_mb", Math.round(ReferenceMemory.neededBytes(model) / 1e6));
-    addMachines(prefix, model, new AuditedText(hardware.auditTokens, model.price()));
-    addMachines(prefix + "team_", model, AuditedText.ofCodingAgent(TURNS_PER_RUN));
+    Map<String, AuditedText> workloads = new LinkedHashMap<>();
+    workloads.put(prefix, new AuditedText(hardware.auditTokens, model.price()));
+    workloads.put(prefix + "team_", AuditedText.ofCodingAgent(TURNS_PER_RUN));
+    int surcharge = surchargeOf(model, workloads.values());
+    results.figure(prefix + "surcharge_percent", surcharge);
+    workloads.forEach((name, text) -> {
+      addMachines(name, model, text);
+      addRerun(name, model, text, surcharge);
+      addSealed(name + "sealed_", text);
+    });
+  }
+
+  /** A manifest has one surcharge, so it must cover the dearest workload on a reference server. */
+  private int surchargeOf(LargeModel model, Collection<AuditedText> workloads) {
+    return workloads.stream()
+        .flatMap(text -> onReference(model, text, sizes.getFirst(), 0).stream())
+        .mapToInt(coverage -> Math.min(coverage.suggestedSurcharge(), Surcharge.PERCENT_MAX))
+        .max()
+        .orElse(0);
+  }
+
+  private Optional<ModelCoverage> onReference(
+      LargeModel model, AuditedText text, int oracles, int surcharge) {
+    return hardware
+        .fromDisk(model, text, prices.gpuCost)
+        .map(machine -> new ModelCoverage(text, machine, oracles, prices.oracleCost, surcharge));
+  }
+
+  /** The model as it would be listed: with its surcharge, and audited on reference servers. */
+  private void addRerun(String prefix, LargeModel model, AuditedText text, int surcharge) {
+    IntToLongFunction breakEven =
+        oracles ->
+            onReference(model, text, oracles, surcharge)
+                .map(coverage -> Math.round(coverage.breakEven().orElse(0)))
+                .orElse(0L);
+    results.figure(
+        prefix + "rerun_request_microdollars",
+        Math.round(1e4 * text.requestDollars() * (100 + surcharge)));
+    for (int oracles : sizes) {
+      results.figure(
+          prefix + "rerun_n" + oracles + "_break_even_dollars", breakEven.applyAsLong(oracles));
+    }
+    long dollars = breakEven.applyAsLong(sizes.getFirst());
+    results.goal(
+        new BenchReport.Goal(
+            prefix + "break_even",
+            dollars,
+            GOAL_DOLLARS,
+            "dollars a day, or 0 for never",
+            dollars > 0 && dollars <= GOAL_DOLLARS));
+  }
+
+  private void addSealed(String prefix, AuditedText text) {
+    results.figure(prefix + "request_microdollars", Math.round(1e6 * text.requestDollars()));
+    sealedBreakEven.forEach((oracles, dollars) ->
+        results.figure(prefix + "n" + oracles + "_break_even_dollars", dollars));
   }
 
   private void addMachines(String prefix, LargeModel model, AuditedText text) {
@@ -152,18 +213,6 @@ public final class EconomicsBenchCommand extends BenchmarkCommand {
         machine -> addCoverage(prefix + "disk_", text, machine),
         () -> notes.put(prefix + "disk", "not possible: one layer and the text fit neither GPU"));
     addCoverage(prefix + "vllm_", text, hardware.inMemory(model, text));
-    long dollars =
-        reference
-            .map(machine -> new ModelCoverage(text, machine, sizes.getFirst(), prices.oracleCost))
-            .map(coverage -> Math.round(coverage.breakEven().orElse(0)))
-            .orElse(0L);
-    results.goal(
-        new BenchReport.Goal(
-            prefix + "break_even",
-            dollars,
-            GOAL_DOLLARS,
-            "dollars a day, or 0 for never",
-            dollars > 0 && dollars <= GOAL_DOLLARS));
   }
 
   private void addCoverage(String prefix, AuditedText text, AuditHardware.Machine machine) {

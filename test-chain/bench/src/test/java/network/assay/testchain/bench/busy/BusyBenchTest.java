@@ -12,10 +12,11 @@ import network.assay.testchain.bench.report.BenchReport.Goal;
 import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.devnet.Progress;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("integration")
 @Tag("deep")
@@ -24,14 +25,16 @@ class BusyBenchTest {
   private static final Set<String> GOALS_OF_LONG_RUNS =
       Set.of(TurnFigures.DISCOUNTED, Settlement.AUDITED);
 
-  @Test
+  @ParameterizedTest(name = "sealed: {0}")
+  @ValueSource(booleans = {false, true})
   @Timeout(1_800)
   void aTeamIsServedThroughARestartAndSlowUploads(
-      @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws IOException {
+      boolean isSealed, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws IOException {
     BusyLoad load = new BusyLoad(1, 1, 64, 4, Duration.ofSeconds(10), 10_000, 24);
 
     Results results =
-        new BusyBench(load, new Progress(new PrintWriter(System.out, true, UTF_8))).run(folder);
+        new BusyBench(load, isSealed, new Progress(new PrintWriter(System.out, true, UTF_8)))
+            .run(folder);
 
     assertThat(results.goals())
         .filteredOn(goal -> !GOALS_OF_LONG_RUNS.contains(goal.name()))

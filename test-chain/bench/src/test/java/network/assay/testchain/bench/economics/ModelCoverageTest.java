@@ -50,6 +50,16 @@ class ModelCoverageTest {
     assertThat(coverage(288).feeMin()).isCloseTo(0.1, within(1e-9));
   }
 
+  @Test
+  void aSurchargeLetsSalesCoverAMachineThatTheUsualFeeNeverWould() {
+    ModelCoverage usual = coverage(300);
+    var surcharged = new ModelCoverage(CHAT, usual.machine(), 4, 2, usual.suggestedSurcharge());
+
+    assertThat(usual.breakEven()).isEmpty();
+    assertThat(surcharged.surchargePercent()).isEqualTo(9);
+    assertThat(surcharged.breakEven().orElseThrow()).isCloseTo(4 * 302 / 0.14, within(1e-6));
+  }
+
   private static ModelCoverage coverage(double machineCost) {
     return new ModelCoverage(CHAT, new AuditHardware.Machine(1, machineCost, 1_000), 4, 2);
   }

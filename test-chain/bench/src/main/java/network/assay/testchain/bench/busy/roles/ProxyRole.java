@@ -53,7 +53,7 @@ public record ProxyRole(RoleProcess process, int port) {
   }
 
   /** What a receipt costs in token base units, and the run that oracles would audit it with. */
-  public record Bill(long cost, long run) {}
+  public record Bill(long cost, long run, boolean isSealed) {}
 
   public List<Bill> bills() {
     try (Stream<Path> files = Files.list(process.folder().resolve("data/receipts"))) {
@@ -63,7 +63,8 @@ public record ProxyRole(RoleProcess process, int port) {
           .map(receipt ->
               new Bill(
                   receipt.cost().longValueExact(),
-                  receipt.request().message().turn().orElseThrow().run()))
+                  receipt.request().message().turn().orElseThrow().run(),
+                  receipt.request().message().sealed()))
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -51,6 +51,7 @@ public final class RoleProcess implements AutoCloseable {
   private final List<ProcessHandle> orphans = new ArrayList<>();
   private Runnable beforeStart = () -> {};
   private String service = "";
+  private List<String> serviceOptions = List.of();
   private ResourceUse endedRuns = ResourceUse.NONE;
 
   RoleProcess(Path network, String name) throws IOException {
@@ -97,7 +98,7 @@ public final class RoleProcess implements AutoCloseable {
   }
 
   public boolean succeeds(String command, Duration timeout) {
-    Process running = launch(command);
+    Process running = launch(command, List.of());
     try {
       return running.waitFor(timeout) && running.exitValue() == 0;
     } catch (InterruptedException e) {
@@ -108,9 +109,10 @@ public final class RoleProcess implements AutoCloseable {
     }
   }
 
-  private synchronized Process launch(String command) {
+  private synchronized Process launch(String command, List<String> options) {
     List<String> words = new ArrayList<>(List.of("sh", "-c", LAUNCHER, "assay"));
     words.addAll(List.of(command.split(" ", -1)));
+    words.addAll(options);
     setVariable("CLASSPATH", ShippedProgram.of(command.split(" ", -1)[0]).classPath());
     try {
       return builder.command(words).start();
@@ -124,6 +126,11 @@ public final class RoleProcess implements AutoCloseable {
     beforeStart = step;
   }
 
+  /** Sets further options of the service. They may contain spaces. */
+  void addOptions(String... options) {
+    serviceOptions = List.of(options);
+  }
+
   void start(String command) {
     beforeStart.run();
     service = command;
@@ -131,7 +138,7 @@ public final class RoleProcess implements AutoCloseable {
   }
 
   public void startAgain() {
-    process = Optional.of(launch(service));
+    process = Optional.of(launch(service, serviceOptions));
   }
 
   /** The running service. */

@@ -26,7 +26,7 @@ import network.assay.oracle.models.vllm.RendererInstallation;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The listing of {@link WordModel}: a checkpoint with ratio limits, and without weights. */
+/** The listing of {@link WordModel}: a checkpoint with ratio limits. */
 public final class WordCheckpoint {
   public static final String NAME = "stand-in";
 
@@ -35,23 +35,30 @@ public final class WordCheckpoint {
 
   private WordCheckpoint() {}
 
-  /** Puts the tokenizer into a model store, and returns the manifest. */
+  /** Puts the files into a model store, and returns the manifest. The weights hold no tensor. */
   public static Manifest create(Path store) throws IOException {
-    Path files = Files.createDirectories(store.resolve("sha256"));
-    Path written = Files.writeString(store.resolve("tokenizer.json"), tokenizer().toString());
-    ModelFile tokenizer = FileHashes.describe("tokenizer.json", written);
-    Files.copy(written, files.resolve(tokenizer.sha256()));
-    ModelFile weights = new ModelFile("weights.sha256", "0".repeat(64), 1);
+    ModelFile config = add(store, "config.json", "{}");
+    ModelFile tokenizer = add(store, "tokenizer.json", tokenizer().toString());
+    ModelFile shard = add(store, "model.safetensors", "no weights");
+    ModelFile weights = add(store, "weights.sha256", shard.sha256() + "  " + shard.path() + "\n");
     return new Manifest(
         NAME,
         ModelKind.CHECKPOINT.id(),
         "bf16",
         WordModel.CONTEXT_TOKENS,
-        new Manifest.Source("", "", List.of(tokenizer)),
+        new Manifest.Source("", "", List.of(config, tokenizer, shard)),
         Map.of(Manifest.TOKENIZER, tokenizer, Manifest.WEIGHTS, weights),
         settings().toMap(),
         bands(),
         calibration());
+  }
+
+  private static ModelFile add(Path store, String name, String content) throws IOException {
+    Path files = Files.createDirectories(store.resolve("sha256"));
+    Path written = Files.writeString(files.resolve(name), content);
+    ModelFile file = FileHashes.describe(name, written);
+    Files.move(written, files.resolve(file.sha256()));
+    return file;
   }
 
   private static ObjectNode tokenizer() {
