@@ -15,6 +15,7 @@ public final class PromptPieces {
   private static final List<String> FIELDS = List.of("tools", "messages", "prompt");
 
   private final int[] hashes;
+  private final int[] imageHashes;
   private final boolean hasHistory;
 
   public PromptPieces(JsonNode request) {
@@ -25,6 +26,10 @@ public final class PromptPieces {
     this.hashes = new int[Math.max(0, text.length() - 1) / PIECE_CHARS];
     Arrays.setAll(
         hashes, piece -> text.substring(piece * PIECE_CHARS, (piece + 1) * PIECE_CHARS).hashCode());
+    this.imageHashes =
+        request.path("messages").findValues("image_url").stream()
+            .mapToInt(JsonNode::hashCode)
+            .toArray();
     this.hasHistory =
         request
             .path("messages")
@@ -61,6 +66,12 @@ public final class PromptPieces {
   int sharedWith(PromptPieces other) {
     int mismatch = Arrays.mismatch(hashes, other.hashes);
     return mismatch < 0 ? hashes.length : mismatch;
+  }
+
+  /** A device refuses a predecessor with another image, even if the text before it is the same. */
+  boolean agreesOnImages(PromptPieces other) {
+    int both = Math.min(imageHashes.length, other.imageHashes.length);
+    return Arrays.equals(imageHashes, 0, both, other.imageHashes, 0, both);
   }
 
   /** In this order, the prompt that shares most with another is next to it. */

@@ -66,7 +66,7 @@ final class RecentResponses {
             byPrompt.headMap(key, true).descendingMap().values(),
             byPrompt.tailMap(key, false).values())
         .flatMap(responses -> firstAnswered(responses).stream())
-        .filter(each -> each.key.scope.equals(scope))
+        .filter(each -> each.key.scope.equals(scope) && prompt.agreesOnImages(each.prompt))
         .max(Comparator.comparingInt(each -> prompt.sharedWith(each.prompt)))
         .filter(each -> prompt.sharedWith(each.prompt) > 0);
   }

@@ -98,6 +98,29 @@ class ConversationsTest {
             new ConversationTurn(10, Keccak.hashUtf8("a2"), first.run(), BigInteger.valueOf(20)));
   }
 
+  private static PromptPieces aboutImage(String image, int turns) {
+    JsonNode request = request("same", turns);
+    ((ObjectNode) request.at("/messages/0")).putObject("image_url").put("url", image.repeat(500));
+    return new PromptPieces(request);
+  }
+
+  @Test
+  void aResponseAboutAnotherImageIsNoPredecessor() {
+    Bytes32 first = Keccak.hashUtf8("first");
+    conversations
+        .begin(HOME, SESSION, aboutImage("cat", 1), TERMS)
+        .answered(
+            new TurnOutput("{}".getBytes(UTF_8), first, PrefixChain.Proof.NONE).encode(),
+            BigInteger.TEN);
+
+    assertThat(
+            conversations.begin(HOME, SESSION, aboutImage("dog", 1), TERMS).signed().predecessor())
+        .isEqualTo(Bytes32.ZERO);
+    assertThat(
+            conversations.begin(HOME, SESSION, aboutImage("cat", 2), TERMS).signed().predecessor())
+        .isEqualTo(first);
+  }
+
   @Test
   void aBranchKeepsTheDiscountAndStartsARunOfItsOwn() {
     ConversationTurn first = play("a", 1);
