@@ -411,19 +411,12 @@ final class RequestServer {
     T run() throws InterruptedException;
   }
 
-  /** A workload's refusal may quote the request, so a sealed request gets only status and code. */
   private static <T> T confidential(SignedCall call, WorkloadCall<T> work)
       throws InterruptedException {
     try {
       return work.run();
     } catch (RequestRefused refused) {
-      throw call.request().sealed()
-          ? new RequestRefused(
-              refused.status(),
-              refused.code(),
-              "",
-              "The device refused the sealed request (" + refused.code() + ").")
-          : refused;
+      throw call.request().sealed() ? refused.withoutQuotes() : refused;
     }
   }
 }

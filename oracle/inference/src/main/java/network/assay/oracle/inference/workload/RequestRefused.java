@@ -1,5 +1,6 @@
 package network.assay.oracle.inference.workload;
 
+import java.util.regex.Pattern;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -16,6 +17,10 @@ public final class RequestRefused extends RuntimeException {
 
   /** Clients recognise an overflow by this code of OpenAI's, also inside a message. */
   public static final String OPENAI_TOO_LONG = "context_length_exceeded";
+
+  private static final Pattern ONLY_SIZES =
+      Pattern.compile(
+          "This model's maximum context length is \\d+ tokens, but the messages have (more|\\d+ (tokens|characters))\\. Shorten them\\.");
 
   private static final long serialVersionUID = 1L;
 
@@ -44,6 +49,18 @@ public final class RequestRefused extends RuntimeException {
         "messages",
         "This model's maximum context length is %d tokens, but the messages have %s. Shorten them."
             .formatted(contextTokens, size));
+  }
+
+  /** This refusal for readers who must not see the request. A message may quote it. */
+  public RequestRefused withoutQuotes() {
+    String message = String.valueOf(getMessage());
+    return new RequestRefused(
+        status(),
+        code(),
+        "",
+        ONLY_SIZES.matcher(message).matches()
+            ? message
+            : "The device refused the sealed request (" + code() + ").");
   }
 
   /** A request beyond the bounds that all roles share. */
