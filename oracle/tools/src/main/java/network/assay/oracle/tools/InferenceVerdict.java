@@ -497,6 +497,11 @@ final class InferenceVerdict {
     out.printf(
         "%d input and %d output tokens for %s%n",
         response.inputTokens(), response.outputTokens(), Units.dollars(receipt.cost()));
+    if (response.auditFee().signum() > 0) {
+      out.printf(
+          "%s of that goes to the oracles, as a surcharge or for a requested audit%n",
+          Units.dollars(response.auditFee()));
+    }
     if (receipt.discount().signum() > 0) {
       String tokens =
           receipt.cachedTokens().stream().mapToObj(Long::toString).findFirst().orElse("some");

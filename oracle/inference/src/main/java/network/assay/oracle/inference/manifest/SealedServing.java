@@ -1,7 +1,10 @@
 package network.assay.oracle.inference.manifest;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * How every TEE runs a model that is sold sealed only. Anyone can list a manifest, so it holds
@@ -33,6 +36,16 @@ public record SealedServing(boolean hasFp8Cache, int draftTokens) {
       throw new ModelException("The manifest's cachePrecision or draftTokens is not valid.");
     }
     return new SealedServing(precision != null, drafts == null ? 0 : Integer.parseInt(drafts));
+  }
+
+  /** The settings of a manifest in words, such as "fp8 cache, 3 draft tokens", if it has any. */
+  public static Optional<String> describe(Manifest manifest) {
+    List<String> parts = new ArrayList<>();
+    Optional.ofNullable(manifest.settings().get(CACHE_PRECISION))
+        .ifPresent(precision -> parts.add(precision + " cache"));
+    Optional.ofNullable(manifest.settings().get(DRAFT_TOKENS))
+        .ifPresent(count -> parts.add(count + " draft tokens"));
+    return parts.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", parts));
   }
 
   public Map<String, String> toSettings() {

@@ -25,6 +25,7 @@ import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.catalog.ModelRegistration;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
+import network.assay.oracle.inference.manifest.SealedServing;
 import network.assay.oracle.models.listing.CheckpointListing;
 import network.assay.oracle.models.store.ModelImport;
 import network.assay.oracle.models.store.ModelStore;
@@ -93,7 +94,7 @@ final class ModelAddCommand implements Callable<Integer> {
       names = "--surcharge",
       paramLabel = "PERCENT",
       description =
-          "Add 1 to 100 percent to each unsealed answer's price, for the oracles' audits. 'models calibrate' suggests a figure. Default: none.")
+          "Add up to 100 percent to each unsealed answer's price, for the oracles' audits. 'models calibrate' suggests a figure. Default: none.")
   private int surchargePercent;
 
   @Mixin private SealedOptions sealed = new SealedOptions();
@@ -220,6 +221,12 @@ final class ModelAddCommand implements Callable<Integer> {
     }
   }
 
+  private static String choices(Manifest manifest) {
+    return manifest.surcharge().isNone()
+        ? SealedServing.describe(manifest).map(text -> ", " + text).orElse("")
+        : ", a surcharge of " + manifest.surcharge().percent() + " %";
+  }
+
   private void report(ListedModel model, boolean added, Optional<ListedModel> ownerOfName) {
     Manifest manifest = model.manifest();
     boolean ownsName = ownerOfName.filter(owner -> owner.id().equals(model.id())).isPresent();
@@ -232,13 +239,14 @@ final class ModelAddCommand implements Callable<Integer> {
     out.put("ownsName", ownsName);
     out.put("manifest", CoordinatorApi.JSON.readTree(ManifestJson.write(manifest)));
     String text =
-        "%s %s (%s, %s, %d tokens of context)%n  %s"
+        "%s %s (%s, %s, %d tokens of context%s)%n  %s"
             .formatted(
                 added ? "Listed" : "Already listed:",
                 manifest.name(),
                 manifest.kind(),
                 manifest.precision(),
                 manifest.contextTokens(),
+                choices(manifest),
                 model.id().hex());
     String note =
         ownerOfName

@@ -43,6 +43,7 @@ import network.assay.oracle.inference.manifest.AuditMethod;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
+import network.assay.oracle.inference.manifest.SealedServing;
 import network.assay.oracle.models.checkpoint.ServeCommand;
 import network.assay.oracle.models.listing.ListingOptions;
 import network.assay.oracle.models.store.ModelImport;
@@ -81,6 +82,8 @@ public final class ModelCommands implements Runnable {
           "state",
           "kind",
           "contextTokens",
+          Manifest.SURCHARGE_PERCENT,
+          "sealedServing",
           "source");
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -146,6 +149,10 @@ public final class ModelCommands implements Runnable {
     Optional.ofNullable(manifest.calibration().get(Manifest.RULES_OUT))
         .ifPresent(text -> out.put(Manifest.RULES_OUT, text));
     out.put("contextTokens", manifest.contextTokens());
+    if (!manifest.surcharge().isNone()) {
+      out.put(Manifest.SURCHARGE_PERCENT, manifest.surcharge().percent());
+    }
+    SealedServing.describe(manifest).ifPresent(text -> out.put("sealedServing", text));
     out.put(
         "source",
         source.repository().isEmpty() ? "local" : source.repository() + "@" + source.revision());

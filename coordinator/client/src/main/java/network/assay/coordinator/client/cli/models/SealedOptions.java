@@ -30,7 +30,7 @@ final class SealedOptions {
       names = "--draft-tokens",
       paramLabel = "N",
       description =
-          "With --sealed-only: speculate with 1 to 8 tokens from the checkpoint's own prediction head.")
+          "With --sealed-only: speculate with up to 8 tokens from the checkpoint's own prediction head.")
   private int draftTokens;
 
   boolean isSealedOnly() {

@@ -212,7 +212,7 @@ public final class ProxyCommand implements Callable<Integer> {
                 (attestation.isSimulated()
                         ? "Warning: the TEE is SIMULATED, and protects nothing. "
                         : "")
-                    + "Prompts are sealed to TEEs that your policy accepts. They get no cache discount and no requested audit. "
+                    + "Prompts are sealed to TEEs that your policy accepts. You cannot request an audit of them. "
                     + TeeSummary.TRUST);
       }
       warnOfLargeKeys();

@@ -91,7 +91,9 @@ record UsageTable(String title, List<String> headings, List<List<String>> lines)
       }
     }
     return new UsageTable(
-        "Prices paid", List.of("a million tokens of", "input", "cached input", "output"), lines);
+        "Prices paid, without surcharges and audit fees",
+        List.of("a million tokens of", "input", "cached input", "output"),
+        lines);
   }
 
   private static UsageTable requests(UsageReport report) {
