@@ -120,6 +120,23 @@ class OtherClientsTest {
   }
 
   @Test
+  void openRoutersOwnSdksAcceptEveryResponse() throws Exception {
+    for (JsonNode results :
+        List.of(
+            clients.node(PublicClients.FOLDER, "openrouter-sdk.mjs"),
+            clients.python("openrouter_sdk.txt", "openrouter_sdk.py"))) {
+      assertThat(results.path("text").asString()).contains("Paris");
+      assertThat(results.path("streamed").asString()).contains("Paris");
+      assertThat(results.path("generation").asDouble())
+          .isPositive()
+          .isEqualTo(results.path("cost").asDouble())
+          .isLessThan(results.path("spentToday").asDouble());
+      assertThat(results.path("modality").asString()).isEqualTo("text->embeddings");
+      assertThat(results.path("refusal").asString()).contains("not listed");
+    }
+  }
+
+  @Test
   void openRoutersClientsReadTheCostAndTheProvider() throws Exception {
     for (JsonNode results :
         List.of(

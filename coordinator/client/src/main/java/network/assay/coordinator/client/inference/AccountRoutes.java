@@ -7,20 +7,32 @@ import java.math.BigInteger;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.keys.internal.Allowance;
 import network.assay.coordinator.client.keys.internal.KeyLedger;
 import network.assay.coordinator.client.keys.internal.NamedKey;
+import network.assay.coordinator.client.proxy.internal.OpenRouterForms;
 import network.assay.coordinator.client.usage.internal.UsagePage;
 import network.assay.coordinator.client.usage.internal.UsageReader;
+import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What a key may know about its own limit and spending. The JSON has OpenRouter's form, in dollars.
  */
 record AccountRoutes(InferenceClient client, String key) {
+  /** Each API puts its own prefix before the receipt's id. */
+  private static final Pattern RESPONSE_ID =
+      Pattern.compile("(?:[a-z]{1,8}[-_])?(?:0x)?(\\p{XDigit}{64})");
+
   private Optional<NamedKey> named() {
     return key.equals(NamedKey.OWNER)
         ? Optional.empty()
@@ -62,18 +74,55 @@ record AccountRoutes(InferenceClient client, String key) {
             .put("is_provisioning_key", false);
     client.storedText().diskWarning().ifPresent(warning -> data.put("warning", warning));
     client.balanceNote().ifPresent(note -> data.put("note", note));
-    LocalDate today = client.ledger().today();
     named()
-        .ifPresent(named ->
-            data.put("limit_reset", named.per() == NamedKey.Reset.DAY ? "daily" : "monthly")
-                .put("usage_daily", spentSince(today))
-                .put("usage_weekly", spentSince(today.with(DayOfWeek.MONDAY)))
-                .put("usage_monthly", spentSince(today.withDayOfMonth(1))));
+        .ifPresent(named -> {
+          data.put("limit_reset", named.per() == NamedKey.Reset.DAY ? "daily" : "monthly");
+          addPeriods(data, day -> client.ledger().spentSince(key, day));
+        });
+    OpenRouterForms.addToKey(data);
     return answer;
   }
 
-  private BigDecimal spentSince(LocalDate day) {
-    return Units.inDollars(client.ledger().spentSince(key, day));
+  /**
+   * OpenRouter's SDKs require the spending by period of every key. The ledger lacks the owner's, so
+   * this reads a month of receipts, which other clients need not wait for.
+   */
+  ObjectNode describeKeyWithPeriods() {
+    ObjectNode answer = describeKey();
+    if (named().isEmpty()) {
+      UsageReader reader =
+          new UsageReader(client.ledger().today().minusMonths(1), Optional.of(key), 0);
+      try {
+        reader.addProxy(client.settings().folder);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      addPeriods(answer.withObjectProperty("data"), reader.report()::spentSince);
+    }
+    return answer;
+  }
+
+  private void addPeriods(ObjectNode data, Function<LocalDate, BigInteger> spentSince) {
+    LocalDate today = client.ledger().today();
+    Function<LocalDate, BigDecimal> dollarsSince = spentSince.andThen(Units::inDollars);
+    data.put("usage_daily", dollarsSince.apply(today))
+        .put("usage_weekly", dollarsSince.apply(today.with(DayOfWeek.MONDAY)))
+        .put("usage_monthly", dollarsSince.apply(today.withDayOfMonth(1)));
+  }
+
+  /** The cost of a response. Its id is as good as a secret, and shows no text. */
+  ObjectNode generation(String id) {
+    Matcher parts = RESPONSE_ID.matcher(id);
+    if (!parts.matches()) {
+      throw RequestRefused.invalid("id", "\"id\" must be the id of a response or of its receipt.");
+    }
+    InferenceReceipt receipt =
+        client
+            .storedReceipt(Bytes32.fromHex("0x" + parts.group(1).toLowerCase(Locale.ROOT)))
+            .orElseThrow(() ->
+                new RequestRefused(404, "NOT_FOUND", "id", "This proxy has no such receipt."));
+    return OpenRouterForms.generation(
+        id, client.selector().nameOf(receipt.session().model()), receipt);
   }
 
   ObjectNode credits() {

@@ -15,6 +15,9 @@ final class AnswerLabels {
     if (answer.path("model").asString("").equalsIgnoreCase(offer.name())) {
       answer.put("model", offer.name());
     }
+    if (answer.path("object").asString("").equals("chat.completion")) {
+      answer.putIfAbsent("system_fingerprint", answer.nullNode());
+    }
     return answer.has("model") ? answer.put("provider", offer.device().hex()) : answer;
   }
 

@@ -255,6 +255,15 @@ public final class InferenceClient implements AutoCloseable {
     }
   }
 
+  /** The receipt as it is stored, without asking the coordinator. */
+  Optional<InferenceReceipt> storedReceipt(Bytes32 request) {
+    try {
+      return parts.receipts().read(request);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** The folder with one file {@code ID.json} for each receipt. */
   public Path receiptFolder() {
     return parts.receipts().folder();

@@ -3,6 +3,7 @@ package network.assay.coordinator.client.inference;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.workload.Fields;
 import network.assay.oracle.inference.workload.RequestRefused;
@@ -14,7 +15,10 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class ModelFallbacks {
   private static final int MODELS_MAX = 16;
-  private static final String FLOOR = ":floor";
+
+  /** A suffix of a model's name, and the sort order that it stands for. */
+  private static final Map<String, String> SORTS =
+      Map.of(":floor", "price", ":nitro", "throughput");
 
   /** What is done with each model's purchase. */
   interface Action<T> {
@@ -65,15 +69,16 @@ final class ModelFallbacks {
 
   private <T> T attempt(String written, boolean hasFallback, Action<T> action)
       throws InterruptedException {
-    boolean cheapest = written.endsWith(FLOOR);
-    String model = cheapest ? written.substring(0, written.length() - FLOOR.length()) : written;
+    int suffixAt = Math.max(0, written.lastIndexOf(':'));
+    String sort = SORTS.get(written.substring(suffixAt));
+    String model = sort == null ? written : written.substring(0, suffixAt);
     ObjectNode request = tree.deepCopy().put("model", model).remove(List.of("models", "route"));
     PreparedRequest.requireModel(request);
-    if (cheapest && !request.hasNonNull(ProviderLimits.FIELD)) {
+    if (sort != null && !request.hasNonNull(ProviderLimits.FIELD)) {
       request.putObject(ProviderLimits.FIELD);
     }
-    if (cheapest && request.path(ProviderLimits.FIELD) instanceof ObjectNode provider) {
-      provider.putIfAbsent("sort", provider.stringNode("price"));
+    if (sort != null && request.path(ProviderLimits.FIELD) instanceof ObjectNode provider) {
+      provider.putIfAbsent("sort", provider.stringNode(sort));
     }
     ApiRequest one = request.equals(tree) ? given : given.withBody(request);
     Purchase purchase = new Purchase(client, one, request, caller, hasFallback);

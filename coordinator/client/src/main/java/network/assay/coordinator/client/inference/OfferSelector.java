@@ -66,7 +66,20 @@ final class OfferSelector {
    * @param hasEarlierPrices those of an open session, at which no new one can be opened
    */
   record Listed(
-      ModelOffer offer, int takenElsewhere, boolean hasEarlierPrices, boolean isUnenforced) {}
+      ModelOffer offer,
+      int takenElsewhere,
+      boolean hasEarlierPrices,
+      boolean isUnenforced,
+      Speed speed) {}
+
+  /** As this client has measured it, or else the coordinator. An unknown speed is the slowest. */
+  record Speed(long firstTokenMs, long tokensPerS) {
+    static Speed of(Router.Figures own, JsonNode entry) {
+      return new Speed(
+          own.firstTokenMs().orElse(entry.path("firstTokenMs").asLong(Long.MAX_VALUE)),
+          own.tokensPerS().orElse(entry.path("tokensPerS").asLong(0)));
+    }
+  }
 
   /** The model that a name means. Empty if none was found. */
   private record Owner(Optional<Bytes32> id, Instant readAt) {}
@@ -208,6 +221,11 @@ final class OfferSelector {
     return means(offer.name(), offer) ? offer.name() : offer.model().hex();
   }
 
+  /** Only the chain knows the name of a model that may have no offer now. */
+  String nameOf(Bytes32 model) {
+    return inCatalog(model.hex()).map(listed -> listed.manifest().name()).orElseGet(model::hex);
+  }
+
   private Optional<Bytes32> owner(String name) {
     Owner known = owners.get(name);
     if (known != null
@@ -257,7 +275,11 @@ final class OfferSelector {
         .ofOpenSession(listed.offer, withinLimit)
         .map(earlier ->
             new Listed(
-                listed.offer.atPricesOf(earlier), listed.takenElsewhere, true, listed.isUnenforced))
+                listed.offer.atPricesOf(earlier),
+                listed.takenElsewhere,
+                true,
+                listed.isUnenforced,
+                listed.speed))
         .orElse(listed);
   }
 
@@ -399,11 +421,13 @@ final class OfferSelector {
 
   private Listed withLoad(ModelOffer offer, JsonNode entry) {
     long freeSlots = entry.path("freeSlots").asInt(Integer.MAX_VALUE);
-    long taken = offer.slots() - freeSlots - router.figures(offer.target()).running();
+    Router.Figures own = router.figures(offer.target());
+    long taken = offer.slots() - freeSlots - own.running();
     boolean isUnenforced =
         !entry.path("precisionEnforced").asBoolean(true)
             || !entry.path("precisionChecked").asBoolean(true);
-    return new Listed(offer, Math.clamp(taken, 0, offer.slots()), false, isUnenforced);
+    return new Listed(
+        offer, Math.clamp(taken, 0, offer.slots()), false, isUnenforced, Speed.of(own, entry));
   }
 
   /** Warns once for each model. */

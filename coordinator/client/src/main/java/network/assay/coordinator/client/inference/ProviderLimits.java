@@ -7,9 +7,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.coordinator.client.inference.OfferSelector.Listed;
 import network.assay.oracle.inference.routing.RequestShape;
+import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.Fields;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.JsonNode;
@@ -51,8 +53,9 @@ final class ProviderLimits {
       provider.allowOnly(KNOWN);
     }
     requirePrivacy(provider, sealed);
-    if (!provider.get("sort").isAbsent() && !provider.get("sort").is("price")) {
-      throw provider.get("sort").refuse("can only be \"price\"");
+    Fields sort = provider.get("sort");
+    if (!sort.isAbsent() && Stream.of("price", "throughput", "latency").noneMatch(sort::is)) {
+      throw sort.refuse("can only be \"price\", \"throughput\" or \"latency\"");
     }
     Fields prices = provider.get("max_price");
     if (!prices.isAbsent()) {
@@ -97,14 +100,25 @@ final class ProviderLimits {
     for (Filter filter : filters()) {
       left = keep(left, filter.field, filter.allows);
     }
-    left = lowest(left, this::rank);
+    left = sorted(lowest(left, each -> rank(each.offer())), shape);
     if (!fallsBack && order.isEmpty()) {
       pinned = name(left.getFirst().offer());
       return List.of(left.getFirst());
     }
-    return provider.get("sort").isAbsent()
-        ? left
-        : lowest(left, offer -> shape.costAt(offer.prices()));
+    return left;
+  }
+
+  /** Speed is no reason to pay more than the router would: a fast offer could ask any price. */
+  private List<Listed> sorted(List<Listed> offers, RequestShape shape) {
+    Fields sort = provider.get("sort");
+    ToDoubleFunction<Listed> cost = each -> shape.costAt(each.offer().prices());
+    if (sort.isAbsent() || sort.is("price")) {
+      return sort.isAbsent() ? offers : lowest(offers, cost);
+    }
+    double costMax = Router.PRICE_SPREAD * offers.stream().mapToDouble(cost).min().orElseThrow();
+    return lowest(
+        offers.stream().filter(each -> cost.applyAsDouble(each) <= costMax).toList(),
+        each -> sort.is("latency") ? each.speed().firstTokenMs() : -each.speed().tokensPerS());
   }
 
   private record Filter(String field, Predicate<ModelOffer> allows) {}
@@ -139,9 +153,9 @@ final class ProviderLimits {
     return kept;
   }
 
-  private static List<Listed> lowest(List<Listed> offers, ToDoubleFunction<ModelOffer> measure) {
-    double least = offers.stream().map(Listed::offer).mapToDouble(measure).min().orElseThrow();
-    return offers.stream().filter(each -> measure.applyAsDouble(each.offer()) <= least).toList();
+  private static List<Listed> lowest(List<Listed> offers, ToDoubleFunction<Listed> measure) {
+    double least = offers.stream().mapToDouble(measure).min().orElseThrow();
+    return offers.stream().filter(each -> measure.applyAsDouble(each) <= least).toList();
   }
 
   private static void requirePrivacy(Fields provider, boolean sealed) {

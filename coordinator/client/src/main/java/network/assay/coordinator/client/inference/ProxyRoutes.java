@@ -15,6 +15,7 @@ import network.assay.contracts.client.governance.Units;
 import network.assay.coordinator.client.proxy.Api;
 import network.assay.coordinator.client.proxy.Choices;
 import network.assay.coordinator.client.proxy.completions.CompletionsApi;
+import network.assay.coordinator.client.proxy.internal.OpenRouterForms;
 import network.assay.coordinator.client.proxy.internal.Pages;
 import network.assay.coordinator.client.proxy.messages.MessagesApi;
 import network.assay.coordinator.client.proxy.responses.ResponseStore;
@@ -87,11 +88,17 @@ final class ProxyRoutes {
 
   /**
    * Clients differ in whether they add /v1 to the base URL, so it may be missing or doubled.
-   * Cohere's add /v2.
+   * Cohere's add /v2, and OpenRouter's base URL ends with /api/v1.
    */
   static String normalise(String rawPath) {
     return "/v1/"
-        + rawPath.replaceFirst("^/*(v1(/+|$)){0,2}(v2/(?=rerank))?", "").replaceAll("(?i)%2F", "/");
+        + rawPath
+            .replaceFirst("^/*(api/(?=v1(/|$)))?(v1(/+|$)){0,2}(v2/(?=rerank))?", "")
+            .replaceAll("(?i)%2F", "/");
+  }
+
+  static boolean isOpenRouters(String rawPath) {
+    return rawPath.matches("/*api/v1(/.*)?");
   }
 
   static boolean takesImages(String path) {
@@ -112,15 +119,10 @@ final class ProxyRoutes {
       return post;
     }
     if (method.equals("GET") && path.equals(MODELS)) {
-      return Route.released(call ->
-          call.json(
-              MarketApi.JSON
-                  .createObjectNode()
-                  .put("object", "list")
-                  .put("has_more", false)
-                  .set(
-                      "data",
-                      MarketApi.JSON.createArrayNode().addAll(models(account.offers()).values()))));
+      return Route.released(call -> call.json(listModels()));
+    }
+    if (method.equals("GET") && path.equals("/v1/generation")) {
+      return Route.released(call -> call.json(account.generation(query.getOrDefault("id", ""))));
     }
     if (method.equals("GET") && path.startsWith(MODELS + "/")) {
       return Route.released(call -> call.json(model(path.substring(MODELS.length() + 1))));
@@ -129,7 +131,9 @@ final class ProxyRoutes {
       return Route.released(call -> call.page(account.usagePage()));
     }
     if (method.equals("GET") && (path.equals("/v1/key") || path.equals("/v1/auth/key"))) {
-      return Route.released(call -> call.json(account.describeKey()));
+      return Route.released(call ->
+          call.json(
+              isOpenRouters(rawPath) ? account.describeKeyWithPeriods() : account.describeKey()));
     }
     if (method.equals("GET") && path.equals("/v1/credits")) {
       return Route.released(call -> call.json(account.credits()));
@@ -155,6 +159,13 @@ final class ProxyRoutes {
       return Pages.of(responses.inputItems(id), query, Pages.USUAL_LIMIT);
     }
     return method.equals("GET") ? responses.get(id) : responses.delete(id);
+  }
+
+  private ObjectNode listModels() {
+    ObjectNode list =
+        MarketApi.JSON.createObjectNode().put("object", "list").put("has_more", false);
+    list.putArray("data").addAll(models(account.offers()).values());
+    return OpenRouterForms.addToModels(list);
   }
 
   private ObjectNode model(String name) {
@@ -225,6 +236,7 @@ final class ProxyRoutes {
         .ifPresent(cache ->
             pricing.put("input_cache_read", perToken(offer.surcharge().addedTo(cache.price()))));
     model.put("pricing_unit", "USD per token");
+    OpenRouterForms.addToModel(model, ModelKind.of(offer.kind()), offer.model());
     model.set(
         "supported_parameters", MarketApi.JSON.valueToTree(isChat ? CHAT_PARAMETERS : List.of()));
     return model;

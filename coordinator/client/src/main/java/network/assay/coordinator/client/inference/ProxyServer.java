@@ -18,10 +18,12 @@ import network.assay.contracts.protocol.inference.Payload;
 import network.assay.coordinator.client.inference.internal.RequestImages;
 import network.assay.coordinator.client.keys.internal.Allowance;
 import network.assay.coordinator.client.keys.internal.NamedKey;
+import network.assay.coordinator.client.proxy.internal.OpenRouterForms;
 import network.assay.coordinator.client.proxy.jobs.JobRoutes;
 import network.assay.coordinator.client.text.JsonLines;
 import network.assay.oracle.inference.workload.RequestRefused;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An endpoint for OpenAI's and Anthropic's clients that pays through an {@link InferenceClient}.
@@ -42,6 +44,7 @@ public final class ProxyServer implements AutoCloseable {
   private final HttpServer server;
   private final SharedCapacity slots;
   private final SharedCapacity memory;
+  private final ProxyMetrics metrics;
   private Optional<Allowance> savedBudget = Optional.empty();
   private boolean closed;
 
@@ -53,6 +56,7 @@ public final class ProxyServer implements AutoCloseable {
     this.access = access;
     this.slots = new SharedCapacity(client.settings().requestsMax);
     this.memory = new SharedCapacity(client.settings().bufferedBytesMax);
+    this.metrics = new ProxyMetrics(client);
     this.workspaces = new Workspaces(client, auditAll);
     this.vertx =
         Vertx.vertx(
@@ -199,7 +203,7 @@ public final class ProxyServer implements AutoCloseable {
 
     private void admit() {
       access.checkOrigin(request.headers(), request.response().headers(), client.ledger().keys());
-      if (isPreflight()) {
+      if (isPreflight() || isGet("/v1/health")) {
         return;
       }
       key = access.checkKey(request.headers(), client.ledger().keys(), isPage());
@@ -220,7 +224,11 @@ public final class ProxyServer implements AutoCloseable {
     }
 
     private boolean isPage() {
-      return request.method().name().equals("GET") && path.equals("/v1/usage");
+      return isGet("/v1/usage");
+    }
+
+    private boolean isGet(String route) {
+      return request.method().name().equals("GET") && path.equals(route);
     }
 
     private boolean isPreflight() {
@@ -240,13 +248,33 @@ public final class ProxyServer implements AutoCloseable {
       }
     }
 
+    private ProxyRoutes.Route route() {
+      if (isGet("/v1/health")) {
+        return ProxyRoutes.Route.released(
+            call -> call.json(MarketApi.JSON.createObjectNode().put("status", "UP")));
+      }
+      if (isGet("/v1/metrics")) {
+        return ProxyRoutes.Route.released(_ -> serveMetrics());
+      }
+      return JobRoutes.PATH.matcher(path).matches()
+          ? ProxyRoutes.Route.of(_ -> serveJob())
+          : workspace
+              .routes()
+              .find(request.method().name(), String.valueOf(request.path()), fields);
+    }
+
+    /** The figures cover all keys, so a named key may not read them. */
+    private void serveMetrics() {
+      if (!key.equals(NamedKey.OWNER)) {
+        throw new RequestRefused(
+            403, "FORBIDDEN", "", "Only the owner's key can read the metrics.");
+      }
+      reply.text(metrics.text());
+    }
+
     private void serve() {
-      ProxyRoutes.Route route =
-          JobRoutes.PATH.matcher(path).matches()
-              ? ProxyRoutes.Route.of(_ -> serveJob())
-              : workspace
-                  .routes()
-                  .find(request.method().name(), String.valueOf(request.path()), fields);
+      ProxyRoutes.Route route = route();
+      metrics.begin();
       long keepAlive =
           vertx.setPeriodic(client.settings().keepAlivePeriod.toMillis(), _ -> reply.keepAlive());
       try {
@@ -267,12 +295,25 @@ public final class ProxyServer implements AutoCloseable {
         if (refused.status() == 401 && isPage()) {
           reply.header("WWW-Authenticate", "Basic realm=\"Enter your API key as the password\"");
         }
-        reply.error(refused.status(), route.error().apply(refused));
+        metrics.fail(refused.status());
+        reply.error(refused.status(), errorBody(route, refused));
       } finally {
+        metrics.end();
         vertx.cancelTimer(keepAlive);
         leave();
         reply.end();
       }
+    }
+
+    private ObjectNode errorBody(ProxyRoutes.Route route, RequestRefused refused) {
+      ObjectNode error = route.error().apply(refused);
+      if (!ProxyRoutes.isOpenRouters(String.valueOf(request.path()))) {
+        return error;
+      }
+      ObjectNode numeric = OpenRouterForms.withNumericCode(error, refused.status());
+      return reply.hasStarted() && path.equals(ProxyCall.CHAT)
+          ? OpenRouterForms.asChunk(numeric)
+          : numeric;
     }
 
     private void serveJob() {

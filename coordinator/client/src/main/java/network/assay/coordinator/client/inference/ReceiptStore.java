@@ -337,7 +337,7 @@ final class ReceiptStore {
     }
   }
 
-  private Optional<InferenceReceipt> read(Bytes32 id) throws IOException {
+  Optional<InferenceReceipt> read(Bytes32 id) throws IOException {
     Path file = receipts.file(id);
     return Files.exists(file)
         ? Optional.of(InferenceReceipt.parse(Files.readAllBytes(file)))

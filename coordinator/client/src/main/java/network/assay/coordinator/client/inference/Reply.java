@@ -62,6 +62,11 @@ final class Reply {
             .end(Buffer.buffer(MarketApi.JSON.writeValueAsBytes(body)));
   }
 
+  synchronized void text(String body) {
+    var _ =
+        response.putHeader("Content-Type", "text/plain; version=0.0.4; charset=utf-8").end(body);
+  }
+
   synchronized void page(String html) {
     var _ =
         response

@@ -99,6 +99,7 @@ final class InferenceViews {
       int freeSlots,
       @Schema(description = "A recent average that this replica measured")
           @Nullable Long firstTokenMs,
+      @Schema(description = "The same") @Nullable Long tokensPerS,
       @Schema(description = "Of recent requests; very slow answers count") int errorPercent,
       @Schema(description = "The Enclave statement's words; only in a TEE")
           @Nullable String enclave,
@@ -137,6 +138,7 @@ final class InferenceViews {
           offer.hardware(),
           available.freeSlots(),
           available.measured().firstTokenMs().stream().boxed().findFirst().orElse(null),
+          available.measured().tokensPerS().stream().boxed().findFirst().orElse(null),
           available.measured().errorPercent(),
           offer.enclave().map(enclave -> Hex.encode(enclave.words())).orElse(null),
           offer.enclave().isEmpty() ? null : evidence,

@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.usage.internal;
 
+import java.math.BigInteger;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.List;
@@ -53,6 +54,12 @@ public record UsageReport(
   public SortedMap<LocalDate, UsageTotals> byDay() {
     return rows.stream()
         .collect(Collectors.toMap(Row::day, Row::totals, UsageTotals::plus, TreeMap::new));
+  }
+
+  public BigInteger spentSince(LocalDate day) {
+    return byDay().tailMap(day).values().stream()
+        .map(UsageTotals::spent)
+        .reduce(BigInteger.ZERO, BigInteger::add);
   }
 
   public SortedMap<String, UsageTotals> byModel() {
