@@ -1,10 +1,13 @@
 // What the Verify page says about the receipt of an inference request.
 import { make, say } from "./dom";
+import { decide, type Verdict } from "./library/decide";
+import type { Network } from "./library/network";
 import { money } from "./money";
-import { checkedText } from "./protocol/buyers-text";
+import type { Hex } from "./protocol/bytes";
 import { amountOf } from "./protocol/inference";
-import { type InferenceVerdict, TEE_UNCHECKED } from "./protocol/inference-receipt";
+import type { InferenceVerdict } from "./protocol/inference-receipt";
 import { describeRatio, type RatioLimits } from "./verify-ratio";
+import { signedText } from "./verify-text";
 
 export const INFERENCE_MEANING: Record<string, string> = {
   request: "the session's signer signed this request",
@@ -21,55 +24,65 @@ export const INFERENCE_MEANING: Record<string, string> = {
 
 /** Why a receipt has no audit result, by its `audit.state`. Nobody signs that field. */
 const UNAUDITED = new Map([
-  ["not_sampled", "It says that no oracle sampled this response, as is usual."],
-  ["pending", "It was saved before any audit of this response had finished."],
-  ["unclaimed", "It says that the provider never claimed its pay."],
+  ["not_sampled", "By the receipt, no oracle sampled this answer for an audit, as is usual."],
+  ["pending", "The receipt was saved before any audit of this answer had finished."],
+  ["unclaimed", "By the receipt, the provider never claimed its pay, so there was no audit."],
 ]);
 
+const NO_AUDIT = "The receipt has no audit result.";
 const SEALED = "Trust rests on the TEE alone: no oracle can read or re-run a sealed request.";
 
-const CONFIRM = "Check it on chain with: assay verify FILE --rpc URL";
+const markets = (page: DOMStringMap): Hex[] => (page["inferenceMarkets"] ?? "").split(",") as Hex[];
 
-const isOfNetwork = (verdict: InferenceVerdict, network: DOMStringMap): boolean =>
-  verdict.chainId === network["chainId"] && (network["inferenceMarkets"] ?? "").split(",").includes(verdict.market);
+const isOfNetwork = (receipt: InferenceVerdict, page: DOMStringMap): boolean =>
+  receipt.chainId === page["chainId"] && markets(page).includes(receipt.market);
 
-function isSignedByOracles({ auditors }: InferenceVerdict, network: DOMStringMap): boolean {
-  const oracles = (network["firstOracles"] ?? "").split(",");
-  return auditors.length > 0 && auditors.every((key) => oracles.includes(key));
+/**
+ * The library's verdict, by the network that serves this page. The reader's endpoint replaces the network's. A receipt of
+ * another network is undecided, because the reader did not choose this one.
+ */
+export async function decideHere(receipt: InferenceVerdict, page: DOMStringMap, readersEndpoint: string): Promise<Verdict> {
+  if (!isOfNetwork(receipt, page)) {
+    const verdict = await decide(receipt, undefined);
+    const elsewhere = `It belongs to another network than this page: the market ${receipt.market} on chain ${receipt.chainId}.`;
+    return { ...verdict, reason: `${verdict.reason} ${elsewhere}` };
+  }
+  const network: Network = {
+    id: "of this page",
+    coordinator: location.origin,
+    chainId: receipt.chainId,
+    token: page["token"] as Hex,
+    market: receipt.market,
+    committee: page["committee"] as Hex,
+    rpc: readersEndpoint ? [readersEndpoint] : (page["endpoints"] ?? "").split(" "),
+  };
+  return decide(receipt, network);
 }
 
-const isUnaudited = (verdict: InferenceVerdict): boolean => verdict.auditors.length === 0 && UNAUDITED.has(verdict.auditState);
-
-/** Valid signatures alone do not make a passed audit. */
-export function auditRow(verdict: InferenceVerdict, network: DOMStringMap): HTMLElement {
+/** Valid signatures alone do not make a passed audit: the chain must know their signers. */
+export function auditRow(receipt: InferenceVerdict, { outcome }: Verdict): HTMLElement {
   const row = (kind: string, label: string, words: string) =>
     make("li", {}, make("span", { class: `tag ${kind}` }, label), make("span", {}, make("b", { class: "mono" }, "audit"), ` ${words}`));
-  if (isUnaudited(verdict)) return row("plain", "not audited", "the receipt has no audit result");
-  if (doubt(verdict, network)) return row("wait", "not confirmed", "this page cannot confirm the result that the receipt states");
-  if (!verdict.passed) return row("wait", "unclear", "not every oracle signed that the response passed");
+  if (receipt.auditors.length === 0) return row("plain", "not audited", "the receipt has no audit result");
+  if (outcome !== "accepted") return row("wait", "not confirmed", "this page cannot confirm the result that the receipt states");
+  if (!receipt.passed) return row("wait", "unclear", "not every oracle signed that the response passed");
   return row("good", "passed", "every audit result is signed, and is about this response");
 }
 
-/** A ratio proves nothing unless this network's oracles signed it. */
-function precision(verdict: InferenceVerdict, network: DOMStringMap): HTMLElement[] {
-  if (!verdict.ratio) return [];
-  if (!isOfNetwork(verdict, network) || !isSignedByOracles(verdict, network)) {
-    return [make("p", {}, `The receipt states a ratio of ${verdict.ratio.value.toFixed(2)}, which this page cannot confirm.`)];
-  }
-  const limits = JSON.parse(network["ratioLimits"] ?? "{}") as Record<string, RatioLimits>;
-  const passed = verdict.passed && verdict.auditState === "passed";
-  return [make("p", {}, describeRatio(verdict.ratio, limits[verdict.session["model"] ?? ""], Number(verdict.request["flags"]), passed))];
+function audit({ auditors, auditState, passed }: InferenceVerdict): string {
+  if (auditors.length === 0) return UNAUDITED.get(auditState) ?? NO_AUDIT;
+  return passed ? `It passed the re-run by ${auditors.length} of the oracles.` : "The oracles' re-run gave no clear result.";
 }
 
-/** Why this page cannot accept the receipt. Empty if this network's oracles signed it. */
-function doubt(verdict: InferenceVerdict, network: DOMStringMap): string {
-  if (verdict.isSealed) return `${SEALED} ${TEE_UNCHECKED}`;
-  if (!isOfNetwork(verdict, network)) {
-    return `It belongs to another network than this page: the market ${verdict.market} on chain ${verdict.chainId}.`;
+/** A ratio proves nothing unless this network's oracles signed it. */
+function precision(receipt: InferenceVerdict, { outcome }: Verdict, page: DOMStringMap): HTMLElement[] {
+  if (!receipt.ratio) return [];
+  if (outcome !== "accepted") {
+    return [make("p", {}, `The receipt states a ratio of ${receipt.ratio.value.toFixed(2)}, which this page cannot confirm.`)];
   }
-  if (verdict.auditState === "failed") return `The receipt reports a failed audit. ${CONFIRM}`;
-  if (isSignedByOracles(verdict, network)) return "";
-  return `Its audit result is not signed by this network's first committee. ${CONFIRM}`;
+  const limits = JSON.parse(page["ratioLimits"] ?? "{}") as Record<string, RatioLimits>;
+  const passed = receipt.passed && receipt.auditState === "passed";
+  return [make("p", {}, describeRatio(receipt.ratio, limits[receipt.session["model"] ?? ""], Number(receipt.request["flags"]), passed))];
 }
 
 const pair = (name: string, value: Node | string = "") => make("div", {}, make("dt", {}, name), make("dd", { class: "mono" }, value));
@@ -92,21 +105,21 @@ function bill({ session, request, response, cachedTokens }: InferenceVerdict): H
     pair("Of these, cached", cachedPrice === undefined ? "0" : priced(cachedTokens ?? "count not in this copy,", cachedPrice)),
     pair("Output tokens", priced(signed("outputTokens"), prices.outputPrice)),
     ...(saved > 0n ? [pair("Saved by caching", money(saved))] : []),
-    ...(signed("auditFee") > 0n ? [pair("Audit fee", money(signed("auditFee")))] : []),
+    ...(signed("auditFee") > 0n ? [pair("Surcharge and audit fee", money(signed("auditFee")))] : []),
   ];
 }
 
-function facts(verdict: InferenceVerdict, network: DOMStringMap): HTMLElement {
-  const { id, session, request } = verdict;
+function facts(verdict: InferenceVerdict): HTMLElement {
+  const { id, session, request, response } = verdict;
   const date = new Date(Number(request["issuedAt"]) * 1000).toISOString().slice(0, 19).replace("T", " ");
   return make(
     "dl",
     { class: "terms" },
     pair("Request", id),
     pair("Date", `${date} UTC`),
-    pair("Model", model(verdict, network)),
     pair("Device", session["device"]),
     ...bill(verdict),
+    pair("Cost", money(BigInt(response["amount"] ?? 0) + BigInt(response["auditFee"] ?? 0))),
   );
 }
 
@@ -119,30 +132,30 @@ function tee({ statedTee }: InferenceVerdict): HTMLElement[] {
   ];
 }
 
-/** Says how much of the text was checked, and what ties the device to the network. */
-function scope(verdict: InferenceVerdict, network: DOMStringMap): HTMLElement {
-  const { signedBytes, answer, prompt, model } = checkedText(verdict.checks);
-  const shown = answer ? "Text checked: the response shows the signed answer." : "The signed bytes are intact, but no displayed answer was confirmed.";
-  const asked = prompt ? "The signed request is yours." : "The prompt needs a matching request.";
-  const text = signedBytes ? `${shown} ${asked}` : "Text not checked: this copy has no prompt and no answer.";
-  const trust =
-    isOfNetwork(verdict, network) && isSignedByOracles(verdict, network)
-      ? "The device is trusted through the first committee of the network that serves this page."
-      : "Nothing here ties the device to the network that serves this page.";
-  const named = model ? "Model checked." : "Model not checked: that needs a request that names it by its id.";
-  return make("p", {}, `${text} ${named} ${trust}`);
+/** What the reader's own copies were found to match. */
+function comparisons({ textChecked }: Verdict): HTMLElement[] {
+  const matches = [
+    textChecked.answer ? "The response shows the signed answer." : "",
+    textChecked.prompt ? "The signed request is yours." : "",
+    textChecked.model ? "It names the signed model by its id." : "",
+  ].filter(Boolean);
+  return matches.length > 0 ? [make("p", {}, matches.join(" "))] : [];
 }
 
-/** Shows the verdict on a receipt that passed every check. */
-export function showInference(box: HTMLElement, verdict: InferenceVerdict, network: DOMStringMap): void {
-  const dollars = ((Number(verdict.response["amount"]) + Number(verdict.response["auditFee"])) / 1e6).toFixed(6);
-  const said = `an inference receipt with valid signatures, for $${dollars}.`;
-  if (!verdict.textDoubt && !verdict.isSealed && isUnaudited(verdict) && isOfNetwork(verdict, network)) {
-    const text = `${UNAUDITED.get(verdict.auditState)} Only the chain shows that its device and its payment are real. ${CONFIRM}`;
-    say(box, "plain", `Signed, not audited: ${said}`, text, scope(verdict, network), facts(verdict, network));
-    return;
+/** Shows the verdict on a receipt that passed its own checks. `json` is the file's text. */
+export function showInference(box: HTMLElement, json: string, receipt: InferenceVerdict, verdict: Verdict, page: DOMStringMap): void {
+  if (verdict.outcome === "rejected") return say(box, "bad", "Rejected.", verdict.reason);
+  const details = [
+    ...(verdict.textChecked.signedBytes ? signedText(json) : [make("p", {}, "Text not checked: this copy has no prompt and no answer.")]),
+    make("dl", { class: "terms" }, pair("Model", model(receipt, page))),
+    ...comparisons(verdict),
+    ...precision(receipt, verdict, page),
+    facts(receipt),
+    ...tee(receipt),
+  ];
+  if (verdict.outcome === "accepted") {
+    return say(box, "good", "Good: a device of this network signed this answer.", `${verdict.reason} ${audit(receipt)}`, ...details);
   }
-  const open = verdict.textDoubt || doubt(verdict, network);
-  const audit = verdict.passed ? `It passed the re-run by ${verdict.auditors.length} of the oracles.` : "The re-run gave no clear result.";
-  say(box, open ? "wait" : "good", `${open ? "Undecided" : "Good"}: ${said}`, open || audit, ...precision(verdict, network), scope(verdict, network), facts(verdict, network), ...tee(verdict));
+  const reason = receipt.isSealed ? `${SEALED} ${verdict.reason}` : verdict.reason;
+  say(box, "wait", "Undecided: an inference receipt with valid signatures.", reason, ...details);
 }

@@ -1,12 +1,13 @@
 // The Verify page: every check in this browser, in the words of docs/buy/receipts.md.
 import { askChain } from "./chain";
+import { storedReceipt } from "./chat/receipt";
 import { make, one, say } from "./dom";
 import { isInferenceReceipt, verifyInferenceReceipt } from "./protocol/inference-receipt";
 import { RESPONSE_BYTES_MAX, Unsigned } from "./protocol/paid-response";
 import { parseReceipt, savedTextOf, type Receipt } from "./protocol/receipt-file";
 import { verifyReceipt, type Check, type Verdict } from "./protocol/receipt";
 import { recall, store } from "./storage";
-import { auditRow, INFERENCE_MEANING, showInference } from "./verify-inference";
+import { auditRow, decideHere, INFERENCE_MEANING, showInference } from "./verify-inference";
 
 const KEPT = "assay:receipt";
 const paste = one<HTMLTextAreaElement>("#paste");
@@ -16,6 +17,7 @@ const list = one("#checks");
 /** The address book of the network that serves this page. */
 const network = one("#network").dataset;
 const rpcUrl = one<HTMLInputElement>("#rpc").defaultValue;
+let checksStarted = 0;
 
 const MEANING: Record<string, string> = {
   ...INFERENCE_MEANING,
@@ -92,8 +94,13 @@ function listChecks(checks: Check[], remarks: Remarks = {}): boolean {
 
 async function checkInference(json: string): Promise<void> {
   try {
-    const verdict = await verifyInferenceReceipt(json, one<HTMLTextAreaElement>("#request").value.trim() || undefined);
-    if (listChecks(verdict.checks, { audit: auditRow(verdict, network) })) showInference(box, verdict, network);
+    const started = checksStarted;
+    say(box, "plain", "Checking…");
+    const receipt = await verifyInferenceReceipt(json, one<HTMLTextAreaElement>("#request").value.trim() || undefined);
+    const verdict = await decideHere(receipt, network, rpcUrl);
+    // A slow endpoint must not put this verdict beside a receipt that was entered later.
+    if (started !== checksStarted) return;
+    if (listChecks(receipt.checks, { audit: auditRow(receipt, verdict) })) showInference(box, json, receipt, verdict, network);
   } catch (e) {
     if (e instanceof Unsigned) return say(box, "wait", "Undecided.", e.message);
     say(box, "bad", "This inference receipt is damaged.", (e as Error).message);
@@ -101,6 +108,7 @@ async function checkInference(json: string): Promise<void> {
 }
 
 async function check(): Promise<void> {
+  checksStarted++;
   const json = paste.value.replace(/^\uFEFF/, "");
   store("sessionStorage", KEPT, json);
   list.replaceChildren();
@@ -155,5 +163,8 @@ one<HTMLInputElement>("#file").addEventListener("change", async (event) => {
   await check();
 });
 one("#check").addEventListener("click", () => void check());
-paste.value = recall("sessionStorage", KEPT) ?? "";
+// The chat links to an answer by its id, which the browser does not send.
+const linked = /^#(0x[0-9a-f]{64})$/.exec(location.hash)?.[1];
+paste.value = (linked ? storedReceipt(linked) : recall("sessionStorage", KEPT)) ?? "";
 if (paste.value) void check();
+else if (linked) say(box, "wait", "This browser does not have that answer.", "Download its receipt in the chat, and choose the file here.");

@@ -56,6 +56,19 @@ async function auditedAnswerSurvivesAReload() {
   const [download] = await Promise.all([page.waitForEvent("download"), turn.getByText("Download the receipt").click()]);
   await download.saveAs(join(folder, "receipt.json"));
   await screenshot("chat");
+  await linkLeadsToTheVerdict(answer);
+}
+
+async function linkLeadsToTheVerdict(answer) {
+  const [verify] = await Promise.all([context.waitForEvent("page"), turn.getByRole("link", { name: "Verify" }).click()]);
+  await verify.locator("#checks li").first().waitFor();
+  assert.match(await verify.locator("#verdict").innerText(), /^Good.*Model.*SmolLM2/s);
+  const [question, signed] = await verify.locator("#verdict .signed").allTextContents();
+  assert.deepEqual([question, signed], ["What is the capital of France? Answer in one sentence.", answer.trim()]);
+  await checkPage(verify, folder, "verify");
+  await verify.setViewportSize({ width: 360, height: 740 });
+  await checkPage(verify, folder, "verify-phone");
+  await verify.close();
 }
 
 async function stopsAnAnswer() {
@@ -106,6 +119,13 @@ async function testMoneyBuysAtTheCachedPrice() {
   await guest.close();
 }
 
+async function withEndpoint(answer, action) {
+  const isEndpoint = (asked) => asked.port === new URL(rpc).port;
+  await page.route(isEndpoint, answer);
+  await action();
+  await page.unroute(isEndpoint);
+}
+
 async function verifyPageChecksTheReceipt() {
   const verdictOn = async (text) => {
     await page.evaluate(() => sessionStorage.clear());
@@ -115,13 +135,16 @@ async function verifyPageChecksTheReceipt() {
     return page.locator("#verdict").innerText();
   };
   const saved = readFileSync(join(folder, "receipt.json"), "utf8");
-  assert.match(await verdictOn(saved), /^Good: an inference receipt.*passed the re-run/s);
-  await screenshot("verify");
+  assert.match(await verdictOn(saved), /^Good.*127\.0\.0\.1 shows this device's session.*passed the re-run/s);
   const receipt = JSON.parse(saved);
   const withoutResults = (state) => verdictOn(JSON.stringify({ ...receipt, audit: { state, results: [] } }));
-  assert.match(await withoutResults("not_sampled"), /^Signed, not audited.*cached.*per million/s);
+  assert.match(await withoutResults("not_sampled"), /^Good.*no oracle sampled.*cached.*per million/s);
   assert.equal(await page.locator("#checks .tag:not(.good)").innerText(), "not audited");
-  assert.match(await withoutResults("passed"), /^Undecided/);
+  assert.match(await withoutResults("passed"), /^Rejected.*No oracle signed/s);
+  assert.match(await withoutResults("failed"), /^Rejected.*the chain does not have/s);
+  await withEndpoint((route) => route.abort(), async () => assert.match(await verdictOn(saved), /^Undecided.*could not be read/s));
+  const noSession = (route) => route.fulfill({ headers: { "access-control-allow-origin": "*" }, json: { result: `0x${"0".repeat(128)}` } });
+  await withEndpoint(noSession, async () => assert.match(await verdictOn(saved), /^Rejected.*never opened/s));
   const forgeries = {
     content: { output: btoa('{"text":"Lyon","finish":"stop"}') },
     summary: { cost: "1" },
@@ -132,7 +155,7 @@ async function verifyPageChecksTheReceipt() {
   }
   const vectors = readFileSync("../../../contracts/vectors/chat-receipts.jsonl", "utf8").trim().split("\n").map(JSON.parse);
   const vector = (name) => vectors.find((each) => each.name === name).document;
-  assert.match(await verdictOn(vector("text, streamed")), /Text checked.*Nothing here ties the device/s);
+  assert.match(await verdictOn(vector("text, streamed")), /^Undecided.*another network.*response shows the signed answer/s);
   assert.match(await verdictOn(vector("the public copy")), /Text not checked/);
   assert.match(await verdictOn(vector("an ordinary key as the enclave")), /^Undecided.*Not checked: the TEE/s);
   assert.match(await verdictOn(vector("other content")), /^Rejected.*“answer”/s);

@@ -1,13 +1,13 @@
 // The session and the conversation, which this browser keeps across reloads and shares between its tabs.
 import { recall, store } from "../storage";
 import type { Receipt } from "./api";
+import { storedTurns, TURNS } from "./receipt";
 import type { Session } from "./session";
 import { checkReceipt, costOf, type Turn } from "./turn";
 
 // Separate entries, so that a conversation too long for the storage cannot cost the session its key.
 const SESSION = "assay:chat:session";
 const ENDED = "assay:chat:ended";
-const TURNS = "assay:chat:turns";
 const SYSTEM = "assay:chat:system";
 
 /** Browsers allow about five million characters, and sessions and API keys need some of them. */
@@ -15,7 +15,6 @@ const TURNS_CHARACTERS_MAX = 2_000_000;
 
 const storedSession = (): Session | null => JSON.parse(recall("localStorage", SESSION) ?? "null");
 const storedEnded = (): Session[] => JSON.parse(recall("localStorage", ENDED) ?? "[]");
-const storedTurns = (): Turn[] => JSON.parse(recall("localStorage", TURNS) ?? "[]");
 
 /** `ended` holds the sessions whose refund has not arrived yet. */
 export const state: { session: Session | null; ended: Session[]; turns: Turn[]; system: string } = {

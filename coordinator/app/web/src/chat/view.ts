@@ -3,8 +3,9 @@ import { copyButton, make, one } from "../dom";
 import { money } from "../money";
 import { INFERENCE_RESPONSE } from "../protocol/inference";
 import { parseOutput, partsOf } from "./answer";
-import type { AuditState, Receipt } from "./api";
+import type { AuditState } from "./api";
 import { renderMarkdown } from "./markdown";
+import { receiptFile } from "./receipt";
 import { cachedTokens, costOf, type Turn } from "./turn";
 
 const RENDER_MS = 50;
@@ -22,9 +23,11 @@ export const dollars = (units: bigint | string): string => money(BigInt(units));
 
 const tag = (kind: string, words: string): HTMLElement => make("span", { class: `tag ${kind}` }, words);
 
-function receiptLink(turn: Turn, receipt: Receipt): HTMLElement {
-  const content = turn.output === undefined || turn.payload === "" ? {} : { payload: turn.payload, output: turn.output };
-  const file = new Blob([JSON.stringify({ ...receipt, ...content }, null, 2)], { type: "application/json" });
+/** In a new tab, so that an answer that is streaming goes on. */
+const verifyLink = (turn: Turn): HTMLElement => make("a", { href: `/verify#${turn.id}`, target: "_blank" }, "Verify");
+
+function receiptLink(turn: Turn): HTMLElement {
+  const file = new Blob([receiptFile(turn)], { type: "application/json" });
   return make("a", { href: URL.createObjectURL(file), download: `receipt-${turn.id.slice(2, 10)}.json` }, "Download the receipt");
 }
 
@@ -43,7 +46,7 @@ function facts(turn: Turn): HTMLElement[] {
   const cost = make("span", { class: "cost" }, `${dollars(costOf(turn.receipt))} for ${inputTokens} input${cached} and ${outputTokens} output tokens`);
   const { state, unrefunded } = turn.receipt.audit;
   const audit = unrefunded ? tag("bad", "Audited: it failed, but was not refunded") : tag(...(AUDIT_WORDS[state] ?? AUDIT_WORDS.pending));
-  return [...notes, audit, cost, receiptLink(turn, turn.receipt)];
+  return [...notes, audit, cost, verifyLink(turn), receiptLink(turn)];
 }
 
 export const elementOf = (turn: Turn): HTMLElement | null => document.getElementById(`turn-${turn.id}`);

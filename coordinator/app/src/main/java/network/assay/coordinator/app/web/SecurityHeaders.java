@@ -17,9 +17,9 @@ public final class SecurityHeaders extends OncePerRequestFilter {
           + "connect-src 'self'%s; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
   private static final String DEFAULT_POLICY = POLICY.formatted("");
 
-  /** The same for a page that may also ask this origin, which its reader named. */
-  static String policyWith(String origin) {
-    return POLICY.formatted(" " + origin);
+  /** The same for a page that may also ask these origins, which are separated by spaces. */
+  static String policyWith(String origins) {
+    return POLICY.formatted(" " + origins);
   }
 
   @Override

@@ -7,16 +7,24 @@ import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
+import java.util.stream.Collectors;
+import network.assay.coordinator.app.api.DescriptionController;
+import java.util.List;
 
 /** {@code /verify}: checks a receipt in the browser; this server is asked nothing. */
 @Controller
 public class VerifyPage {
+  private final DescriptionController description;
+
+  public VerifyPage(DescriptionController description) {
+    this.description = description;
+  }
 
   /**
    * The page.
    *
-   * @param rpc an endpoint of the chain that the reader named: the one other address that the page
-   *     may ask
+   * @param rpc an endpoint of the chain that the reader named: the page then asks it in place of
+   *     the network's
    */
   @GetMapping("/verify")
   String page(
@@ -24,12 +32,26 @@ public class VerifyPage {
       HttpServletResponse response,
       Model model) {
     Optional<String> origin = rpc.filter(text -> !text.isBlank()).flatMap(VerifyPage::origin);
-    origin.ifPresent(allowed ->
-        response.setHeader("Content-Security-Policy", SecurityHeaders.policyWith(allowed)));
+    List<String> endpoints = origin.isPresent() ? List.of(rpc.orElseThrow()) : networksEndpoints();
+    if (!endpoints.isEmpty()) {
+      String allowed =
+          endpoints.stream().flatMap(url -> origin(url).stream()).collect(Collectors.joining(" "));
+      response.setHeader("Content-Security-Policy", SecurityHeaders.policyWith(allowed));
+    }
+    model.addAttribute("endpoints", String.join(" ", endpoints));
     model.addAttribute("rpc", origin.isPresent() ? rpc.orElseThrow() : "");
     model.addAttribute(
         "badRpc", rpc.filter(text -> !text.isBlank()).isPresent() && origin.isEmpty());
     return "verify";
+  }
+
+  /** Only the published ones: the coordinator's own may hold a secret. */
+  private List<String> networksEndpoints() {
+    return description.served().stream()
+        .flatMap(network -> network.rpc().stream())
+        .map(URI::toString)
+        .filter(url -> origin(url).isPresent())
+        .toList();
   }
 
   /** Scheme, host and port of a plain web address; empty for anything else. */
