@@ -17,6 +17,7 @@ export default defineConfig({
         buy: "src/buy.ts",
         chat: "src/chat/main.ts",
         conversation: "src/chat/conversation.css",
+        fund: "src/fund.ts",
         job: "src/job.ts",
         verify: "src/verify.ts",
         reclaim: "src/reclaim.ts",

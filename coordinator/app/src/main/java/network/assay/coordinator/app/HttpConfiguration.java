@@ -85,6 +85,7 @@ import org.springframework.core.Ordered;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.cors.CorsConfiguration;
 import org.springframework.web.filter.CorsFilter;
+import network.assay.coordinator.app.web.FundPage;
 
 /** The HTTP API and the web pages. Spring injects the constructors of the imported classes. */
 @Configuration(proxyBeanMethods = false)
@@ -113,6 +114,7 @@ import org.springframework.web.filter.CorsFilter;
   ChatPage.class,
   ExplorerConfiguration.class,
   FiguresPages.class,
+  FundPage.class,
   ManualPage.class,
   MarketPage.class,
   OrderPage.class,

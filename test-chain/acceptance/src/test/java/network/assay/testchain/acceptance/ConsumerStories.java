@@ -333,6 +333,14 @@ abstract class ConsumerStories {
 
   @Test
   @Tag("deep")
+  void aBrowsersWalletFundsTheCommandLineWithoutEth(@TempDir Path folder) throws Exception {
+    Optional<Path> chromium = BrowserStoryTest.chromium();
+    assumeTrue(chromium.isPresent(), "There is no browser. Install the package chromium.");
+    new BrowserFunding(devnet, folder).run(chromium.get(), SCREENSHOTS);
+  }
+
+  @Test
+  @Tag("deep")
   void theChatPageWorksWithOneSignature(@TempDir Path folder) throws Exception {
     Optional<Path> chromium = BrowserStoryTest.chromium();
     assumeTrue(chromium.isPresent(), "There is no browser. Install the package chromium.");

@@ -73,8 +73,17 @@ final class Recovery {
           + (withdrawn.signum() > 0
               ? " Withdrew %s of credit to %s.".formatted(dollars(withdrawn), to)
               : "")
-          + Balance.details(remaining, notSearched, nowS)
+          + rest(nowS);
+    }
+
+    /** What is still held, and why. */
+    String rest(long nowS) {
+      return Balance.details(remaining, notSearched, nowS)
           + problems.stream().map(each -> "\nNot recovered: " + each).collect(Collectors.joining());
+    }
+
+    int exitCode() {
+      return problems.isEmpty() && notSearched.isEmpty() ? 0 : 1;
     }
   }
 

@@ -41,6 +41,11 @@ record Transfer(Operation operation, EcdsaSigner signer, Address to, boolean isE
                 : ""));
   }
 
+  /** Returns the amount. */
+  BigInteger sendAllDollars() {
+    return sendDollars(Optional.empty()).sent();
+  }
+
   private Sent sendDollars(Optional<BigInteger> requested) {
     SignedTransfer transfer = new SignedTransfer(operation, signer, to);
     if (operation.transaction(STEP).isPresent() || !transfer.isSupported()) {

@@ -15,7 +15,6 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
-import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.SigningKeys;
 import network.assay.contracts.service.holdings.Balance;
 import network.assay.contracts.service.holdings.Holdings;
@@ -43,6 +42,7 @@ import picocli.CommandLine.Spec;
     name = "wallet",
     description = "Create a wallet, show its balance, and get, send or recover dollars.",
     subcommands = {
+      FundCommand.class,
       InviteCommand.class,
       MinterCommand.class,
       RedeemCommand.class,
@@ -66,12 +66,9 @@ public final class WalletCommand {
       @Option(names = "--json", description = "Print the result as JSON.") boolean json) {
     boolean isNew = !Files.exists(key.file());
     Optional<String> password = key.password();
-    if (isNew && password.filter(String::isEmpty).isPresent()) {
-      throw new ConfigProblem("The password is empty. Choose one, or give none for a plain key.");
-    }
     Address address =
         isNew
-            ? KeyFiles.generate(key.file(), password).address()
+            ? key.generate()
             : SigningKeys.open(key.file(), password).address();
     String note =
         !isNew
@@ -117,7 +114,7 @@ public final class WalletCommand {
           Recovery.Outcome outcome =
               new Recovery(operation, options.signer(), searchAll).run(recipient);
           options.print(new Result(outcome, outcome.text(operation.chain().nowS())));
-          return outcome.problems().isEmpty() && outcome.notSearched().isEmpty() ? 0 : 1;
+          return outcome.exitCode();
         });
   }
 
@@ -151,6 +148,39 @@ public final class WalletCommand {
           var transfer = new Transfer(operation, options.signer(), recipient, isEth);
           BigInteger least = amount.orElse(BigInteger.ONE);
           return withGas(options, maxGas, operation.chain(), least, () -> transfer.send(amount));
+        });
+  }
+
+  private record Returned(BigInteger returned, Address to, Recovery.Outcome recovery) {}
+
+  @Command(
+      name = "return",
+      description = {
+        "Send all your dollars to an address, after collecting them as wallet recover does. It needs no ETH.",
+        "It stops no rental. Repeat it for the money that it lists as still held."
+      })
+  int giveBack(
+      @Mixin WalletOptions options,
+      @Mixin MaxGasOption maxGas,
+      @Parameters(paramLabel = "ADDRESS", description = "The recipient, such as your browser's wallet.")
+          String address) {
+    Address to = Units.address(address);
+    return options.call(
+        "return " + to,
+        operation -> {
+          Chain chain = operation.chain();
+          Address recipient = Recipients.require(chain.deployment(), to);
+          Recovery.Outcome outcome = new Recovery(operation, options.signer(), false).run(recipient);
+          var transfer = new Transfer(operation, options.signer(), recipient, false);
+          BigInteger sent =
+              outcome.wallet().signum() == 0
+                  ? BigInteger.ZERO
+                  : withGas(options, maxGas, chain, BigInteger.ONE, transfer::sendAllDollars);
+          BigInteger returned = sent.add(outcome.withdrawn());
+          String text = "Returned %s to %s.".formatted(dollars(returned), recipient);
+          options.print(
+              new Result(new Returned(returned, recipient, outcome), text + outcome.rest(chain.nowS())));
+          return outcome.exitCode();
         });
   }
 

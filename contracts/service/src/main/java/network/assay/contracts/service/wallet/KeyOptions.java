@@ -16,6 +16,7 @@ import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.SigningKeys;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import network.assay.contracts.protocol.Address;
 
 /** Where the wallet's key is. */
 public final class KeyOptions {
@@ -76,6 +77,25 @@ public final class KeyOptions {
     return passwordFile == null
         ? Map.of("keystore", keystore)
         : Map.of("keystore", keystore, "passwordFile", passwordFile.toAbsolutePath().toString());
+  }
+
+  /** Writes a new key to {@link #file}, encrypted if there is a password. */
+  public Address generate() {
+    if (password().filter(String::isEmpty).isPresent()) {
+      throw new ConfigProblem("The password is empty. Choose one, or give none for a plain key.");
+    }
+    return KeyFiles.generate(file(), password()).address();
+  }
+
+  /** Returns the new file, if the user has no key here or in a variable. */
+  Optional<Path> generateIfMissing() {
+    boolean isInVariable =
+        file == null && Stream.of("ASSAY_KEY", "ASSAY_SIGNER").anyMatch(System.getenv()::containsKey);
+    if (isInVariable || !Files.notExists(file())) {
+      return Optional.empty();
+    }
+    var _ = generate();
+    return Optional.of(file());
   }
 
   public EcdsaSigner open() {

@@ -68,6 +68,11 @@ public final class WalletOptions {
     return wallet.signer();
   }
 
+  /** Returns the key's file, if it had to be created. */
+  public Optional<Path> createKeyIfMissing() {
+    return wallet.generateIfMissing();
+  }
+
   /** Makes the launcher's state folder the default, so that a command resumes from any folder. */
   public void shareJournalBetweenFolders() {
     if (state == null) {

@@ -10,6 +10,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
+import java.util.Optional;
+import java.nio.file.Path;
 
 /** The wallet's key: in a file, or at a Web3Signer. */
 public final class WalletSigner {
@@ -27,6 +29,10 @@ public final class WalletSigner {
       opened = usesRemoteSigner() ? openRemote() : key.open();
     }
     return opened;
+  }
+
+  Optional<Path> generateIfMissing() {
+    return usesRemoteSigner() ? Optional.empty() : key.generateIfMissing();
   }
 
   /** Whether the command line chooses the key, instead of a variable or the default file. */

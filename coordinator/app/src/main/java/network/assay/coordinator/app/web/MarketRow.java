@@ -16,6 +16,7 @@ import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.coordinator.app.offers.OfferService.Shown;
 import network.assay.coordinator.app.store.RentalEndings;
 import network.assay.coordinator.match.Hardware;
+import java.math.RoundingMode;
 
 /**
  * A device on the market page.
@@ -189,13 +190,19 @@ public record MarketRow(
     return perSecond.isPresent() && limit(Resource.RENTAL) > 0;
   }
 
+  /** The command that funds an hour of it, with a dollar to spare. */
+  public String fundCommand() {
+    BigDecimal dollars = new BigDecimal(perHour().orElseThrow(), 6).setScale(0, RoundingMode.UP);
+    return "./assay wallet fund " + dollars.add(BigDecimal.ONE).toPlainString();
+  }
+
   /** The command that rents this device at its price. */
   public String rentCommand() {
     String model = hardware().gpuModel();
     // The model is the provider's own text, and a visitor pastes this into a shell.
     String gpu = model.matches("[a-z0-9][a-z0-9-]{0,39}") ? " --gpu " + model + " --gpus 1" : "";
     BigDecimal dollars = new BigDecimal(perHour().orElseThrow(), 6).stripTrailingZeros();
-    return "./assay rent --image ubuntu:24.04%s --max-price %s/h --time 1h"
+    return "./assay rent --image ubuntu:24.04%s --max-price %s/h --time 1h --volume work"
         .formatted(limit(Resource.GPUS) > 0 ? gpu : "", dollars.toPlainString());
   }
 }
