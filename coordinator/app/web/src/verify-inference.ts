@@ -24,12 +24,13 @@ export const INFERENCE_MEANING: Record<string, string> = {
 
 /** Why a receipt has no audit result, by its `audit.state`. Nobody signs that field. */
 const UNAUDITED = new Map([
-  ["not_sampled", "By the receipt, no oracle sampled this answer for an audit, as is usual."],
+  ["not_sampled", "By the receipt, no oracle sampled this answer for an audit."],
   ["pending", "The receipt was saved before any audit of this answer had finished."],
   ["unclaimed", "By the receipt, the provider never claimed its pay, so there was no audit."],
 ]);
 
 const NO_AUDIT = "The receipt has no audit result.";
+const OTHER_WAYS = "You can enter another endpoint below, or run: assay verify FILE --rpc URL";
 const SEALED = "Trust rests on the TEE alone: no oracle can read or re-run a sealed request.";
 
 const markets = (page: DOMStringMap): Hex[] => (page["inferenceMarkets"] ?? "").split(",") as Hex[];
@@ -153,9 +154,13 @@ export function showInference(box: HTMLElement, json: string, receipt: Inference
     facts(receipt),
     ...tee(receipt),
   ];
+  if (verdict.outcome === "accepted" && receipt.auditors.length === 0) {
+    const text = `${verdict.reason} ${audit(receipt)} Only the device vouches for the model.`;
+    return say(box, "plain", "Signed, not audited: a device of this network signed this answer.", text, ...details);
+  }
   if (verdict.outcome === "accepted") {
     return say(box, "good", "Good: a device of this network signed this answer.", `${verdict.reason} ${audit(receipt)}`, ...details);
   }
-  const reason = receipt.isSealed ? `${SEALED} ${verdict.reason}` : verdict.reason;
+  const reason = receipt.isSealed ? `${SEALED} ${verdict.reason}` : `${verdict.reason} ${OTHER_WAYS}`;
   say(box, "wait", "Undecided: an inference receipt with valid signatures.", reason, ...details);
 }

@@ -10,6 +10,8 @@ import { recall, store } from "./storage";
 import { auditRow, decideHere, INFERENCE_MEANING, showInference } from "./verify-inference";
 
 const KEPT = "assay:receipt";
+/** An endpoint can vouch for a forged answer, so one that came only with a link is not asked about answers. */
+const CHOSEN_RPC = "assay:rpc";
 const paste = one<HTMLTextAreaElement>("#paste");
 const trusted = one<HTMLInputElement>("#committee");
 const box = one("#verdict");
@@ -97,7 +99,7 @@ async function checkInference(json: string): Promise<void> {
     const started = checksStarted;
     say(box, "plain", "Checking…");
     const receipt = await verifyInferenceReceipt(json, one<HTMLTextAreaElement>("#request").value.trim() || undefined);
-    const verdict = await decideHere(receipt, network, rpcUrl);
+    const verdict = await decideHere(receipt, network, recall("sessionStorage", CHOSEN_RPC) === rpcUrl ? rpcUrl : "");
     // A slow endpoint must not put this verdict beside a receipt that was entered later.
     if (started !== checksStarted) return;
     if (listChecks(receipt.checks, { audit: auditRow(receipt, verdict) })) showInference(box, json, receipt, verdict, network);
@@ -162,6 +164,7 @@ one<HTMLInputElement>("#file").addEventListener("change", async (event) => {
   }
   await check();
 });
+one("#ask").addEventListener("submit", () => store("sessionStorage", CHOSEN_RPC, one<HTMLInputElement>("#rpc").value));
 one("#check").addEventListener("click", () => void check());
 // The chat links to an answer by its id, which the browser does not send.
 const linked = /^#(0x[0-9a-f]{64})$/.exec(location.hash)?.[1];

@@ -138,13 +138,19 @@ async function verifyPageChecksTheReceipt() {
   assert.match(await verdictOn(saved), /^Good.*127\.0\.0\.1 shows this device's session.*passed the re-run/s);
   const receipt = JSON.parse(saved);
   const withoutResults = (state) => verdictOn(JSON.stringify({ ...receipt, audit: { state, results: [] } }));
-  assert.match(await withoutResults("not_sampled"), /^Good.*no oracle sampled.*cached.*per million/s);
+  assert.match(await withoutResults("not_sampled"), /^Signed, not audited.*shows this device's session.*no oracle sampled.*cached.*per million/s);
   assert.equal(await page.locator("#checks .tag:not(.good)").innerText(), "not audited");
   assert.match(await withoutResults("passed"), /^Rejected.*No oracle signed/s);
   assert.match(await withoutResults("failed"), /^Rejected.*the chain does not have/s);
   await withEndpoint((route) => route.abort(), async () => assert.match(await verdictOn(saved), /^Undecided.*could not be read/s));
   const noSession = (route) => route.fulfill({ headers: { "access-control-allow-origin": "*" }, json: { result: `0x${"0".repeat(128)}` } });
   await withEndpoint(noSession, async () => assert.match(await verdictOn(saved), /^Rejected.*never opened/s));
+  await page.goto(`${url}/verify?rpc=http://localhost:${new URL(rpc).port}`);
+  await page.fill("#paste", saved);
+  await page.click("#check");
+  await page.getByText("127.0.0.1 shows this device's session").waitFor();
+  await page.click("text=Use this endpoint");
+  await page.getByText("localhost shows this device's session").waitFor();
   const forgeries = {
     content: { output: btoa('{"text":"Lyon","finish":"stop"}') },
     summary: { cost: "1" },

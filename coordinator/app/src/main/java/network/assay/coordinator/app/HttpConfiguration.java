@@ -59,6 +59,7 @@ import network.assay.coordinator.app.web.BuyPage;
 import network.assay.coordinator.app.web.ChatPage;
 import network.assay.coordinator.app.web.FaucetPage;
 import network.assay.coordinator.app.web.FiguresPages;
+import network.assay.coordinator.app.web.FundPage;
 import network.assay.coordinator.app.web.ManualPage;
 import network.assay.coordinator.app.web.MarketPage;
 import network.assay.coordinator.app.web.OrderPage;
@@ -85,7 +86,6 @@ import org.springframework.core.Ordered;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.cors.CorsConfiguration;
 import org.springframework.web.filter.CorsFilter;
-import network.assay.coordinator.app.web.FundPage;
 
 /** The HTTP API and the web pages. Spring injects the constructors of the imported classes. */
 @Configuration(proxyBeanMethods = false)

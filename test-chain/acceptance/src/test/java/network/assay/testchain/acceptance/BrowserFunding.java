@@ -2,26 +2,28 @@ package network.assay.testchain.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import network.assay.contracts.protocol.Address;
-import network.assay.testchain.devnet.AssayHome;
-import network.assay.testchain.devnet.Devnet;
-import java.time.Duration;
-import java.nio.file.Files;
+
 import java.io.IOException;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.JsonNode;
-import network.assay.contracts.service.KeyFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.Optional;
-import java.nio.file.Path;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.KeyFiles;
+import network.assay.testchain.devnet.AssayHome;
+import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.fixtures.TestJvm;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A browser's wallet funds a new key of the command line, and gets it back. Neither has ETH. */
 record BrowserFunding(Devnet devnet, Path folder) {
-  private static final Pattern PRINTED = Pattern.compile("(?s)wallet: (\\S+).*code there: (\\S+)\\R");
+  private static final Pattern PRINTED =
+      Pattern.compile("(?s)wallet: (\\S+).*code there: (\\S+)\\R");
   private static final long DOLLAR = 1_000_000;
 
   void run(Path chromium, Path screenshots) throws Exception {
@@ -38,6 +40,7 @@ record BrowserFunding(Devnet devnet, Path folder) {
       funding.destroyForcibly();
     }
     assertThat(devnet.contracts().money().tokenBalance(browser)).isEqualTo(7 * DOLLAR);
+    assertThat(finish(start(key, "fund", "5")).path("received").asLong(-1)).isZero();
 
     assertThat(finish(start(key, "return", browser.hex())).path("returned").asLong())
         .isEqualTo(5 * DOLLAR);

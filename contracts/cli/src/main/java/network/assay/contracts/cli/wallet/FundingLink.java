@@ -29,7 +29,8 @@ record FundingLink(Address to, BigInteger amount, Bytes32 nonce) {
   /** The page asks for this and never shows it, so a link that someone sent cannot just be used. */
   String code() {
     String digits = Keccak.hashUtf8(fragment()).hex();
-    return String.join("-", digits.substring(2, 6), digits.substring(6, 10), digits.substring(10, 14));
+    return String.join(
+        "-", digits.substring(2, 6), digits.substring(6, 10), digits.substring(10, 14));
   }
 
   private String fragment() {

@@ -46,6 +46,7 @@ import picocli.CommandLine.Spec;
       InviteCommand.class,
       MinterCommand.class,
       RedeemCommand.class,
+      ReturnCommand.class,
       PrepayGasCommand.class
     },
     footer =
@@ -66,10 +67,7 @@ public final class WalletCommand {
       @Option(names = "--json", description = "Print the result as JSON.") boolean json) {
     boolean isNew = !Files.exists(key.file());
     Optional<String> password = key.password();
-    Address address =
-        isNew
-            ? key.generate()
-            : SigningKeys.open(key.file(), password).address();
+    Address address = isNew ? key.generate() : SigningKeys.open(key.file(), password).address();
     String note =
         !isNew
             ? "already existed and was not changed"
@@ -151,41 +149,8 @@ public final class WalletCommand {
         });
   }
 
-  private record Returned(BigInteger returned, Address to, Recovery.Outcome recovery) {}
-
-  @Command(
-      name = "return",
-      description = {
-        "Send all your dollars to an address, after collecting them as wallet recover does. It needs no ETH.",
-        "It stops no rental. Repeat it for the money that it lists as still held."
-      })
-  int giveBack(
-      @Mixin WalletOptions options,
-      @Mixin MaxGasOption maxGas,
-      @Parameters(paramLabel = "ADDRESS", description = "The recipient, such as your browser's wallet.")
-          String address) {
-    Address to = Units.address(address);
-    return options.call(
-        "return " + to,
-        operation -> {
-          Chain chain = operation.chain();
-          Address recipient = Recipients.require(chain.deployment(), to);
-          Recovery.Outcome outcome = new Recovery(operation, options.signer(), false).run(recipient);
-          var transfer = new Transfer(operation, options.signer(), recipient, false);
-          BigInteger sent =
-              outcome.wallet().signum() == 0
-                  ? BigInteger.ZERO
-                  : withGas(options, maxGas, chain, BigInteger.ONE, transfer::sendAllDollars);
-          BigInteger returned = sent.add(outcome.withdrawn());
-          String text = "Returned %s to %s.".formatted(dollars(returned), recipient);
-          options.print(
-              new Result(new Returned(returned, recipient, outcome), text + outcome.rest(chain.nowS())));
-          return outcome.exitCode();
-        });
-  }
-
   /** Repeats the steps after a prepayment, if the coordinator refuses them for lack of gas. */
-  private static <T> T withGas(
+  static <T> T withGas(
       WalletOptions options, MaxGasOption maxGas, Chain chain, BigInteger cost, Supplier<T> steps) {
     if (chain.coordinator().isEmpty()) {
       return steps.get();

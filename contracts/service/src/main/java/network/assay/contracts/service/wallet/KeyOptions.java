@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.client.sign.KeySigner;
 import network.assay.contracts.client.sign.KeystoreV3;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.service.ConfigProblem;
@@ -16,7 +17,6 @@ import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.SigningKeys;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import network.assay.contracts.protocol.Address;
 
 /** Where the wallet's key is. */
 public final class KeyOptions {
@@ -90,7 +90,8 @@ public final class KeyOptions {
   /** Returns the new file, if the user has no key here or in a variable. */
   Optional<Path> generateIfMissing() {
     boolean isInVariable =
-        file == null && Stream.of("ASSAY_KEY", "ASSAY_SIGNER").anyMatch(System.getenv()::containsKey);
+        file == null
+            && Stream.of("ASSAY_KEY", "ASSAY_SIGNER").anyMatch(System.getenv()::containsKey);
     if (isInVariable || !Files.notExists(file())) {
       return Optional.empty();
     }

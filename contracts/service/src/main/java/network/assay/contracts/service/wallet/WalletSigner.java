@@ -1,6 +1,8 @@
 package network.assay.contracts.service.wallet;
 
 import java.net.URI;
+import java.nio.file.Path;
+import java.util.Optional;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.service.ConfigProblem;
@@ -10,8 +12,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
-import java.util.Optional;
-import java.nio.file.Path;
 
 /** The wallet's key: in a file, or at a Web3Signer. */
 public final class WalletSigner {

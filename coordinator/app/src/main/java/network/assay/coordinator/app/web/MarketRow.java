@@ -2,6 +2,7 @@ package network.assay.coordinator.app.web;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.RoundingMode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +17,6 @@ import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.coordinator.app.offers.OfferService.Shown;
 import network.assay.coordinator.app.store.RentalEndings;
 import network.assay.coordinator.match.Hardware;
-import java.math.RoundingMode;
 
 /**
  * A device on the market page.

@@ -2,14 +2,15 @@ package network.assay.coordinator.app.web;
 
 import jakarta.servlet.http.HttpServletResponse;
 import java.net.URI;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import network.assay.coordinator.app.api.DescriptionController;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
-import java.util.stream.Collectors;
-import network.assay.coordinator.app.api.DescriptionController;
-import java.util.List;
 
 /** {@code /verify}: checks a receipt in the browser; this server is asked nothing. */
 @Controller
@@ -23,8 +24,8 @@ public class VerifyPage {
   /**
    * The page.
    *
-   * @param rpc an endpoint of the chain that the reader named: the page then asks it in place of
-   *     the network's
+   * @param rpc an endpoint of the chain that the reader named: the page may ask it, besides the
+   *     network's
    */
   @GetMapping("/verify")
   String page(
@@ -32,10 +33,12 @@ public class VerifyPage {
       HttpServletResponse response,
       Model model) {
     Optional<String> origin = rpc.filter(text -> !text.isBlank()).flatMap(VerifyPage::origin);
-    List<String> endpoints = origin.isPresent() ? List.of(rpc.orElseThrow()) : networksEndpoints();
-    if (!endpoints.isEmpty()) {
-      String allowed =
-          endpoints.stream().flatMap(url -> origin(url).stream()).collect(Collectors.joining(" "));
+    List<String> endpoints = networksEndpoints();
+    String allowed =
+        Stream.concat(origin.stream(), endpoints.stream().flatMap(url -> origin(url).stream()))
+            .distinct()
+            .collect(Collectors.joining(" "));
+    if (!allowed.isEmpty()) {
       response.setHeader("Content-Security-Policy", SecurityHeaders.policyWith(allowed));
     }
     model.addAttribute("endpoints", String.join(" ", endpoints));

@@ -72,12 +72,24 @@ final class OfferSelector {
       boolean isUnenforced,
       Speed speed) {}
 
-  /** As this client has measured it, or else the coordinator. An unknown speed is the slowest. */
-  record Speed(long firstTokenMs, long tokensPerS) {
-    static Speed of(Router.Figures own, JsonNode entry) {
+  /**
+   * As this client has measured it, or else the coordinator. An unknown speed is the slowest.
+   *
+   * @param isReady whether the offer is awake, has a free slot and has not just failed
+   */
+  record Speed(long firstTokenMs, long tokensPerS, boolean isReady) {
+    private static final double ANSWER_TOKENS = 500;
+
+    /** With the first token's time, so that a device gains nothing by holding its text back. */
+    double answerMs() {
+      return (double) firstTokenMs + 1000 * ANSWER_TOKENS / (double) Math.max(1, tokensPerS);
+    }
+
+    static Speed of(Router.Figures own, JsonNode entry, boolean isReady) {
       return new Speed(
           own.firstTokenMs().orElse(entry.path("firstTokenMs").asLong(Long.MAX_VALUE)),
-          own.tokensPerS().orElse(entry.path("tokensPerS").asLong(0)));
+          own.tokensPerS().orElse(entry.path("tokensPerS").asLong(0)),
+          isReady);
     }
   }
 
@@ -426,8 +438,14 @@ final class OfferSelector {
     boolean isUnenforced =
         !entry.path("precisionEnforced").asBoolean(true)
             || !entry.path("precisionChecked").asBoolean(true);
+    boolean hasSlot = Math.max(0, taken) + own.running() < offer.slots();
+    boolean isReady = hasSlot && !offer.isAsleep() && !router.isPaused(offer.target());
     return new Listed(
-        offer, Math.clamp(taken, 0, offer.slots()), false, isUnenforced, Speed.of(own, entry));
+        offer,
+        Math.clamp(taken, 0, offer.slots()),
+        false,
+        isUnenforced,
+        Speed.of(own, entry, isReady));
   }
 
   /** Warns once for each model. */

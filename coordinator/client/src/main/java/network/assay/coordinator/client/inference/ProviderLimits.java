@@ -116,9 +116,16 @@ final class ProviderLimits {
       return sort.isAbsent() ? offers : lowest(offers, cost);
     }
     double costMax = Router.PRICE_SPREAD * offers.stream().mapToDouble(cost).min().orElseThrow();
+    List<Listed> affordable =
+        offers.stream().filter(each -> cost.applyAsDouble(each) <= costMax).toList();
+    List<Listed> ready = affordable.stream().filter(each -> each.speed().isReady()).toList();
+    if (ready.isEmpty()) {
+      return affordable;
+    }
     return lowest(
-        offers.stream().filter(each -> cost.applyAsDouble(each) <= costMax).toList(),
-        each -> sort.is("latency") ? each.speed().firstTokenMs() : -each.speed().tokensPerS());
+        ready,
+        each ->
+            sort.is("latency") ? (double) each.speed().firstTokenMs() : each.speed().answerMs());
   }
 
   private record Filter(String field, Predicate<ModelOffer> allows) {}

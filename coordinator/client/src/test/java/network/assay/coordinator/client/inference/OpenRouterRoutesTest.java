@@ -109,6 +109,27 @@ class OpenRouterRoutesTest {
         .containsExactly(paid);
   }
 
+  /** One device holds its text back to seem fast, and the other is fast but full. */
+  @ParameterizedTest
+  @CsvSource({"60000, 1", "100, 0"})
+  void aDeviceThatWouldAnswerLaterIsNotTheFastest(int firstTokenMs, int freeSlots)
+      throws Exception {
+    market.listingEdit =
+        listing -> {
+          ((ObjectNode) listing.at("/offers/0"))
+              .put("tokensPerS", 9_000)
+              .put("firstTokenMs", firstTokenMs)
+              .put("freeSlots", freeSlots);
+          ((ObjectNode) listing.at("/offers/1")).put("tokensPerS", 30).put("firstTokenMs", 900);
+        };
+
+    assertThat(ask("'model':'acme/echo:nitro'").statusCode()).isEqualTo(200);
+
+    assertThat(market.sessions.values())
+        .extracting(InferenceSession::device)
+        .containsExactly(market.cheap.key.address());
+  }
+
   @Test
   void healthNeedsNoKeyAndTheMetricsNeedTheOwners() throws Exception {
     ask("'model':'acme/echo'");

@@ -141,6 +141,11 @@ public final class Router {
     return record(target).figures();
   }
 
+  /** Whether the device has failed so recently that any other one goes first. */
+  public synchronized boolean isPaused(Target target) {
+    return record(target).isPaused(clockMs.getAsLong());
+  }
+
   public synchronized int waiting() {
     return waiting.size();
   }

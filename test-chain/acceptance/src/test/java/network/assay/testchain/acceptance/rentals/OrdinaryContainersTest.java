@@ -257,7 +257,9 @@ class OrdinaryContainersTest {
   @Test
   void aRentalHasAShellAndItsVolumeOutlivesIt() throws Exception {
     assertThat(market.get("/market"))
-        .containsSubsequence("./assay wallet fund 2 ", "./assay rent --image ubuntu:24.04 --max-price 0.36/h --time 1h --volume work");
+        .containsSubsequence(
+            "./assay wallet fund 2 ",
+            "./assay rent --image ubuntu:24.04 --max-price 0.36/h --time 1h --volume work");
     BigInteger before = market.wealth();
     Path data = Files.writeString(folder.resolve("data.txt"), "weights");
 
