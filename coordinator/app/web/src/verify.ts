@@ -169,5 +169,6 @@ one("#check").addEventListener("click", () => void check());
 // The chat links to an answer by its id, which the browser does not send.
 const linked = /^#(0x[0-9a-f]{64})$/.exec(location.hash)?.[1];
 paste.value = (linked ? storedReceipt(linked) : recall("sessionStorage", KEPT)) ?? "";
-if (paste.value) void check();
+// On a phone, the verdict is below the form.
+if (paste.value) void check().then(() => linked && box.scrollIntoView({ block: "nearest" }));
 else if (linked) say(box, "wait", "This browser does not have that answer.", "Download its receipt in the chat, and choose the file here.");
