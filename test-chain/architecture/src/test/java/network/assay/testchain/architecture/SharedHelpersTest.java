@@ -48,7 +48,8 @@ class SharedHelpersTest {
             "PodSupervisor",
             "ProgramMarket",
             "ReferenceServer",
-            "RunMounts");
+            "RunMounts",
+            "WordCheckpoint");
   }
 
   @Test

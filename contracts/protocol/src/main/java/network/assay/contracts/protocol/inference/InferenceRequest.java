@@ -77,7 +77,7 @@ public record InferenceRequest(
             || (sealed() ? hasSecretScope() : rules().version() >= ConversationTurn.RULES_VERSION));
   }
 
-  /** Whether the payload is sealed together with a {@link PayloadSealing.Scoped secret scope}. */
+  /** Whether the payload is sealed together with a secret scope. */
   public boolean hasSecretScope() {
     return sealed() && namesVersion(PayloadSealing.SCOPED_RULES_VERSION);
   }

@@ -17,16 +17,10 @@ import network.assay.contracts.protocol.ProtocolException;
 public final class PayloadSealing {
   public static final int NONCE_BYTES = 12;
 
-  /** From this rules version on, a payload is sealed as {@link Scoped}. */
+  /** From this rules version on, a payload is sealed together with a secret scope. */
   public static final int SCOPED_RULES_VERSION = 5;
 
   private static final int TAG_BITS = 128;
-
-  /**
-   * A payload with the secret that names its consumer's prompt cache. The secret is not part of the
-   * payload, so no receipt reveals it.
-   */
-  public record Scoped(Bytes32 secret, Payload payload) {}
 
   private PayloadSealing() {}
 
@@ -38,21 +32,6 @@ public final class PayloadSealing {
   public static Payload open(Bytes32 sealSecret, Bytes32 request, byte[] sealed) {
     return Payload.parse(
         Hpke.open(sealSecret, info(request), sealed, "a payload sealed to this enclave"));
-  }
-
-  public static byte[] sealScoped(Bytes32 sealKey, Bytes32 request, Scoped scoped) {
-    byte[] plain = Bytes.start().raw(scoped.secret()).raw(scoped.payload().toBytes()).toArray();
-    return Hpke.seal(sealKey, scopedInfo(request), plain);
-  }
-
-  public static Scoped openScoped(Bytes32 sealSecret, Bytes32 request, byte[] sealed) {
-    byte[] plain =
-        Hpke.open(sealSecret, scopedInfo(request), sealed, "a payload sealed to this enclave");
-    if (plain.length < Bytes32.SIZE) {
-      throw new ProtocolException("TRUNCATED", "a scope of 32 bytes", plain.length);
-    }
-    return new Scoped(
-        Bytes32.of(plain, 0), Payload.parse(Arrays.copyOfRange(plain, Bytes32.SIZE, plain.length)));
   }
 
   /**
@@ -80,10 +59,6 @@ public final class PayloadSealing {
 
   private static byte[] info(Bytes32 request) {
     return Bytes.start().utf8("assay/inference/payload/v1").raw(request).toArray();
-  }
-
-  private static byte[] scopedInfo(Bytes32 request) {
-    return Bytes.start().utf8("assay/inference/payload/v2").raw(request).toArray();
   }
 
   private static byte[] apply(int mode, Payload payload, byte[] nonce, byte[] input) {

@@ -19,6 +19,7 @@ import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.PayloadSealing;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.TeeSummary;
+import network.assay.contracts.protocol.inference.internal.ScopedPayload;
 import network.assay.oracle.inference.conversation.internal.Conversations;
 import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -127,8 +128,7 @@ final class Exchange {
   private byte[] sealedPayload() {
     Bytes32 sealKey = session.offer.enclave().orElseThrow().sealKey();
     return request.message().hasSecretScope()
-        ? PayloadSealing.sealScoped(
-            sealKey, id, new PayloadSealing.Scoped(KeyScopes.secretFor(sealKey), payload))
+        ? new ScopedPayload(KeyScopes.secretFor(sealKey), payload).seal(sealKey, id)
         : PayloadSealing.seal(sealKey, id, payload);
   }
 

@@ -45,6 +45,7 @@ import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.PayloadSealing;
 import network.assay.contracts.protocol.inference.SessionClose;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.contracts.protocol.inference.internal.ScopedPayload;
 import network.assay.contracts.protocol.internal.SessionWake;
 import network.assay.contracts.protocol.payment.PaymentAuthorization;
 import network.assay.coordinator.client.inference.FakeDevice.Fault;
@@ -355,7 +356,7 @@ public final class FakeCoordinator implements AutoCloseable {
     if (!request.hasSecretScope()) {
       return PayloadSealing.open(FakeDevice.SEAL_SECRET, id, sent);
     }
-    PayloadSealing.Scoped scoped = PayloadSealing.openScoped(FakeDevice.SEAL_SECRET, id, sent);
+    ScopedPayload scoped = ScopedPayload.open(FakeDevice.SEAL_SECRET, id, sent);
     secrets.add(scoped.secret());
     return scoped.payload();
   }

@@ -395,7 +395,7 @@ class InferenceClientTest {
     try (InferenceClient client = market.client(folder).tier(InferenceTier.REDUCED).open()) {
       InferenceReceipt receipt = client.complete(WHOLE).receipt();
       assertThat(receipt.request().message().rules())
-          .isEqualTo(new InferenceRules(InferenceRules.RATIOS, InferenceTier.REDUCED));
+          .isEqualTo(new InferenceRules(InferenceRules.NEWEST, InferenceTier.REDUCED));
       assertThat(receipt.toTree().at("/audit/tier").asString()).isEqualTo("reduced");
       assertThatThrownBy(() -> InferenceReceipt.parse(receipt.toTree().put("tier", "full")))
           .hasMessageContaining("/tier");

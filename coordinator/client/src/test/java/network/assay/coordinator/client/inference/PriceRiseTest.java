@@ -102,7 +102,7 @@ class PriceRiseTest {
     assertThat(buy(PLAIN)).isEqualTo(300);
 
     assertThat(coordinator.offerQueries)
-        .filteredOn("model=acme/echo&missed=true"::equals)
+        .filteredOn("model=acme/echo&evidence=hash&missed=true"::equals)
         .hasSize(2);
   }
 }

@@ -12,6 +12,7 @@ import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.PayloadSealing;
+import network.assay.contracts.protocol.inference.internal.ScopedPayload;
 import network.assay.contracts.wire.EnclaveEvidence;
 import network.assay.oracle.verify.inference.EnclaveCheck;
 
@@ -100,7 +101,7 @@ final class ModelEnclave {
     return PayloadSealing.open(sealSecret, request, sealed);
   }
 
-  PayloadSealing.Scoped openScoped(Bytes32 request, byte[] sealed) {
-    return PayloadSealing.openScoped(sealSecret, request, sealed);
+  ScopedPayload openScoped(Bytes32 request, byte[] sealed) {
+    return ScopedPayload.open(sealSecret, request, sealed);
   }
 }

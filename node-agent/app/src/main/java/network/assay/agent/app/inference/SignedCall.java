@@ -9,8 +9,8 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
-import network.assay.contracts.protocol.inference.PayloadSealing;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.contracts.protocol.inference.internal.ScopedPayload;
 import network.assay.contracts.wire.InferenceCall;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.WindowEntry;
@@ -95,7 +95,7 @@ record SignedCall(
     if (!request.hasSecretScope()) {
       return Opened.of(enclave.open(id, sealed));
     }
-    PayloadSealing.Scoped scoped = enclave.openScoped(id, sealed);
+    ScopedPayload scoped = enclave.openScoped(id, sealed);
     return new Opened(
         scoped.payload(), CacheScope.within(scoped.secret(), scoped.payload().body()));
   }

@@ -24,6 +24,7 @@ import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.PayloadSealing;
+import network.assay.contracts.protocol.inference.internal.ScopedPayload;
 import network.assay.contracts.wire.InferenceOfferMessage;
 import network.assay.oracle.inference.conversation.internal.TurnOutput;
 import network.assay.oracle.inference.workload.EngineProfile;
@@ -90,8 +91,7 @@ class SealedTurnsTest extends ProviderTestBase {
         Enclave.fromWords(coordinator.offers.getFirst().getEnclave().getEnclave().toByteArray())
             .sealKey();
     return secret
-        .map(each ->
-            PayloadSealing.sealScoped(key, request, new PayloadSealing.Scoped(each, payload)))
+        .map(each -> new ScopedPayload(each, payload).seal(key, request))
         .orElseGet(() -> PayloadSealing.seal(key, request, payload));
   }
 

@@ -1,7 +1,5 @@
 package network.assay.oracle.models.listing;
 
-import network.assay.contracts.client.assay.InferenceParams;
-import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.protocol.inference.AuditSampling;
 
 /**
@@ -11,8 +9,7 @@ import network.assay.contracts.protocol.inference.AuditSampling;
  */
 public record AuditCost(double share) {
   /** The oracles' part of every sale, on a network with the default fees. */
-  public static final double USUAL_FEE =
-      InferenceParams.defaults(MarketParams.testnet(), 4).feesOrDefaults().oracleBps() / 1e4;
+  public static final double USUAL_FEE = 0.05;
 
   private static final double SAMPLE = AuditSampling.BASE_RATE_PPM / 1e6;
 

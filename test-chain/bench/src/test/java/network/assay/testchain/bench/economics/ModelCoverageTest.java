@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import network.assay.contracts.client.assay.InferenceParams;
+import network.assay.contracts.client.assay.MarketParams;
+import network.assay.oracle.models.listing.AuditCost;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,6 +51,13 @@ class ModelCoverageTest {
     assertThat(coverage(288).breakEven()).isEmpty();
     assertThat(coverage(288).priceMin()).isCloseTo(2, within(1e-9));
     assertThat(coverage(288).feeMin()).isCloseTo(0.1, within(1e-9));
+  }
+
+  @Test
+  void theSuggestionAssumesTheDefaultFee() {
+    int bps = InferenceParams.defaults(MarketParams.testnet(), 4).feesOrDefaults().oracleBps();
+
+    assertThat(AuditCost.USUAL_FEE).isCloseTo(bps / 1e4, within(1e-9));
   }
 
   @Test
