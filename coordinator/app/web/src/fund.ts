@@ -39,8 +39,8 @@ function choices(link: Link): HTMLElement[] {
 
 function offer(link: Link): void {
   const buttons = choices(link);
-  if (buttons.length === 0) return say(where, "bad", "This browser has no wallet.", "Open the link in one that has.", walletAppLinks());
-  say(where, "plain", "The code is right.", "", make("div", { class: "choices" }, ...buttons));
+  if (buttons.length === 0) say(where, "bad", "This browser has no wallet.", "Open the link in one that has.", walletAppLinks());
+  else say(where, "plain", "The code is right.", "", make("div", { class: "choices" }, ...buttons));
 }
 
 async function requirePayable(account: Hex, { to, amount }: Link): Promise<void> {

@@ -145,7 +145,10 @@ function comparisons({ textChecked }: Verdict): HTMLElement[] {
 
 /** Shows the verdict on a receipt that passed its own checks. `json` is the file's text. */
 export function showInference(box: HTMLElement, json: string, receipt: InferenceVerdict, verdict: Verdict, page: DOMStringMap): void {
-  if (verdict.outcome === "rejected") return say(box, "bad", "Rejected.", verdict.reason);
+  if (verdict.outcome === "rejected") {
+    say(box, "bad", "Rejected.", verdict.reason);
+    return;
+  }
   const details = [
     ...(verdict.textChecked.signedBytes ? signedText(json) : [make("p", {}, "Text not checked: this copy has no prompt and no answer.")]),
     make("dl", { class: "terms" }, pair("Model", model(receipt, page))),
@@ -156,11 +159,11 @@ export function showInference(box: HTMLElement, json: string, receipt: Inference
   ];
   if (verdict.outcome === "accepted" && receipt.auditors.length === 0) {
     const text = `${verdict.reason} ${audit(receipt)} Only the device vouches for the model.`;
-    return say(box, "plain", "Signed, not audited: a device of this network signed this answer.", text, ...details);
+    say(box, "plain", "Signed, not audited: a device of this network signed this answer.", text, ...details);
+  } else if (verdict.outcome === "accepted") {
+    say(box, "good", "Good: a device of this network signed this answer.", `${verdict.reason} ${audit(receipt)}`, ...details);
+  } else {
+    const reason = receipt.isSealed ? `${SEALED} ${verdict.reason}` : `${verdict.reason} ${OTHER_WAYS}`;
+    say(box, "wait", "Undecided: an inference receipt with valid signatures.", reason, ...details);
   }
-  if (verdict.outcome === "accepted") {
-    return say(box, "good", "Good: a device of this network signed this answer.", `${verdict.reason} ${audit(receipt)}`, ...details);
-  }
-  const reason = receipt.isSealed ? `${SEALED} ${verdict.reason}` : `${verdict.reason} ${OTHER_WAYS}`;
-  say(box, "wait", "Undecided: an inference receipt with valid signatures.", reason, ...details);
 }
