@@ -157,7 +157,9 @@ public record OracleConfig(
 
   /** Rules for hardware evidence. Oracles with different rules never agree on a verdict. */
   public record Attestation(
-      @Help("see docs/reference/attestation.md; identical on all oracles") Path policyFile,
+      @Help(
+              "see docs/reference/attestation.md; attested jobs and readings need the same on all oracles")
+          Path policyFile,
       @Help("additional trusted roots for TPM keys") @DefaultValue List<Path> tpmRoots,
       @Help("root of a simulated TEE, for development") Optional<Path> simulatorRootFile,
       @Help("the exact sentence that enables the simulator") Optional<String> simulator,

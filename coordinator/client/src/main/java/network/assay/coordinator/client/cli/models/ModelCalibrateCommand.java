@@ -141,7 +141,7 @@ final class ModelCalibrateCommand implements Callable<Integer> {
     return 0;
   }
 
-  private static String surcharge(CheckpointListing.Report report) {
+  static String surcharge(CheckpointListing.Report report) {
     return report
         .suggestedSurcharge()
         .map(percent ->
