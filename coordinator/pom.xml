@@ -9,8 +9,8 @@
   <modules>
     <module>match</module>
     <module>pay</module>
-    <module>app</module>
     <module>client</module>
+    <module>app</module>
   </modules>
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-fixtures</artifactId><scope>test</scope></dependency>

@@ -17,6 +17,10 @@
     <dependency><groupId>network.assay</groupId><artifactId>assay-inference</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-models</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId></dependency>
+    <!-- Hosted keys use the proxy's APIs, which need none of the command line's libraries. -->
+    <dependency><groupId>network.assay</groupId><artifactId>assay-consumer</artifactId>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-service</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-wire</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId></dependency>

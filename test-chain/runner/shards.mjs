@@ -23,8 +23,8 @@ export const SHARDS = {
   mutants: { about: "Solidity mutants", solidity: "mutants", files: CONTRACTS },
   parsers: { about: "fuzzed evidence, collateral and key files", classes: /\.attest\.|FuzzTest|KeyFiles/ },
   month: {
-    about: "30 days of outages, with the testnet's windows",
-    classes: /\.FirstMonthTest/,
+    about: "30 days of outages, and a hosted key's week, with the testnet's windows",
+    classes: /\.(FirstMonth|KeyWeek)Test/,
     files: /^docs\/monitoring\/|^test-chain\/package\/commands\.sh$/,
   },
   year: {

@@ -1,10 +1,10 @@
-// Uses the proxy with OpenRouter's own SDK, which validates every response. Prints the results as JSON.
+// Uses the proxy or a coordinator with OpenRouter's own SDK, which validates every response. Prints the results as JSON.
 import assert from "node:assert";
 import { OpenRouter } from "@openrouter/sdk";
 
 const { OPENAI_BASE_URL: base, CHAT_MODEL: model, EMBEDDING_MODEL: embedder } = process.env;
 assert.equal(new URL(base).hostname, "127.0.0.1");
-const client = new OpenRouter({ serverURL: new URL("/api/v1", base).href, apiKey: "unused", retryConfig: { strategy: "none" } });
+const client = new OpenRouter({ serverURL: new URL("/api/v1", base).href, apiKey: process.env.OPENAI_API_KEY, retryConfig: { strategy: "none" } });
 const question = "What is the capital of France?";
 const chat = (fields) => client.chat.send({ chatRequest: { model, maxTokens: 8, temperature: 0, messages: [{ role: "user", content: question }], ...fields } });
 

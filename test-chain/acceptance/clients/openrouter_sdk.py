@@ -26,7 +26,7 @@ def refusal(client):
 
 def main():
     assert urlparse(BASE).hostname == "127.0.0.1"
-    with OpenRouter(server_url=urljoin(BASE, "/api/v1"), api_key="unused", retry_config=None) as client:
+    with OpenRouter(server_url=urljoin(BASE, "/api/v1"), api_key=os.environ["OPENAI_API_KEY"], retry_config=None) as client:
         whole = chat(client, MODEL, provider={"sort": "latency"})
         with chat(client, MODEL + ":nitro", stream=True) as chunks:
             streamed = "".join(choice.delta.content or "" for chunk in chunks for choice in chunk.choices)

@@ -149,6 +149,8 @@ async function createsAKeyInATunnel(dollars, { paymentArrives }) {
 
 /** The key must arrive for one payment, and the amount that the user gave up must stay unpaid. */
 async function makesAnApiKey() {
+  // The page offers a deposit's key only where the operator has not turned hosted keys on.
+  await page.route("**/v1/accounts/*/keys*", async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), balanceMax: undefined } }));
   await page.click("nav a[href='/account']");
   await createsAKeyInATunnel("5.00", { paymentArrives: false });
   await createsAKeyInATunnel("1.00", { paymentArrives: true });

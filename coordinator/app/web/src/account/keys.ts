@@ -1,4 +1,4 @@
-// API keys. Each spends one x402 deposit; see docs/buy/x402.md.
+// API keys for a coordinator without hosted keys. Each spends one x402 deposit; see docs/buy/x402.md.
 import { type Listing, listOffers, type Offer } from "../chat/api";
 import { offerPrices, showModels } from "../chat/models";
 import { chatOffers } from "../chat/session";
@@ -179,5 +179,5 @@ export async function offerKeys(): Promise<void> {
   showPrices();
   models.addEventListener("change", showPrices);
   one("#new-key").hidden = offers.size === 0;
-  one("#keys .empty").hidden = offers.size > 0;
+  one("#deposit-keys .empty").hidden = offers.size > 0;
 }

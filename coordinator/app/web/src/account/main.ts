@@ -8,6 +8,7 @@ import { accountOf, rememberWallet, type Wallet, walletAppLinks, walletButtons, 
 import { CHANGED, dollars, page } from "./actions";
 import { type Balance, type Day, readBalance, readOpenOrders, readSpending } from "./api";
 import { showHeld } from "./held";
+import { offerHostedKeys, readKeys, resetHostedKeys, showHostedKeys } from "./hosted-keys";
 import { offerJoining } from "./join";
 import { offerKeys, showKeys } from "./keys";
 import { isRunning, showRunning } from "./running";
@@ -57,7 +58,7 @@ function showSpending(days: Day[]): void {
 async function refresh(account: Hex): Promise<void> {
   const read = ++newestRead;
   reads++;
-  const [balance, orders, spending] = await Promise.allSettled([readBalance(account), readOpenOrders(account), readSpending(account)]);
+  const [balance, orders, spending, keys] = await Promise.allSettled([readBalance(account), readOpenOrders(account), readSpending(account), readKeys(account)]);
   reads--;
   if (read !== newestRead) return;
   if (balance.status === "fulfilled") {
@@ -68,9 +69,10 @@ async function refresh(account: Hex): Promise<void> {
   one("#balances").hidden = false;
   // An earlier balance can be older than a key, and would hide it.
   showKeys(account, balance.status === "fulfilled" ? balance.value : null);
+  if (keys.status === "fulfilled") showHostedKeys(account, keys.value);
   showRunning(page.balance, orders.status === "fulfilled" ? orders.value : []);
   if (spending.status === "fulfilled") showSpending(spending.value.days);
-  const failure = [balance, orders, spending].find((each) => each.status === "rejected");
+  const failure = [balance, orders, spending, keys].find((each) => each.status === "rejected");
   if (failure) say(one("#balance-say"), "bad", "This page is not up to date.", (failure.reason as Error).message);
 }
 
@@ -84,6 +86,7 @@ function showConnection(connection: Connection | null): void {
   if (!hasChanged) return;
   newestRead++;
   page.balance = null;
+  resetHostedKeys();
   for (const amount of document.querySelectorAll("#balances .figures span")) amount.textContent = NOT_KNOWN;
   one("#balances").hidden = true;
   for (const old of document.querySelectorAll("#account :is([role=status], tbody, #key-list, #close-all, #gas)")) old.replaceChildren();
@@ -102,4 +105,5 @@ setInterval(() => page.connection && !document.hidden && reads === 0 && void ref
 followConnection(showConnection);
 offerJoining();
 offerStaking();
+offerHostedKeys();
 void offerKeys();

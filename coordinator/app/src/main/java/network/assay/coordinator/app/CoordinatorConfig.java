@@ -11,6 +11,7 @@ import network.assay.coordinator.app.agents.OracleEntry;
 import network.assay.coordinator.app.api.HttpLimits;
 import network.assay.coordinator.app.clusters.ClustersConfig;
 import network.assay.coordinator.app.gas.AllowanceConfig;
+import network.assay.coordinator.app.keys.ApiKeysConfig;
 import network.assay.coordinator.app.services.ServicesConfig;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -54,6 +55,7 @@ public record CoordinatorConfig(
     @DefaultValue List<String> walletFactories,
     @DefaultValue("200") long withdrawalsPerDay,
     Optional<AllowanceConfig> gasAllowance,
+    Optional<ApiKeysConfig> apiKeys,
     Optional<Integer> faucetPerHour,
     Optional<Long> receiptRetentionS,
     @DefaultValue HttpLimits limits,

@@ -182,7 +182,7 @@ public class HttpConfiguration {
     any.addExposedHeader(CorsConfiguration.ALL);
     any.setMaxAge(Duration.ofDays(1));
     var filter = new FilterRegistrationBean<>(new CorsFilter(_ -> any));
-    filter.addUrlPatterns("/v1/*", "/x402/*", "/network.json");
+    filter.addUrlPatterns("/v1/*", "/api/v1/*", "/x402/*", "/network.json");
     filter.setOrder(Ordered.HIGHEST_PRECEDENCE);
     return filter;
   }

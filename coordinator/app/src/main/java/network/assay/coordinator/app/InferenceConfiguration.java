@@ -22,6 +22,7 @@ import network.assay.coordinator.app.inference.InferenceMetrics;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.LostSessions;
 import network.assay.coordinator.app.inference.http.InferenceHttpConfiguration;
+import network.assay.coordinator.app.keys.KeysConfiguration;
 import network.assay.coordinator.app.monitoring.CoordinatorHealth;
 import network.assay.coordinator.app.scheduling.PeriodicTask;
 import network.assay.coordinator.app.scheduling.PeriodicTasks;
@@ -41,7 +42,7 @@ import org.springframework.context.annotation.Import;
 /** The inference market, if the deployment has its contract. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty(InferenceConfiguration.ENABLED)
-@Import(InferenceHttpConfiguration.class)
+@Import({InferenceHttpConfiguration.class, KeysConfiguration.class})
 class InferenceConfiguration {
   static final String ENABLED = "assay.coordinator.inference";
 
@@ -83,6 +84,11 @@ class InferenceConfiguration {
             key,
             clockMs,
             config.limits().waiting()));
+  }
+
+  @Bean
+  KeysConfiguration.Settings keySettings(CoordinatorConfig config) {
+    return new KeysConfiguration.Settings(config.apiKeys(), config.receiptRetentionS());
   }
 
   @Bean

@@ -136,6 +136,7 @@ final class InitCommand implements Runnable {
     config.put("faucetPerHour", 100);
     config.put(
         "gasAllowance", new TreeMap<>(Map.of("newWalletsPercent", 15, "pricePerMillion", 20_000)));
+    config.put("apiKeys", Map.of("balanceMax", 100_000_000));
     // One wallet has room for several volumes of the default size, beside its inputs.
     config.put(
         "objects", new TreeMap<>(Map.of("bytesMax", 1L << 40, "consumerBytesMax", 256L << 30)));

@@ -21,6 +21,7 @@ import network.assay.coordinator.client.inference.ProxyServer;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.HubModels;
+import network.assay.testchain.devnet.KeyOwner;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
 import network.assay.testchain.devnet.TokenSales;
@@ -121,6 +122,28 @@ class OtherClientsTest {
 
   @Test
   void openRoutersOwnSdksAcceptEveryResponse() throws Exception {
+    checkOpenRoutersSdks(clients);
+  }
+
+  @Test
+  void openRoutersOwnSdksAcceptEveryResponseOfAHostedKey() throws Exception {
+    var owner =
+        new KeyOwner(devnet.coordinatorUrl(), devnet.contracts().deployment(), devnet.consumer());
+    checkOpenRoutersSdks(
+        new PublicClients(
+            folder,
+            Map.of(
+                "OPENAI_BASE_URL",
+                devnet.coordinatorUrl().resolve("/v1").toString(),
+                "OPENAI_API_KEY",
+                owner.create("router", 1_000_000).secret(),
+                "CHAT_MODEL",
+                HubModels.CHAT,
+                "EMBEDDING_MODEL",
+                HubModels.SMALL_EMBEDDINGS)));
+  }
+
+  private static void checkOpenRoutersSdks(PublicClients clients) throws Exception {
     for (JsonNode results :
         List.of(
             clients.node(PublicClients.FOLDER, "openrouter-sdk.mjs"),

@@ -67,7 +67,7 @@ final class Direction {
           entry("node-agent/app", union(union(SHARED, AGENT_PARTS), Set.of(COLLATERAL, ENGINES))),
           entry("oracle/node", union(SHARED, Set.of(REPORT, COLLATERAL, AUDIT))),
           entry("oracle/tools", union(SHARED, Set.of(REPORT, COLLATERAL))),
-          entry("coordinator/app", union(SHARED, Set.of(MATCH, PAY))),
+          entry("coordinator/app", union(SHARED, Set.of(MATCH, PAY, "coordinator/client"))),
           // The audit module is optional there: only the dry run of a question uses it.
           entry("coordinator/client", union(SHARED, Set.of(PAY, AUDIT))));
 

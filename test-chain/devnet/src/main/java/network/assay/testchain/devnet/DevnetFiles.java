@@ -193,6 +193,7 @@ final class DevnetFiles {
     config.put("callbackGasMax", 1_000_000);
     // As coordinator init writes them.
     config.put("objects", Map.of("bytesMax", 1L << 40, "consumerBytesMax", 256L << 30));
+    config.put("apiKeys", Map.of("balanceMax", 100_000_000));
     config.put("gasAllowance", Map.of("newWalletsPercent", 15, "pricePerMillion", 20_000));
     providers.stream()
         .flatMap(provider -> provider.containers().stream())

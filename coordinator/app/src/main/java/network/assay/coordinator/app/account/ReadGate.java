@@ -14,7 +14,7 @@ import network.assay.coordinator.app.problem.RefusedException;
  * Shares the reads of accounts between callers. Each takes up to dozens of requests to the RPC
  * endpoint that sales depend on.
  */
-final class ReadGate {
+public final class ReadGate {
   private static final int READS_AT_ONCE = 4;
   private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
@@ -28,11 +28,11 @@ final class ReadGate {
   /** A caller waits here with one read at a time, so callers take turns. */
   private final Semaphore slots = new Semaphore(READS_AT_ONCE, true);
 
-  ReadGate(LongSupplier clockMs) {
+  public ReadGate(LongSupplier clockMs) {
     this.clockMs = clockMs;
   }
 
-  <T> T pass(String caller, Supplier<T> read) throws InterruptedException {
+  public <T> T pass(String caller, Supplier<T> read) throws InterruptedException {
     if (rate.retryAfterS(caller, clockMs.getAsLong()) > 0) {
       throw tooBusy("%d accounts a minute for each caller".formatted(READS_PER_MINUTE));
     }

@@ -36,6 +36,9 @@ public final class LimitFilter extends OncePerRequestFilter {
   /** An x402 route keeps the body as it arrived, as it was cleaned, and with its salt. */
   private static final int X402_COPIES = 3;
 
+  /** A hosted key's request is also parsed, translated and signed here. */
+  private static final int KEY_COPIES = 8;
+
   private static final long RETRY_AFTER_S = 2;
 
   /** Tokenising a body of this size costs about as much as a small request. */
@@ -78,8 +81,7 @@ public final class LimitFilter extends OncePerRequestFilter {
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws ServletException, IOException {
     boolean inference = isInference(request);
-    int copies = request.getServletPath().startsWith(SIGNED) ? 1 : X402_COPIES;
-    var pools = inference ? new Upload.Pools(unpaid, paid, copies, streams) : otherRoutes;
+    var pools = inference ? new Upload.Pools(unpaid, paid, copies(request), streams) : otherRoutes;
     try (Upload upload = Upload.attach(request, clients.key(request), pools, clockMs)) {
       if (inference) {
         payers.of(request).ifPresent(upload::paidBy);
@@ -117,8 +119,15 @@ public final class LimitFilter extends OncePerRequestFilter {
     }
   }
 
+  private static int copies(HttpServletRequest request) {
+    if (KeyRequests.includes(request)) {
+      return KEY_COPIES;
+    }
+    return request.getServletPath().startsWith(SIGNED) ? 1 : X402_COPIES;
+  }
+
   static boolean isInference(HttpServletRequest request) {
-    return INFERENCE.contains(request.getServletPath());
+    return INFERENCE.contains(request.getServletPath()) || KeyRequests.includes(request);
   }
 
   /**

@@ -3,6 +3,7 @@ package network.assay.coordinator.app.api;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.coordinator.app.chain.Chain.ChainUnavailable;
 import network.assay.coordinator.app.problem.ProblemJson;
@@ -81,6 +82,22 @@ public class ProblemHandler {
   @ExceptionHandler
   ResponseEntity<ProblemJson> other(Exception e) {
     return requestRefused(internal(e));
+  }
+
+  /** Any failure, as a client may see it. */
+  public static RequestRefused refusal(RuntimeException failure) {
+    return switch (failure) {
+      case RequestRefused refused -> refused;
+      case RefusedException e -> new RequestRefused(e.status(), e.reason(), "", e.detail());
+      case ProtocolException e ->
+          new RequestRefused(400, e.reason(), "", String.valueOf(e.getMessage()));
+      case CancellationException _ -> RequestRefused.invalid("", "The client has disconnected.");
+      // The cause can contain the endpoint's address, which may have an API key.
+      case ChainUnavailable _ ->
+          new RequestRefused(
+              503, "CHAIN_UNAVAILABLE", "", "The chain is not responding. Try again shortly.");
+      default -> internal(failure);
+    };
   }
 
   /** Logs an unexpected failure, and returns what the client may see of it. */

@@ -9,14 +9,15 @@ import network.assay.coordinator.app.store.Transaction;
 /**
  * What a wallet paid on one day in UTC, after refunds, from the chain's events.
  *
- * @param inference counts when a provider claims it
+ * @param inference counts when a provider claims it, and includes the wallet's hosted keys
  * @param jobs with rentals, which count when they end
  * @param questions count unless they are open or were refunded
  */
 public record DaySpending(String day, BigInteger inference, BigInteger jobs, BigInteger questions) {
   private static final String QUERY =
       """
-      WITH own AS (SELECT session FROM network_events WHERE kind='SESSION_OPENED' AND account=?),
+      WITH payers (account) AS (SELECT ?::bytea UNION ALL SELECT account FROM api_keys WHERE wallet=?),
+      own AS (SELECT session FROM network_events JOIN payers USING (account) WHERE kind='SESSION_OPENED'),
       paid (at_s, inference, jobs, questions) AS (
         SELECT at_s, amount, 0, 0 FROM network_events JOIN own USING (session) WHERE kind='SESSION_CHARGED'
         UNION ALL
@@ -46,7 +47,7 @@ public record DaySpending(String day, BigInteger inference, BigInteger jobs, Big
   }
 
   private static List<DaySpending> since(Transaction tx, long fromS, Address consumer) {
-    return tx.sql(QUERY, consumer, consumer, consumer, fromS)
+    return tx.sql(QUERY, consumer, consumer, consumer, consumer, fromS)
         .query((row, _) ->
             new DaySpending(
                 row.getString("day"),

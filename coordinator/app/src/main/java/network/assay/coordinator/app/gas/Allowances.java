@@ -33,10 +33,11 @@ public record Allowances(
   private static final int KEPT_MOVES = 200;
 
   @Override
-  public void reserve(Address wallet, Relay relay, String subject) {
+  public void reserve(Address payer, Relay relay, String subject) {
     if (config.isEmpty() && relay != Relay.WITHDRAWAL && relay != Relay.DEPLOYMENT) {
       return;
     }
+    Address wallet = database.transaction(tx -> new GasRows(tx).walletOf(payer));
     GasPrices now = ask(prices);
     long gas = now.of(relay);
     boolean isDrawn = relay != Relay.FUNDED && relay != Relay.COVERED;
@@ -52,6 +53,20 @@ public record Allowances(
         requireShared(rows, wallet, relay, now);
         rows.drawShared(subject, gas);
       }
+    });
+  }
+
+  /** Whether the wallet could get the gas of a purchase now. */
+  public boolean coversPurchase(Address wallet) {
+    if (config.isEmpty()) {
+      return true;
+    }
+    GasPrices now = ask(prices);
+    long gas = now.of(Relay.PURCHASE);
+    creditPurchases(wallet, gas, config.get());
+    return database.transaction(tx -> {
+      GasRows rows = new GasRows(tx);
+      return rows.ownGas(wallet) >= gas || sharedLeft(rows, wallet, now) >= gas;
     });
   }
 

@@ -39,6 +39,10 @@ public class GasController {
       Decimal validAfter,
       Decimal validBefore,
       Bytes32 nonce) {
+    public TransferAuthorization asTransfer() {
+      return TransferAuthorization.fromWords(parse().words());
+    }
+
     PaymentAuthorization parse() {
       return new PaymentAuthorization(
           from,
@@ -68,7 +72,7 @@ public class GasController {
   @Operation(summary = "Relays a TransferWithAuthorization. Repeat it to see its progress.")
   @PostMapping("/v1/transfers")
   Progress transfer(@JsonBody(bytesMax = 8_192) SignedAuthorization body) {
-    var transfer = TransferAuthorization.fromWords(body.authorization().parse().words());
+    var transfer = body.authorization().asTransfer();
     String key = relay.key("transfer/", transfer);
     return relay.progress(key).orElseGet(() -> send(key, transfer, body.signature()));
   }

@@ -127,6 +127,14 @@ record GasRows(Transaction tx) {
         period.toSeconds());
   }
 
+  /** A hosted key uses its wallet's allowance. */
+  Address walletOf(Address payer) {
+    return tx.sql("SELECT wallet FROM api_keys WHERE account=?", payer)
+        .query((row, _) -> Address.of(row.getBytes(1)))
+        .optional()
+        .orElse(payer);
+  }
+
   long ownGas(Address wallet) {
     return number("SELECT sum(gas) FROM gas_accounts WHERE wallet=?", wallet);
   }

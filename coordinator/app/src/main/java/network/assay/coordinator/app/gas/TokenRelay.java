@@ -30,7 +30,8 @@ public record TokenRelay(Chain chain, RpcEndpoints rpc, TransactionSender sender
   private static final Progress SENDING = new Progress(RelayState.SENDING, "", "");
 
   /** The call that submits an authorisation. Throws if the token would refuse it. */
-  Call checked(TypedStruct authorization, BigInteger validBefore, AccountSignature signature) {
+  public Call checked(
+      TypedStruct authorization, BigInteger validBefore, AccountSignature signature) {
     if (validBefore.compareTo(BigInteger.valueOf(chain.nowS() + VALIDITY_MIN_S)) < 0) {
       throw RefusedException.malformed(
           "DEADLINE_TOO_SOON",
@@ -42,10 +43,7 @@ public record TokenRelay(Chain chain, RpcEndpoints rpc, TransactionSender sender
       throw RefusedException.forbidden("WRONG_SIGNATURE", fault.get());
     }
     chain.requireGas();
-    boolean receives = authorization instanceof PaymentAuthorization;
-    Address token = chain.deployment().token();
-    var function = MoneyCalls.authorizationCall(receives, authorization.words(), signature);
-    Call call = new Call(token, new ContractCall(token, function).bytes());
+    Call call = call(chain.deployment().token(), authorization, signature);
     Optional<String> revert = chain.wouldRevert(call);
     if (revert.isPresent()) {
       throw RefusedException.conflict(
@@ -54,17 +52,24 @@ public record TokenRelay(Chain chain, RpcEndpoints rpc, TransactionSender sender
     return call;
   }
 
-  String key(String prefix, TypedStruct authorization) {
+  /** The same without checks. */
+  public static Call call(Address token, TypedStruct authorization, AccountSignature signature) {
+    boolean receives = authorization instanceof PaymentAuthorization;
+    var function = MoneyCalls.authorizationCall(receives, authorization.words(), signature);
+    return new Call(token, new ContractCall(token, function).bytes());
+  }
+
+  public String key(String prefix, TypedStruct authorization) {
     return prefix + authorization.digest(chain.deployment().tokenDomain()).hex();
   }
 
-  Progress send(String key, Call call) {
+  public Progress send(String key, Call call) {
     sender.enqueue(TxIntent.call(key, call.to(), Hex.encode(call.data())));
     return SENDING;
   }
 
   /** Empty if nothing was sent under this key. */
-  Optional<Progress> progress(String key) {
+  public Optional<Progress> progress(String key) {
     return sender
         .status(key)
         .map(status ->

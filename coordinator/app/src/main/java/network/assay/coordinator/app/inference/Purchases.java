@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.client.assay.MarketCalls;
@@ -249,12 +248,15 @@ public final class Purchases {
     return "assay-" + session.id().hex() + "-" + quotes.secretOf(session.id()).hex();
   }
 
-  /** Empty if the header does not have the form of such a key. */
+  /** Empty if the header does not begin like such a key. */
   public Optional<StoredSession> sessionOfKey(@Nullable String authorization) {
     return Optional.ofNullable(authorization)
+        .filter(header -> header.startsWith("Bearer assay-0x"))
         .map(KEY::matcher)
-        .filter(Matcher::matches)
         .map(parts -> {
+          if (!parts.matches()) {
+            throw wrongKey();
+          }
           Bytes32 id = Bytes32.fromHex(parts.group(1));
           if (!MessageDigest.isEqual(
               quotes.secretOf(id).toArray(), Bytes32.fromHex(parts.group(2)).toArray())) {

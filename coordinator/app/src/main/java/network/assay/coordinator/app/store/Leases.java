@@ -70,7 +70,7 @@ public final class Leases {
   }
 
   /** Only for leases whose fences guard nothing, because they start again at 1. */
-  static void deleteExpired(Transaction tx, String namePrefix) {
+  public static void deleteExpired(Transaction tx, String namePrefix) {
     tx.sql(
             "DELETE FROM leases WHERE starts_with(name, ?) AND expires_at<clock_timestamp()",
             namePrefix)

@@ -110,6 +110,24 @@ class AllowancesTest {
   }
 
   @Test
+  void aHostedKeyUsesTheGasOfItsWallet() {
+    var _ = flood();
+    earn(PURCHASE);
+    Address account = wallet(500);
+    database
+        .jdbc()
+        .sql(
+            "INSERT INTO api_keys (account, wallet, number, name, period, models, reduced) VALUES (?, ?, 0, '', 'DAY', '{}', false)")
+        .params(account.toArray(), BUYER.toArray())
+        .update();
+    assertThat(allowances.coversPurchase(BUYER)).isTrue();
+
+    assertThat(opens(account, 200)).isTrue();
+
+    assertThat(allowances.coversPurchase(BUYER)).isFalse();
+  }
+
+  @Test
   void oneWalletLeavesHalfOfTheBudgetToOthers() {
     assertThat(IntStream.range(200, 300).filter(i -> opens(BUYER, i)).count()).isEqualTo(20);
 

@@ -34,9 +34,7 @@ record AccountRoutes(InferenceClient client, String key) {
       Pattern.compile("(?:[a-z]{1,8}[-_])?(?:0x)?(\\p{XDigit}{64})");
 
   private Optional<NamedKey> named() {
-    return key.equals(NamedKey.OWNER)
-        ? Optional.empty()
-        : Optional.of(client.ledger().keys().find(key).orElseThrow());
+    return client.spending().limitsOf(key);
   }
 
   List<ModelOffer> offers() {
@@ -49,7 +47,7 @@ record AccountRoutes(InferenceClient client, String key) {
 
   Allowance allowance() {
     return named()
-        .map(client.ledger()::balance)
+        .map(client.spending()::balance)
         .map(Allowance::of)
         .orElseGet(() -> Allowance.ofBudget(client.settings().budget, client.budget().left()));
   }
@@ -65,20 +63,25 @@ record AccountRoutes(InferenceClient client, String key) {
     ObjectNode data =
         answer
             .putObject("data")
-            .put("label", key)
+            .put("label", allowance.key())
             .put("limit", Units.inDollars(allowance.limit()))
             .put("usage", Units.inDollars(allowance.used()))
             .put("limit_remaining", Units.inDollars(spendable(allowance)))
             .putNull("limit_reset")
             .put("is_free_tier", false)
             .put("is_provisioning_key", false);
-    client.storedText().diskWarning().ifPresent(warning -> data.put("warning", warning));
+    if (!client.isHosted()) {
+      client.storedText().diskWarning().ifPresent(warning -> data.put("warning", warning));
+    }
     client.balanceNote().ifPresent(note -> data.put("note", note));
     named()
         .ifPresent(named -> {
           data.put("limit_reset", named.per() == NamedKey.Reset.DAY ? "daily" : "monthly");
-          addPeriods(data, day -> client.ledger().spentSince(key, day));
+          addPeriods(data, day -> client.spending().spentSince(key, day));
         });
+    if (allowance.limit().equals(NamedKey.UNLIMITED)) {
+      data.putNull("limit").putNull("limit_reset");
+    }
     OpenRouterForms.addToKey(data);
     return answer;
   }
@@ -103,7 +106,7 @@ record AccountRoutes(InferenceClient client, String key) {
   }
 
   private void addPeriods(ObjectNode data, Function<LocalDate, BigInteger> spentSince) {
-    LocalDate today = client.ledger().today();
+    LocalDate today = client.spending().today();
     Function<LocalDate, BigDecimal> dollarsSince = spentSince.andThen(Units::inDollars);
     data.put("usage_daily", dollarsSince.apply(today))
         .put("usage_weekly", dollarsSince.apply(today.with(DayOfWeek.MONDAY)))
@@ -119,8 +122,8 @@ record AccountRoutes(InferenceClient client, String key) {
     InferenceReceipt receipt =
         client
             .storedReceipt(Bytes32.fromHex("0x" + parts.group(1).toLowerCase(Locale.ROOT)))
-            .orElseThrow(() ->
-                new RequestRefused(404, "NOT_FOUND", "id", "This proxy has no such receipt."));
+            .orElseThrow(
+                () -> new RequestRefused(404, "NOT_FOUND", "id", "There is no such receipt here."));
     return OpenRouterForms.generation(
         id, client.selector().nameOf(receipt.session().model()), receipt);
   }

@@ -10,7 +10,7 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.TeeSummary;
-import network.assay.coordinator.client.inference.MarketApi.Route;
+import network.assay.coordinator.client.hosting.internal.Market.Route;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -132,7 +132,9 @@ record Attempt(
   private void record(Exchange exchange) {
     try {
       purchase.caller().require();
-      client.offers().storeProof(offer, exchange.issuedAtS(), client.receipts().proofs());
+      if (client.receipts() instanceof ReceiptStore store) {
+        client.offers().storeProof(offer, exchange.issuedAtS(), store.proofs());
+      }
       client
           .receipts()
           .hold(purchase.key(), exchange.id(), offer, exchange.reservation().amountMax());

@@ -318,6 +318,8 @@ final class Budget {
       BigInteger withMargin = costMax.add(costMax.shiftRight(2));
       wanted = wanted.max(DEPOSIT_USUAL_MIN).min(shareOfModel().orElseThrow().max(withMargin));
     }
+    // Other replicas need a session too, and would otherwise close this one for its money.
+    wanted = wallet.isHosted() ? wanted.min(funds.shiftRight(1)) : wanted;
     return wanted
         .min(wallet.depositMax().orElse(wanted))
         .max(costMax)

@@ -20,6 +20,7 @@ import network.assay.contracts.protocol.inference.PayloadSealing;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.TeeSummary;
 import network.assay.contracts.protocol.inference.internal.ScopedPayload;
+import network.assay.coordinator.client.hosting.internal.Market;
 import network.assay.oracle.inference.conversation.internal.Conversations;
 import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -108,7 +109,7 @@ final class Exchange {
   }
 
   /** Sends the request, passes on its text, and returns the checked receipt with its content. */
-  InferenceReceipt run(MarketApi api, MarketApi.Route route, Consumer<String> onText) {
+  InferenceReceipt run(Market api, Market.Route route, Consumer<String> onText) {
     try {
       byte[] sent = codec.isPresent() ? sealedPayload() : payload.toBytes();
       return check(

@@ -32,8 +32,11 @@ import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.finetune.TunedModels;
+import network.assay.coordinator.client.hosting.internal.HostedAccount;
+import network.assay.coordinator.client.hosting.internal.Market;
 import network.assay.coordinator.client.keys.internal.KeyLedger;
 import network.assay.coordinator.client.keys.internal.NamedKey;
+import network.assay.coordinator.client.keys.internal.SpendingLedger;
 import network.assay.oracle.inference.conversation.internal.Conversations;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
@@ -63,11 +66,12 @@ public final class InferenceClient implements AutoCloseable {
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean warnedOfCut = new AtomicBoolean();
   private final Purchase.Context parts;
-  private final DataFolder data;
+  private final Optional<DataFolder> data;
+  private final SessionCloser closer;
   private final AtomicBoolean closed = new AtomicBoolean();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().name("inference-client").daemon().factory());
+          Thread.ofVirtual().name("inference-client").factory());
 
   /**
    * Starts the settings of a client.
@@ -80,9 +84,14 @@ public final class InferenceClient implements AutoCloseable {
     return new Builder(coordinator, deployment, wallet, folder);
   }
 
-  private InferenceClient(Builder settings, Eip712Domain domain, DataFolder data)
-      throws IOException {
-    var api = new MarketApi(settings.coordinator);
+  /** Without a folder, it is the client of a hosted key. */
+  private InferenceClient(
+      Builder settings,
+      Market api,
+      SessionCloser closer,
+      ReceiptKeeper receipts,
+      Optional<DataFolder> data) {
+    Eip712Domain domain = settings.domain();
     var router =
         new Router(
             new Router.Limits(
@@ -96,6 +105,7 @@ public final class InferenceClient implements AutoCloseable {
     var wallet = new WalletFunds(settings);
     var budget = new Budget(settings.budget, wallet, settings.clock);
     this.data = data;
+    this.closer = closer;
     this.parts =
         new Purchase.Context(
             settings,
@@ -107,21 +117,29 @@ public final class InferenceClient implements AutoCloseable {
             router,
             budget,
             wallet,
-            new SessionManager(api, settings, domain, data),
-            new ReceiptStore(api, settings, data),
+            new SessionManager(api, settings, domain, closer),
+            receipts,
             new Codecs(settings),
             new Conversations(settings.clock::millis));
     schedule(settings);
   }
 
+  /** A client without files or connections, for settings with a host. */
+  static InferenceClient hosted(Builder settings) {
+    HostedAccount account = settings.host.orElseThrow();
+    var closer = new SessionCloser(account.market(), settings, Optional.empty());
+    return new InferenceClient(
+        settings, account.market(), closer, new HostedReceipts(account), Optional.empty());
+  }
+
   private void schedule(Builder settings) {
-    timer.execute(this::warnOfSmallFunds);
+    data.ifPresent(_ -> timer.execute(this::warnOfSmallFunds));
     settings.textBytesMax.ifPresent(_ -> timer.execute(storedText()::scan));
     var _ =
         timer.scheduleWithFixedDelay(
             this::maintain, 0, settings.maintenancePeriod.toMillis(), TimeUnit.MILLISECONDS);
     settings.receiptAgeMax.ifPresent(age -> {
-      var _ = timer.scheduleWithFixedDelay(() -> parts.receipts().prune(age), 0, 1, TimeUnit.HOURS);
+      var _ = timer.scheduleWithFixedDelay(() -> store().prune(age), 0, 1, TimeUnit.HOURS);
     });
   }
 
@@ -202,8 +220,25 @@ public final class InferenceClient implements AutoCloseable {
     return safe;
   }
 
+  /** Only a client with a folder has one. */
+  private ReceiptStore store() {
+    return (ReceiptStore) parts.receipts();
+  }
+
   KeyLedger ledger() {
+    return store().ledger();
+  }
+
+  SpendingLedger spending() {
     return parts.receipts().ledger();
+  }
+
+  boolean isHosted() {
+    return data.isEmpty();
+  }
+
+  boolean hasSessions() {
+    return !closer.isEmpty();
   }
 
   Budget budget() {
@@ -212,13 +247,16 @@ public final class InferenceClient implements AutoCloseable {
 
   /** The smaller of what the budget and the wallet have left. */
   BigInteger spendable() {
+    if (isHosted()) {
+      return settings().host.orElseThrow().balance();
+    }
     parts.wallet().refresh();
     return parts.budget().spendable();
   }
 
   /** Present if {@link #spendable} could not count the wallet. */
   Optional<String> balanceNote() {
-    return parts.wallet().isKnown()
+    return isHosted() || parts.wallet().isKnown()
         ? Optional.empty()
         : Optional.of("The wallet's balance is unknown without a working --rpc, and may be lower.");
   }
@@ -235,7 +273,7 @@ public final class InferenceClient implements AutoCloseable {
   }
 
   StoredText storedText() {
-    return parts.receipts().text();
+    return store().text();
   }
 
   Builder settings() {
@@ -249,7 +287,7 @@ public final class InferenceClient implements AutoCloseable {
   /** The receipt of a request, with the audit state that the coordinator reports now. */
   public InferenceReceipt receipt(Bytes32 request) {
     try {
-      return parts.receipts().update(request);
+      return store().update(request);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -266,7 +304,7 @@ public final class InferenceClient implements AutoCloseable {
 
   /** The folder with one file {@code ID.json} for each receipt. */
   public Path receiptFolder() {
-    return parts.receipts().folder();
+    return store().folder();
   }
 
   /** What this client's responses have cost, in token base units, before any refund. */
@@ -276,10 +314,8 @@ public final class InferenceClient implements AutoCloseable {
 
   void maintain() {
     try {
-      parts.sessions().close(parts.budget().takeFinished(parts.settings().idleMax));
-      storedText().watchDisk();
-      parts.receipts().trimText();
-      parts.receipts().updateDue();
+      closer.close(parts.budget().takeFinished(parts.settings().idleMax));
+      parts.receipts().maintain();
       parts.settings().chain.ifPresent(this::settleClosedSessions);
     } catch (RpcException _) {
       // Until the chain answers, the budget counts the most that the sessions can have cost.
@@ -301,10 +337,14 @@ public final class InferenceClient implements AutoCloseable {
       return;
     }
     parts.budget().stop();
+    if (isHosted()) {
+      timer.shutdown();
+      return;
+    }
     timer.close();
-    try (DataFolder _ = data;
+    try (DataFolder _ = data.orElseThrow();
         Codecs _ = parts.codecs()) {
-      if (parts.sessions().closeAll() > 0) {
+      if (closer.closeAll() > 0) {
         parts
             .settings()
             .warnings
@@ -339,6 +379,7 @@ public final class InferenceClient implements AutoCloseable {
     Duration keepAlivePeriod = Duration.ofSeconds(10);
     Optional<Supplier<TunedModels>> tunedModels = Optional.empty();
     Optional<ChainView> chain = Optional.empty();
+    Optional<HostedAccount> host = Optional.empty();
     Optional<HardwareRules> enclaveRules = Optional.empty();
     Consumer<String> warnings = _ -> {};
     Predicate<BigInteger> prepaysGas = _ -> false;
@@ -476,19 +517,28 @@ public final class InferenceClient implements AutoCloseable {
       return this;
     }
 
-    /** Opens the client, which then closes the sessions that an earlier one left in the folder. */
-    public InferenceClient open() throws IOException {
+    private Eip712Domain domain() {
       Address market =
           deployment
               .find(InferenceCalls.CONTRACT)
               .orElseThrow(
                   () -> new IllegalArgumentException("The address book has no InferenceMarket."));
+      return Eip712Domain.assay(deployment.chainId(), market);
+    }
+
+    /** Opens the client, which then closes the sessions that an earlier one left in the folder. */
+    public InferenceClient open() throws IOException {
+      Eip712Domain _ = domain();
       if (enclaveRules.isPresent() && chain.isEmpty()) {
         throw new IllegalArgumentException(
             "Sealing needs the model's manifest from the chain. Set --rpc or ASSAY_RPC.");
       }
+      var data = new DataFolder(folder);
+      var api = new MarketApi(coordinator);
+      var closer = new SessionCloser(api, this, Optional.of(data.section("sessions")));
+      closer.resume();
       return new InferenceClient(
-          this, Eip712Domain.assay(deployment.chainId(), market), new DataFolder(folder));
+          this, api, closer, new ReceiptStore(api, this, data), Optional.of(data));
     }
   }
 }

@@ -2,6 +2,7 @@ package network.assay.coordinator.client.inference;
 
 import java.util.function.Consumer;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.coordinator.client.hosting.internal.Market;
 import network.assay.oracle.inference.workload.RequestRefused;
 
 /**
@@ -20,7 +21,7 @@ record LostResponse(
     for (int failures = 1; ; failures++) {
       pause(backoff, failures);
       try {
-        return exchange.run(client.api(), MarketApi.Route.STORED, onText);
+        return exchange.run(client.api(), Market.Route.STORED, onText);
       } catch (RequestRefused refused) {
         if (!mayBeStored(refused) && !Errors.isOverload(refused)) {
           throw giveUp(refused);

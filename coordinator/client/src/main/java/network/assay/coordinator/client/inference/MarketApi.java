@@ -24,6 +24,7 @@ import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.internal.SessionWake;
 import network.assay.contracts.protocol.payment.PaymentAuthorization;
+import network.assay.coordinator.client.hosting.internal.Market;
 import network.assay.oracle.inference.workload.RequestRefused;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -34,11 +35,11 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The coordinator's inference routes. Every failure is a {@link RequestRefused}.
+ * Calls a coordinator over HTTP.
  *
  * <p>HttpURLConnection has a timeout for each read and hands a token over without a thread switch.
  */
-final class MarketApi {
+final class MarketApi implements Market {
   static final JsonMapper JSON =
       JsonMapper.builder(
               JsonFactory.builder()
@@ -61,19 +62,6 @@ final class MarketApi {
 
   private static final int RETRY_AFTER_MAX_S = 60;
 
-  /** The ways to send a signed request. */
-  enum Route {
-    QUEUED("requests"),
-    AT_ONCE("requests?wait=false"),
-    STORED("requests/stored");
-
-    private final String path;
-
-    Route(String path) {
-      this.path = path;
-    }
-  }
-
   private final URI base;
   private volatile int retryAfterS;
 
@@ -81,12 +69,13 @@ final class MarketApi {
     this.base = base;
   }
 
-  /** What the latest overload asked for. The coordinator's limits apply to all calls alike. */
-  Duration retryAfter() {
+  @Override
+  public Duration retryAfter() {
     return Duration.ofSeconds(Math.clamp(retryAfterS, 0, RETRY_AFTER_MAX_S));
   }
 
-  JsonNode offers(Optional<String> model, boolean reduced, boolean sealed) {
+  @Override
+  public JsonNode offers(Optional<String> model, boolean reduced, boolean sealed) {
     String query = model.map(name -> "model=" + URLEncoder.encode(name, UTF_8) + "&").orElse("");
     return call(
         "offers?"
@@ -100,14 +89,16 @@ final class MarketApi {
         QUERY_TIMEOUT);
   }
 
-  byte[] evidence(Bytes32 hash) {
+  @Override
+  public byte[] evidence(Bytes32 hash) {
     String base64 =
         call("evidence/" + hash.hex(), null, QUERY_TIMEOUT).path("evidence").asString("");
     return Base64.getDecoder().decode(base64);
   }
 
   /** A coordinator of release 0.4.0 or older ignores the parameter. */
-  void reportMiss(String model) {
+  @Override
+  public void reportMiss(String model) {
     JsonNode _ =
         call(
             "offers?model=" + URLEncoder.encode(model, UTF_8) + "&evidence=hash&missed=true",
@@ -115,8 +106,8 @@ final class MarketApi {
             QUERY_TIMEOUT);
   }
 
-  /** Returns once the session is open on chain. */
-  void open(InferenceSession session, PaymentAuthorization payment, Signature signature) {
+  @Override
+  public void open(InferenceSession session, PaymentAuthorization payment, Signature signature) {
     ObjectNode body =
         JSON.createObjectNode()
             .put("session", Hex.encode(session.words()))
@@ -126,18 +117,21 @@ final class MarketApi {
     JsonNode _ = call("sessions", body, OPEN_TIMEOUT);
   }
 
-  void close(Bytes32 session, Signature signature) {
+  @Override
+  public void close(Bytes32 session, Signature signature) {
     ObjectNode body = JSON.createObjectNode().put("signature", signature.hex());
     JsonNode _ = call("sessions/" + session.hex() + "/close", body, QUERY_TIMEOUT);
   }
 
-  void wake(SessionWake wake, Signature signature) {
+  @Override
+  public void wake(SessionWake wake, Signature signature) {
     ObjectNode body =
         JSON.createObjectNode().put("issuedAt", wake.issuedAt()).put("signature", signature.hex());
     JsonNode _ = call("sessions/" + wake.session().hex() + "/wake", body, QUERY_TIMEOUT);
   }
 
-  long inputTokens(String model, byte[] request) {
+  @Override
+  public long inputTokens(String model, byte[] request) {
     return call(
             "count",
             JSON.createObjectNode().put("model", model).put("request", request),
@@ -146,11 +140,8 @@ final class MarketApi {
         .asLong(0);
   }
 
-  /**
-   * The receipts of the first requests that have an audit state, and those of the others in any
-   * state.
-   */
-  JsonNode receipts(List<Bytes32> decided, List<Bytes32> any) {
+  @Override
+  public JsonNode receipts(List<Bytes32> decided, List<Bytes32> any) {
     return call(
             "receipts",
             JSON.valueToTree(
@@ -163,15 +154,14 @@ final class MarketApi {
         .path("receipts");
   }
 
-  JsonNode receipt(Bytes32 request) {
+  @Override
+  public JsonNode receipt(Bytes32 request) {
     return call("receipts/" + request.hex(), null, QUERY_TIMEOUT);
   }
 
-  /**
-   * Sends a request and returns the data of its {@code result} event. If {@code onDelta} throws,
-   * the connection is closed, which stops the generation.
-   */
-  JsonNode request(
+  /** An exception from {@code onDelta} closes the connection. */
+  @Override
+  public JsonNode request(
       SignedMessage<InferenceRequest> request,
       byte[] payload,
       Route route,
@@ -181,7 +171,13 @@ final class MarketApi {
             .put("request", Hex.encode(request.message().words()))
             .put("signature", request.signature().hex())
             .put("payload", payload);
-    return exchange(route.path, body, SILENCE_TIMEOUT, in -> readResult(in, onDelta));
+    String path =
+        switch (route) {
+          case QUEUED -> "requests";
+          case AT_ONCE -> "requests?wait=false";
+          case STORED -> "requests/stored";
+        };
+    return exchange(path, body, SILENCE_TIMEOUT, in -> readResult(in, onDelta));
   }
 
   private static JsonNode readResult(InputStream in, Consumer<JsonNode> onDelta)

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.cache.BoundedMap;
+import network.assay.coordinator.client.hosting.internal.Market;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.verify.attest.Hashes;
@@ -18,11 +19,11 @@ final class OfferEvidence {
 
   private record Fetched(Bytes32 hash, byte[] bytes) {}
 
-  private final MarketApi api;
+  private final Market api;
   private final Map<Router.Target, Fetched> latest =
       Collections.synchronizedMap(BoundedMap.lru(OFFERS_MAX));
 
-  OfferEvidence(MarketApi api) {
+  OfferEvidence(Market api) {
     this.api = api;
   }
 

@@ -32,6 +32,7 @@ import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.TeeSummary;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.contracts.support.PrintableText;
+import network.assay.coordinator.client.hosting.internal.Market;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.routing.Router;
@@ -115,12 +116,12 @@ final class OfferSelector {
   private final Router router;
   private final Sleepers sleepers;
   private final Budget budget;
-  private final MarketApi api;
+  private final Market api;
   private final InferenceClient.Builder settings;
   private final Eip712Domain domain;
 
   OfferSelector(
-      MarketApi api,
+      Market api,
       InferenceClient.Builder settings,
       Eip712Domain domain,
       Router router,

@@ -51,10 +51,12 @@ record PreparedRequest(
     Workload workload = workload(client, given.route(), tree.path("model").stringValue());
     Predicate<InetAddress> allowed =
         client.settings().privateImages ? _ -> true : PublicAddresses::isPublic;
+    ImageFetcher fetcher =
+        client.settings().host.isPresent() ? ImageFetcher.NONE : new ImageFetcher(allowed);
     HistoryRepair repair = new HistoryRepair(ignored);
     byte[] body =
         workload.readsImages()
-            ? new RequestImages(new ImageFetcher(allowed), repair).inline(tree, given.body())
+            ? new RequestImages(fetcher, repair).inline(tree, given.body())
             : withoutEarlierImages(tree, given.body(), repair);
     byte[] cleaned = workload.clean(bounded(body, Payload.BODY_BYTES_MAX), ignored);
     // The scope comes last, so that no field of the client can replace it.

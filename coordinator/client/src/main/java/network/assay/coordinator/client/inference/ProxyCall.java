@@ -11,6 +11,7 @@ import network.assay.coordinator.client.proxy.ApiCall;
 import network.assay.coordinator.client.proxy.Choices;
 import network.assay.oracle.inference.chat.request.HistoryRepair;
 import network.assay.oracle.inference.workload.Fields;
+import network.assay.oracle.inference.workload.RequestRefused;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -36,6 +37,18 @@ final class ProxyCall implements ApiCall {
     this.reply = reply;
     this.body = body;
     this.audit = audit;
+  }
+
+  /** Reads the Assay-Audit header. */
+  static boolean asksForAudit(Optional<String> header) {
+    if (header.filter(value -> !value.equalsIgnoreCase("always")).isPresent()) {
+      throw RequestRefused.invalid("", "The only value of the Assay-Audit header is \"always\".");
+    }
+    return header.isPresent();
+  }
+
+  boolean hasPaid() {
+    return receipts.length() > 0;
   }
 
   /** Buys the request as the client wrote it. */
@@ -69,8 +82,17 @@ final class ProxyCall implements ApiCall {
   }
 
   private Completion buy(String route, byte[] json, Consumer<ObjectNode> chunks) {
+    try {
+      return purchase(new ApiRequest(route, json, audit, Optional.empty()), chunks);
+    } catch (RuntimeException e) {
+      // An API reports a failure within its stream itself, so it must get the final words.
+      throw client.settings().host.<RuntimeException>map(host -> host.refusal(e)).orElse(e);
+    }
+  }
+
+  private Completion purchase(ApiRequest wanted, Consumer<ObjectNode> chunks) {
     return client.buy(
-        new ApiRequest(route, json, audit, Optional.empty()),
+        wanted,
         new Purchase.Caller(
             chunks,
             reply::expectEvents,

@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import network.assay.contracts.client.governance.Units;
+import network.assay.coordinator.client.hosting.internal.ApiPaths;
 import network.assay.coordinator.client.proxy.Api;
 import network.assay.coordinator.client.proxy.Choices;
 import network.assay.coordinator.client.proxy.completions.CompletionsApi;
@@ -56,11 +57,24 @@ final class ProxyRoutes {
     static Route released(Consumer<ProxyCall> action) {
       return new Route(action, Api::assayError);
     }
+
+    /** Ends the reply with an error, in the form that the path's clients read. */
+    void fail(Reply reply, String rawPath, RequestRefused refused) {
+      ObjectNode body = error.apply(refused);
+      if (ApiPaths.isOpenRouters(rawPath)) {
+        body = OpenRouterForms.withNumericCode(body, refused.status());
+        if (reply.hasStarted() && ApiPaths.normalise(rawPath).equals(ProxyCall.CHAT)) {
+          body = OpenRouterForms.asChunk(body);
+        }
+      }
+      reply.error(refused.status(), body);
+    }
   }
 
   private final ResponseStore responses;
   private final AccountRoutes account;
   private final OfferSelector selector;
+  private final boolean isHosted;
   private final Map<String, Route> posts = new TreeMap<>();
   private final Map<String, Api> chatApis = new HashMap<>();
 
@@ -68,6 +82,7 @@ final class ProxyRoutes {
     this.account = new AccountRoutes(client, key);
     this.selector = client.selector();
     this.responses = responses;
+    this.isHosted = client.isHosted();
     client.routes().forEach(route -> posts.put(route, Route.released(call -> call.forward(route))));
     if (posts.containsKey(ProxyCall.CHAT)) {
       ResponsesApi responsesApi = new ResponsesApi(responses);
@@ -87,33 +102,12 @@ final class ProxyRoutes {
   }
 
   /**
-   * Clients differ in whether they add /v1 to the base URL, so it may be missing or doubled.
-   * Cohere's add /v2, and OpenRouter's base URL ends with /api/v1.
-   */
-  static String normalise(String rawPath) {
-    return "/v1/"
-        + rawPath
-            .replaceFirst("^/*(api/(?=v1(/|$)))?(v1(/+|$)){0,2}(v2/(?=rerank))?", "")
-            .replaceAll("(?i)%2F", "/");
-  }
-
-  static boolean isOpenRouters(String rawPath) {
-    return rawPath.matches("/*api/v1(/.*)?");
-  }
-
-  static boolean takesImages(String path) {
-    return path.equals(ProxyCall.CHAT)
-        || path.startsWith(RESPONSES)
-        || path.startsWith("/v1/messages");
-  }
-
-  /**
    * Finds the route of a request.
    *
    * @param rawPath as the client sent it
    */
   Route find(String method, String rawPath, Map<String, String> query) {
-    String path = normalise(rawPath);
+    String path = ApiPaths.normalise(rawPath);
     Route post = method.equals("POST") ? posts.get(path) : null;
     if (post != null) {
       return post;
@@ -127,13 +121,15 @@ final class ProxyRoutes {
     if (method.equals("GET") && path.startsWith(MODELS + "/")) {
       return Route.released(call -> call.json(model(path.substring(MODELS.length() + 1))));
     }
-    if (method.equals("GET") && path.equals("/v1/usage")) {
+    if (method.equals("GET") && path.equals("/v1/usage") && !isHosted) {
       return Route.released(call -> call.page(account.usagePage()));
     }
     if (method.equals("GET") && (path.equals("/v1/key") || path.equals("/v1/auth/key"))) {
       return Route.released(call ->
           call.json(
-              isOpenRouters(rawPath) ? account.describeKeyWithPeriods() : account.describeKey()));
+              ApiPaths.isOpenRouters(rawPath)
+                  ? account.describeKeyWithPeriods()
+                  : account.describeKey()));
     }
     if (method.equals("GET") && path.equals("/v1/credits")) {
       return Route.released(call -> call.json(account.credits()));
@@ -144,13 +140,16 @@ final class ProxyRoutes {
       return Route.of(call -> call.json(stored(method, stored, query)));
     }
     return Route.released(_ -> {
-      throw new RequestRefused(
-          404,
-          "unknown_url",
-          "",
-          "The proxy does not serve %s %s. It serves GET %s, POST %s, and /v1/files, /v1/batches and /v1/fine_tuning/jobs."
-              .formatted(method, rawPath, MODELS, String.join(", ", posts.keySet())));
+      throw new RequestRefused(404, "unknown_url", "", notServed(method + " " + rawPath));
     });
+  }
+
+  private String notServed(String request) {
+    String text =
+        isHosted
+            ? "A hosted key does not serve %s. It serves GET %s, and POST %s. Files, batches and fine-tuning need assay proxy."
+            : "The proxy does not serve %s. It serves GET %s, POST %s, and /v1/files, /v1/batches and /v1/fine_tuning/jobs.";
+    return text.formatted(request, MODELS, String.join(", ", posts.keySet()));
   }
 
   private JsonNode stored(String method, Matcher path, Map<String, String> query) {

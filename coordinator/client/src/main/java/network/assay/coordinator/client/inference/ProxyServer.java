@@ -15,15 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import network.assay.contracts.protocol.inference.Payload;
+import network.assay.coordinator.client.hosting.internal.ApiPaths;
 import network.assay.coordinator.client.inference.internal.RequestImages;
 import network.assay.coordinator.client.keys.internal.Allowance;
 import network.assay.coordinator.client.keys.internal.NamedKey;
-import network.assay.coordinator.client.proxy.internal.OpenRouterForms;
 import network.assay.coordinator.client.proxy.jobs.JobRoutes;
 import network.assay.coordinator.client.text.JsonLines;
 import network.assay.oracle.inference.workload.RequestRefused;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An endpoint for OpenAI's and Anthropic's clients that pays through an {@link InferenceClient}.
@@ -148,6 +147,7 @@ public final class ProxyServer implements AutoCloseable {
    */
   private final class Upload {
     private final HttpServerRequest request;
+    private final VertxChannel channel;
     private final Reply reply;
     private final Buffer body = Buffer.buffer();
     private @Nullable RequestRefused refusal;
@@ -163,10 +163,11 @@ public final class ProxyServer implements AutoCloseable {
 
     Upload(HttpServerRequest request) {
       this.request = request;
-      this.path = ProxyRoutes.normalise(String.valueOf(request.path()));
-      this.reply = new Reply(request.response());
+      this.path = ApiPaths.normalise(String.valueOf(request.path()));
+      this.channel = new VertxChannel(request.response());
+      this.reply = new Reply(channel);
       this.bytesMax =
-          ProxyRoutes.takesImages(path) ? RequestImages.BODY_BYTES_MAX : Payload.BODY_BYTES_MAX;
+          ApiPaths.takesImages(path) ? RequestImages.BODY_BYTES_MAX : Payload.BODY_BYTES_MAX;
     }
 
     void read() {
@@ -282,10 +283,11 @@ public final class ProxyServer implements AutoCloseable {
           throw refusal;
         }
         if (!isPreflight()) {
+          boolean audit =
+              ProxyCall.asksForAudit(Optional.ofNullable(request.getHeader("Assay-Audit")));
           route
               .action()
-              .accept(
-                  new ProxyCall(client, reply, body.getBytes(), asksForAudit() || auditAll, key));
+              .accept(new ProxyCall(client, reply, body.getBytes(), audit || auditAll, key));
         }
       } catch (RuntimeException e) {
         RequestRefused refused =
@@ -296,24 +298,13 @@ public final class ProxyServer implements AutoCloseable {
           reply.header("WWW-Authenticate", "Basic realm=\"Enter your API key as the password\"");
         }
         metrics.fail(refused.status());
-        reply.error(refused.status(), errorBody(route, refused));
+        route.fail(reply, String.valueOf(request.path()), refused);
       } finally {
         metrics.end();
         vertx.cancelTimer(keepAlive);
         leave();
         reply.end();
       }
-    }
-
-    private ObjectNode errorBody(ProxyRoutes.Route route, RequestRefused refused) {
-      ObjectNode error = route.error().apply(refused);
-      if (!ProxyRoutes.isOpenRouters(String.valueOf(request.path()))) {
-        return error;
-      }
-      ObjectNode numeric = OpenRouterForms.withNumericCode(error, refused.status());
-      return reply.hasStarted() && path.equals(ProxyCall.CHAT)
-          ? OpenRouterForms.asChunk(numeric)
-          : numeric;
     }
 
     private void serveJob() {
@@ -334,15 +325,7 @@ public final class ProxyServer implements AutoCloseable {
           .serve(
               new JobRoutes.Request(request.method().name(), path, fields, body.getBytes()),
               object -> reply.json(200, object),
-              reply::file);
-    }
-
-    private boolean asksForAudit() {
-      String value = request.getHeader("Assay-Audit");
-      if (value != null && !value.equalsIgnoreCase("always")) {
-        throw RequestRefused.invalid("", "The only value of the Assay-Audit header is \"always\".");
-      }
-      return value != null;
+              channel::file);
     }
 
     private void leave() {

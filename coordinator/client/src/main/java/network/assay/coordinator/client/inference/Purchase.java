@@ -9,6 +9,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.coordinator.client.hosting.internal.Market;
 import network.assay.coordinator.client.keys.internal.NamedKey;
 import network.assay.oracle.inference.chat.request.internal.ThinkingBudget;
 import network.assay.oracle.inference.conversation.internal.Conversations;
@@ -28,7 +29,7 @@ final class Purchase {
   record Context(
       InferenceClient.Builder settings,
       Eip712Domain domain,
-      MarketApi api,
+      Market api,
       OfferSelector offers,
       Sleepers sleepers,
       Newcomers newcomers,
@@ -36,7 +37,7 @@ final class Purchase {
       Budget budget,
       WalletFunds wallet,
       SessionManager sessions,
-      ReceiptStore receipts,
+      ReceiptKeeper receipts,
       Codecs codecs,
       Conversations conversations) {}
 

@@ -21,6 +21,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceReceiptCheck;
+import network.assay.coordinator.client.hosting.internal.Market;
 import network.assay.coordinator.client.keys.internal.KeyLedger;
 import network.assay.coordinator.client.keys.internal.NamedKey;
 import network.assay.oracle.inference.sealed.ProofFolder;
@@ -29,7 +30,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Keeps receipts, and asks the coordinator for their audit state until it is final. */
-final class ReceiptStore {
+final class ReceiptStore implements ReceiptKeeper {
   private static final Duration DELAY_MIN = Duration.ofSeconds(5);
 
   /** A missing receipt arrives with its device's next link, and must soon count against its key. */
@@ -55,7 +56,7 @@ final class ReceiptStore {
    */
   private record Pending(Instant since, Instant due, Consumer<BigInteger> onCost) {}
 
-  private final MarketApi api;
+  private final Market api;
   private final StoredText text;
   private final KeyLedger ledger;
   private final InferenceClient.Builder settings;
@@ -67,8 +68,7 @@ final class ReceiptStore {
 
   private final Map<Bytes32, Pending> pending = new ConcurrentHashMap<>();
 
-  ReceiptStore(MarketApi api, InferenceClient.Builder settings, DataFolder data)
-      throws IOException {
+  ReceiptStore(Market api, InferenceClient.Builder settings, DataFolder data) throws IOException {
     this.text = new StoredText(settings);
     this.api = api;
     this.ledger = new KeyLedger(settings.folder, settings.clock);
@@ -89,15 +89,14 @@ final class ReceiptStore {
     return proofs;
   }
 
-  KeyLedger ledger() {
+  @Override
+  public KeyLedger ledger() {
     return ledger;
   }
 
-  /**
-   * Counts a request against its key. The owner needs the ledger only for what a receipt without
-   * text lacks.
-   */
-  void hold(String key, Bytes32 id, ModelOffer offer, BigInteger amountMax) {
+  /** The owner needs the ledger only for what a receipt without text lacks. */
+  @Override
+  public void hold(String key, Bytes32 id, ModelOffer offer, BigInteger amountMax) {
     if (key.equals(NamedKey.OWNER) && settings.receiptText && settings.textBytesMax.isEmpty()) {
       return;
     }
@@ -111,8 +110,8 @@ final class ReceiptStore {
     }
   }
 
-  /** A refused request holds nothing of its key. */
-  void release(Bytes32 id) {
+  @Override
+  public void release(Bytes32 id) {
     try {
       ledger.release(id);
     } catch (IOException e) {
@@ -120,8 +119,15 @@ final class ReceiptStore {
     }
   }
 
+  @Override
+  public void maintain() throws IOException {
+    text.watchDisk();
+    trimText();
+    updateDue();
+  }
+
   /** Removes the oldest text beyond the limit. A batch at a time leaves room for other work. */
-  void trimText() throws IOException {
+  private void trimText() throws IOException {
     for (int i = 0; i < BATCH_MAX; i++) {
       Optional<Path> file = text.takeExcess();
       if (file.isEmpty()) {
@@ -159,10 +165,8 @@ final class ReceiptStore {
     return receipts.folder();
   }
 
-  /**
-   * Records a request before it is sent, so that the next start fetches its receipt after a crash.
-   */
-  void begin(Bytes32 id) {
+  @Override
+  public void begin(Bytes32 id) {
     try {
       if (!Files.exists(markers.file(id))) {
         markers.touch(id);
@@ -173,8 +177,8 @@ final class ReceiptStore {
     }
   }
 
-  /** Stores the receipt of a delivered response. A full disk does not lose the paid answer. */
-  void add(InferenceReceipt receipt) {
+  @Override
+  public void add(InferenceReceipt receipt) {
     try {
       ledger.settle(receipt);
       receipts.write(
@@ -186,14 +190,14 @@ final class ReceiptStore {
     expect(receipt.id(), _ -> {});
   }
 
-  /** Fetches a request's receipt later. {@code onCost} is called if none was stored before. */
-  void expect(Bytes32 id, Consumer<BigInteger> onCost) {
+  @Override
+  public void expect(Bytes32 id, Consumer<BigInteger> onCost) {
     Instant now = settings.clock.instant();
     pending.put(id, new Pending(now, now.plus(DELAY_MIN), onCost));
   }
 
   /** Updates the receipts that are due. The delay grows with a receipt's age. */
-  void updateDue() throws IOException {
+  private void updateDue() throws IOException {
     Instant now = settings.clock.instant();
     List<Bytes32> due =
         pending.entrySet().stream()
@@ -337,7 +341,8 @@ final class ReceiptStore {
     }
   }
 
-  Optional<InferenceReceipt> read(Bytes32 id) throws IOException {
+  @Override
+  public Optional<InferenceReceipt> read(Bytes32 id) throws IOException {
     Path file = receipts.file(id);
     return Files.exists(file)
         ? Optional.of(InferenceReceipt.parse(Files.readAllBytes(file)))

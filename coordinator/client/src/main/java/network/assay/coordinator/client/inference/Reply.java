@@ -1,42 +1,33 @@
 package network.assay.coordinator.client.inference;
 
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpServerResponse;
-import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicLong;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import network.assay.coordinator.client.hosting.internal.ResponseChannel;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * One HTTP response: a JSON object, or a stream of events. Thread-safe, and only {@link #file}
- * waits for the client.
- */
+/** One HTTP response: a JSON object, or a stream of events. Thread-safe. */
 final class Reply {
-  /** A client that leaves this much unread is disconnected. */
-  private static final long UNREAD_BYTES_MAX = 8L * 1024 * 1024;
-
   private static final int HEADER_CHARS_MAX = 9_000;
 
   /** Four minutes. Codex ignores comments, and disconnects after five minutes without an event. */
   private static final int COMMENTS_PER_EVENT = 24;
 
-  private final HttpServerResponse response;
-  private final AtomicLong unread = new AtomicLong();
-  private volatile boolean gone;
+  private final ResponseChannel channel;
+  private boolean ended;
   private volatile boolean wantsEvents;
   private boolean streaming;
   private boolean sentRecently;
   private int comments;
   private volatile Runnable onSilence = () -> {};
 
-  Reply(HttpServerResponse response) {
-    this.response = response;
-    response.closeHandler(_ -> gone = true);
+  Reply(ResponseChannel channel) {
+    this.channel = channel;
   }
 
   /** Whether the client has disconnected. */
   boolean isGone() {
-    return gone;
+    return channel.isGone();
   }
 
   synchronized boolean hasStarted() {
@@ -50,42 +41,30 @@ final class Reply {
   /** Has no effect once the stream has started. */
   synchronized void header(String name, String value) {
     if (!streaming && value.length() <= HEADER_CHARS_MAX) {
-      response.putHeader(name, value);
+      channel.header(name, value);
     }
   }
 
-  synchronized void json(int status, JsonNode body) {
-    var _ =
-        response
-            .setStatusCode(status)
-            .putHeader("Content-Type", "application/json")
-            .end(Buffer.buffer(MarketApi.JSON.writeValueAsBytes(body)));
+  void json(int status, JsonNode body) {
+    send(status, "application/json", MarketApi.JSON.writeValueAsBytes(body));
   }
 
-  synchronized void text(String body) {
-    var _ =
-        response.putHeader("Content-Type", "text/plain; version=0.0.4; charset=utf-8").end(body);
+  void text(String body) {
+    send(200, "text/plain; version=0.0.4; charset=utf-8", body.getBytes(UTF_8));
   }
 
   synchronized void page(String html) {
-    var _ =
-        response
-            .putHeader("Content-Type", "text/html; charset=utf-8")
-            .putHeader(
-                "Content-Security-Policy",
-                "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'")
-            .putHeader("Cache-Control", "no-store")
-            .end(html);
+    header(
+        "Content-Security-Policy",
+        "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'");
+    header("Cache-Control", "no-store");
+    send(200, "text/html; charset=utf-8", html.getBytes(UTF_8));
   }
 
-  void file(Path file) {
-    var _ =
-        response
-            .putHeader("Content-Type", "application/octet-stream")
-            .sendFile(file.toAbsolutePath().toString())
-            .toCompletionStage()
-            .toCompletableFuture()
-            .join();
+  private synchronized void send(int status, String type, byte[] body) {
+    ended = true;
+    channel.header("Content-Type", type);
+    channel.send(status, body);
   }
 
   /** Sends an event at once. The headers wait for the first, so an early error has its status. */
@@ -128,28 +107,20 @@ final class Reply {
   }
 
   synchronized void end() {
-    if (!response.ended()) {
-      var _ = response.end();
-    }
+    ended = true;
+    channel.end();
   }
 
   private void write(String text) {
-    if (response.ended()) {
+    if (ended) {
       return;
     }
     if (!streaming) {
       streaming = true;
-      response
-          .setChunked(true)
-          .putHeader("Content-Type", "text/event-stream; charset=utf-8")
-          .putHeader("Cache-Control", "no-cache")
-          .putHeader("X-Accel-Buffering", "no");
+      channel.header("Content-Type", "text/event-stream; charset=utf-8");
+      channel.header("Cache-Control", "no-cache");
+      channel.header("X-Accel-Buffering", "no");
     }
-    if (unread.getAndAdd(text.length()) > UNREAD_BYTES_MAX) {
-      gone = true;
-      var _ = response.reset();
-    } else if (!gone) {
-      var _ = response.write(text).onComplete(_ -> unread.addAndGet(-text.length()));
-    }
+    channel.write(text);
   }
 }

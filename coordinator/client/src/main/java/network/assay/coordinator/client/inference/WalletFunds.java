@@ -47,6 +47,10 @@ final class WalletFunds {
     return found;
   }
 
+  boolean isHosted() {
+    return settings.host.isPresent();
+  }
+
   synchronized boolean isKnown() {
     return balance.isPresent();
   }

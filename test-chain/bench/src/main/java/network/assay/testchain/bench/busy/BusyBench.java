@@ -5,8 +5,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import network.assay.testchain.bench.busy.roles.ProxyRole;
+import java.util.stream.Stream;
+import network.assay.testchain.bench.busy.roles.HostedTeam;
 import network.assay.testchain.bench.busy.roles.SimulatedTees;
+import network.assay.testchain.bench.busy.roles.Team;
 import network.assay.testchain.bench.busy.roles.Testnet;
 import network.assay.testchain.bench.busy.standin.StandInEngine;
 import network.assay.testchain.bench.report.Results;
@@ -14,14 +16,23 @@ import network.assay.testchain.devnet.Progress;
 import tools.jackson.databind.JsonNode;
 
 /** Runs teams of coding agents through a network of real processes. */
-record BusyBench(BusyLoad load, boolean isSealed, Progress progress) {
+record BusyBench(BusyLoad load, Mode mode, Progress progress) {
+  /** How the teams buy. */
+  enum Mode {
+    PROXY,
+    SEALED,
+    HOSTED
+  }
+
   BusyBench(BusyLoad load, Progress progress) {
-    this(load, false, progress);
+    this(load, Mode.PROXY, progress);
   }
 
   Results run(Path folder) throws IOException {
     Results results = Results.empty();
-    try (Testnet network = new Testnet(folder, load.devices(), load.teams(), progress)) {
+    boolean isSealed = mode == Mode.SEALED;
+    int proxies = mode == Mode.HOSTED ? 0 : load.teams();
+    try (Testnet network = new Testnet(folder, load.devices(), proxies, progress)) {
       if (isSealed) {
         SimulatedTees.install(network, folder);
       }
@@ -29,8 +40,9 @@ record BusyBench(BusyLoad load, boolean isSealed, Progress progress) {
       JsonNode offer = network.offer();
       results.figures().put("a device's slots", offer.path("freeSlots").asLong());
       results.figures().put("a device's context, tokens", offer.path("contextTokens").asLong());
-      List<CodingAgent> agents = codingAgents(network);
-      Settlement settlement = new Settlement(network);
+      List<? extends Team> teams = teams(network);
+      List<CodingAgent> agents = codingAgents(teams);
+      Settlement settlement = new Settlement(network, teams);
       ResourceFigures resources = new ResourceFigures(network, load);
 
       TurnFigures turns = sendTurns(network, agents, results);
@@ -47,19 +59,25 @@ record BusyBench(BusyLoad load, boolean isSealed, Progress progress) {
         settlement.awaitAudits(results);
       }
       resources.addRoles(results.figures());
-      progress.say("Stopping the proxies, and waiting for their refunds.");
+      progress.say("Closing the teams' sessions, and waiting for their refunds.");
       settlement.closeSessions(results);
     }
     return results;
   }
 
-  List<CodingAgent> codingAgents(Testnet network) {
+  private List<? extends Team> teams(Testnet network) {
+    return mode == Mode.HOSTED
+        ? Stream.generate(() -> new HostedTeam(network, load.agents())).limit(load.teams()).toList()
+        : network.proxies();
+  }
+
+  List<CodingAgent> codingAgents(List<? extends Team> teams) {
     ClientApi[] apis = ClientApi.values();
     List<CodingAgent> agents = new ArrayList<>();
-    for (ProxyRole proxy : network.proxies()) {
+    for (Team team : teams) {
       for (int i = 0; i < load.agents(); i++) {
-        String key = proxy.createKey("agent-" + i);
-        agents.add(new CodingAgent(load, apis[i % apis.length], proxy.url(), key, agents.size()));
+        String key = team.createKey("agent-" + i);
+        agents.add(new CodingAgent(load, apis[i % apis.length], team.url(), key, agents.size()));
       }
     }
     return agents;

@@ -59,9 +59,14 @@ public final class BusyBenchCommand extends BenchmarkCommand {
   @Option(names = "--sealed", description = "Seal every prompt, for agents in simulated TEEs.")
   private boolean isSealed;
 
+  @Option(
+      names = "--hosted",
+      description = "Give each coding agent a hosted key, and run no proxy.")
+  private boolean isHosted;
+
   @Override
   protected BenchReport measure(Path folder) throws IOException {
-    BusyBench bench = new BusyBench(load(), isSealed, progress());
+    BusyBench bench = new BusyBench(load(), mode(), progress());
     DevnetLogging.to(folder.resolve("assay.log"));
     // The roles would outlive a benchmark that gets SIGTERM.
     Runtime.getRuntime()
@@ -80,6 +85,16 @@ public final class BusyBenchCommand extends BenchmarkCommand {
   @Override
   protected boolean keepsLogs(BenchReport report) {
     return !report.meetsEveryGoal();
+  }
+
+  private BusyBench.Mode mode() {
+    if (isSealed && isHosted) {
+      throw usage("A hosted key cannot seal prompts. Use --sealed or --hosted.");
+    }
+    if (isHosted) {
+      return BusyBench.Mode.HOSTED;
+    }
+    return isSealed ? BusyBench.Mode.SEALED : BusyBench.Mode.PROXY;
   }
 
   private BusyLoad load() {

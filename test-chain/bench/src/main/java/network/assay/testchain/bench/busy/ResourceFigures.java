@@ -40,7 +40,11 @@ final class ResourceFigures {
   }
 
   private void watch(String role, Stream<RoleProcess> processes) {
-    roles.put(role, processes.map(process -> new Baseline(process, process.use())).toList());
+    List<Baseline> baselines =
+        processes.map(process -> new Baseline(process, process.use())).toList();
+    if (!baselines.isEmpty()) {
+      roles.put(role, baselines);
+    }
   }
 
   /** How full each shared resource was. Call it when the last turn has ended. */

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.Address;
 import network.assay.testchain.bench.busy.roles.AgentRole;
-import network.assay.testchain.bench.busy.roles.ProxyRole;
+import network.assay.testchain.bench.busy.roles.Team;
 import network.assay.testchain.bench.busy.roles.Testnet;
 import network.assay.testchain.bench.report.BenchReport.Goal;
 import network.assay.testchain.bench.report.Results;
@@ -26,13 +26,15 @@ final class Settlement {
   private static final int QUIET_POLLS = 15;
 
   private final Testnet network;
+  private final List<? extends Team> teams;
 
   // Self-tests and trials come before the load, and do not count.
   private final long earlierAudits;
   private final long earlierPasses;
   private final long earlierPassesS;
 
-  Settlement(Testnet network) {
+  Settlement(Testnet network, List<? extends Team> teams) {
+    this.teams = teams;
     this.network = network;
     earlierAudits = metric("audits_passed_total");
     earlierPasses = passes();
@@ -66,23 +68,23 @@ final class Settlement {
   /** No oracle can audit a sealed answer, so this takes the place of the audits' goals. */
   void countUnsealed(Results results) {
     long unsealed =
-        network.proxies().stream()
-            .flatMap(proxy -> proxy.bills().stream())
+        teams.stream()
+            .flatMap(team -> team.bills().stream())
             .filter(bill -> !bill.isSealed())
             .count();
     results.goals().add(Goal.atMost("receipts of unsealed requests", unsealed, 0, "receipts"));
   }
 
   void closeSessions(Results results) {
-    network.stopProxies();
+    Testnet.stop(teams);
     Map<Address, Long> costs = new HashMap<>();
-    for (ProxyRole proxy : network.proxies()) {
-      List<ProxyRole.Bill> bills = proxy.bills();
+    for (Team team : teams) {
+      List<Team.Bill> bills = team.bills();
       LongSummaryStatistics receipts =
-          bills.stream().mapToLong(ProxyRole.Bill::cost).summaryStatistics();
-      long runs = bills.stream().map(ProxyRole.Bill::run).distinct().count();
+          bills.stream().mapToLong(Team.Bill::cost).summaryStatistics();
+      long runs = bills.stream().map(Team.Bill::run).distinct().count();
       results.figures().merge("runs of turns", runs, Long::sum);
-      costs.put(proxy.wallet(), receipts.getSum());
+      costs.put(team.wallet(), receipts.getSum());
       results.figures().merge("receipts", receipts.getCount(), Long::sum);
       results.figures().merge("sum of the receipts, base units", receipts.getSum(), Long::sum);
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("integration")
 @Tag("deep")
@@ -25,15 +25,16 @@ class BusyBenchTest {
   private static final Set<String> GOALS_OF_LONG_RUNS =
       Set.of(TurnFigures.DISCOUNTED, Settlement.AUDITED);
 
-  @ParameterizedTest(name = "sealed: {0}")
-  @ValueSource(booleans = {false, true})
+  @ParameterizedTest
+  @EnumSource(BusyBench.Mode.class)
   @Timeout(1_800)
   void aTeamIsServedThroughARestartAndSlowUploads(
-      boolean isSealed, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws IOException {
+      BusyBench.Mode mode, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
+      throws IOException {
     BusyLoad load = new BusyLoad(1, 1, 64, 4, Duration.ofSeconds(10), 10_000, 24);
 
     Results results =
-        new BusyBench(load, isSealed, new Progress(new PrintWriter(System.out, true, UTF_8)))
+        new BusyBench(load, mode, new Progress(new PrintWriter(System.out, true, UTF_8)))
             .run(folder);
 
     assertThat(results.goals())

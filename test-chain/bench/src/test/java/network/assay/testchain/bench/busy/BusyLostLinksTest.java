@@ -50,7 +50,7 @@ class BusyLostLinksTest {
 
       List<Turn> turns = sendTurnsThroughFaults(network, link);
       Results results = Results.empty();
-      new Settlement(network).closeSessions(results);
+      new Settlement(network, network.proxies()).closeSessions(results);
 
       Map<String, Long> figures = results.figures();
       turns.forEach(turn -> figures.merge(turn.failure().orElse("answered"), 1L, Long::sum));
@@ -70,7 +70,7 @@ class BusyLostLinksTest {
 
   private List<Turn> sendTurnsThroughFaults(Testnet network, DroppingLink link)
       throws IOException, InterruptedException {
-    List<CodingAgent> agents = new BusyBench(LOAD, progress).codingAgents(network);
+    List<CodingAgent> agents = new BusyBench(LOAD, progress).codingAgents(network.proxies());
     try (Traffic traffic = new Traffic(agents, LOAD.turns(), LOAD.turnInterval(), progress)) {
       for (int drop = 1; drop <= DROPS; drop++) {
         link.dropAfter(drop * STEP_BYTES);

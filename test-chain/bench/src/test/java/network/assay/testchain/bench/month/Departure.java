@@ -8,8 +8,8 @@ import java.util.List;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.client.testing.VaultLedger;
 import network.assay.contracts.protocol.Address;
-import network.assay.testchain.bench.busy.roles.ProxyRole;
 import network.assay.testchain.bench.busy.roles.RoleProcess;
+import network.assay.testchain.bench.busy.roles.Team;
 import network.assay.testchain.bench.busy.roles.Testnet;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.Waiting;
@@ -46,7 +46,7 @@ record Departure(Testnet network, Operators operators, Machines machines, Buyers
   }
 
   private void endSales(Node agent) {
-    network.stopProxies();
+    Testnet.stop(network.proxies());
     agent.process.run("agent inference leave --config agent.json");
     // Oracles divide the fees once a day.
     machines.advance(Duration.ofDays(1));
@@ -78,7 +78,7 @@ record Departure(Testnet network, Operators operators, Machines machines, Buyers
     for (String module : List.of("StakeManager", "OracleStake", "JobMarket", "InferenceMarket")) {
       softly.assertThat(logs.held(place(module))).as("left in %s", module).isLessThan(DUST);
     }
-    long billed = buyers.proxy.bills().stream().mapToLong(ProxyRole.Bill::cost).sum();
+    long billed = buyers.proxy.bills().stream().mapToLong(Team.Bill::cost).sum();
     long paid = network.team().spentBy(buyers.proxy.wallet());
     softly.assertThat(paid).as("paid for chats").isEqualTo(billed - expiredPay);
     progress.say(

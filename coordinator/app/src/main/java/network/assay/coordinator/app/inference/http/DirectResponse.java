@@ -17,9 +17,9 @@ import org.springframework.web.servlet.function.ServerResponse;
  * A response that writes its own status, headers and body. Spring's builder would wrap the writer's
  * exceptions, and the exception handlers would then report each as an internal error.
  */
-record DirectResponse(Writer writer) implements ServerResponse {
+public record DirectResponse(Writer writer) implements ServerResponse {
   @FunctionalInterface
-  interface Writer {
+  public interface Writer {
     void write(HttpServletRequest request, HttpServletResponse response) throws IOException;
   }
 

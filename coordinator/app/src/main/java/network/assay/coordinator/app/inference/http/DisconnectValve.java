@@ -12,7 +12,7 @@ import org.apache.coyote.ActionCode;
  * Detects that a client has left before its response starts. The servlet API reports that only on a
  * write, and a write would commit the status.
  */
-final class DisconnectValve extends ValveBase {
+public final class DisconnectValve extends ValveBase {
   private static final String ATTRIBUTE = DisconnectValve.class.getName();
 
   /** Tomcat reports a failed read as one available byte. A pipelined request has more. */
@@ -29,7 +29,7 @@ final class DisconnectValve extends ValveBase {
   }
 
   /** Does not block. Call it on the request's thread, after the whole body has been read. */
-  static void requireConnected(HttpServletRequest request) throws IOException {
+  public static void requireConnected(HttpServletRequest request) throws IOException {
     if (request.getAttribute(ATTRIBUTE) instanceof org.apache.coyote.Request connection) {
       connection.action(ActionCode.AVAILABLE, true);
       if (connection.getAvailable() == READ_FAILED) {

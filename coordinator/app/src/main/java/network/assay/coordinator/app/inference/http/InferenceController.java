@@ -89,7 +89,6 @@ public class InferenceController {
           Optional<String> evidence,
       HttpServletRequest request) {
     Optional<Bytes32> model = name.map(this::modelId);
-    long nowS = inference.offers().nowS();
     var query =
         new OfferLists.Query(
             model,
@@ -98,9 +97,14 @@ public class InferenceController {
             sealed.equals(Optional.of("true")),
             Math.clamp(rules.orElse(0), InferenceRules.RATIOS, InferenceRules.NEWEST),
             evidence.equals(Optional.of("hash")));
+    return offers(query, missed.equals(Optional.of("true")), request.getRemoteAddr());
+  }
+
+  InferenceViews.Market offers(OfferLists.Query query, boolean missed, String caller) {
+    long nowS = inference.offers().nowS();
     List<InferenceViews.Offer> offers = lists.of(query, nowS);
-    if (model.isPresent() && (offers.isEmpty() || missed.equals(Optional.of("true")))) {
-      inference.demandCounter().foundNoOffer(model.get(), request.getRemoteAddr());
+    if (query.model().isPresent() && (offers.isEmpty() || missed)) {
+      inference.demandCounter().foundNoOffer(query.model().get(), caller);
     }
     return InferenceViews.Market.of(inference.chain().terms(), nowS, offers);
   }
@@ -129,7 +133,7 @@ public class InferenceController {
     return inference.diagnosis().of(name);
   }
 
-  private Bytes32 modelId(String nameOrId) {
+  Bytes32 modelId(String nameOrId) {
     return inference
         .models()
         .find(nameOrId)
@@ -235,28 +239,35 @@ public class InferenceController {
     SignedMessage<InferenceRequest> signed = decoded.signed();
     boolean sealed = signed.message().sealed();
     EventStream events = new EventStream(response);
+    RequestRelay.DeltaSink sink =
+        events.flushing(delta ->
+            events.send(
+                "delta",
+                sealed
+                    ? Map.of("sealed", InferenceViews.base64(delta.toByteArray()))
+                    : Map.of("text", delta.toStringUtf8())));
     try {
-      RequestRelay.Delivery delivery =
-          inference
-              .relay()
-              .serve(
-                  signed,
-                  decoded.payload(),
-                  mode,
-                  events.flushing(delta ->
-                      events.send(
-                          "delta",
-                          sealed
-                              ? Map.of("sealed", InferenceViews.base64(delta.toByteArray()))
-                              : Map.of("text", delta.toStringUtf8()))));
-      events.send("result", InferenceViews.Result.of(delivery));
+      events.send("result", serve(signed, decoded.payload(), mode, sink, request.getRemoteAddr()));
+    } catch (RuntimeException e) {
+      events.fail("error", e);
+    }
+  }
+
+  InferenceViews.Result serve(
+      SignedMessage<InferenceRequest> signed,
+      byte[] payload,
+      Mode mode,
+      RequestRelay.DeltaSink sink,
+      String caller) {
+    try {
+      return InferenceViews.Result.of(inference.relay().serve(signed, payload, mode, sink));
     } catch (RuntimeException e) {
       // A client that does not wait goes on to another device, or to the queue.
       if (mode == Mode.QUEUED && DemandCounter.isShortage(e)) {
         Bytes32 model = inference.sessions().get(signed.message().session()).terms().model();
-        inference.demandCounter().failed(model, request.getRemoteAddr(), e);
+        inference.demandCounter().failed(model, caller, e);
       }
-      events.fail("error", e);
+      throw e;
     }
   }
 
@@ -316,14 +327,18 @@ public class InferenceController {
   @Operation(summary = "Counts the input tokens of a request, free of charge")
   @PostMapping("/v1/inference/count")
   TokenCount count(@JsonBody(bytesMax = REQUEST_BYTES_MAX) CountRequest body) {
+    return new TokenCount(inputTokens(body.model(), base64(body.request(), "request")));
+  }
+
+  long inputTokens(String name, byte[] request) {
     ModelDirectory.Loaded model =
         inference
             .models()
-            .loaded(modelId(body.model()))
+            .loaded(modelId(name))
             .orElseThrow(() ->
                 new RequestRefused(
                     503, "DEVICE_UNAVAILABLE", "model", "No device has offered this model yet."));
-    return new TokenCount(model.codec().inputTokens(base64(body.request(), "request")));
+    return model.codec().inputTokens(request);
   }
 
   @Operation(summary = "The receipt of a request")

@@ -78,7 +78,7 @@ final class OpenAiRoutes {
         404,
         "NO_SUCH_PAGE",
         "",
-        "Only `assay proxy` serves %s. Here, x402 can buy POST %s."
+        "%s needs a hosted key from /account, or `assay proxy`. x402 can buy POST %s."
             .formatted(path, String.join(", ", new TreeSet<>(routes))));
   }
 

@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 public record Allowance(String key, String per, BigInteger limit, BigInteger used) {
   private static final String BUDGET_FILE = "budget.json";
 
-  public static Allowance of(KeyLedger.Balance balance) {
+  public static Allowance of(SpendingLedger.Balance balance) {
     NamedKey key = balance.key();
     return new Allowance(
         key.name(), key.per().label(), key.limit(), balance.spent().add(balance.held()));

@@ -8,12 +8,13 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Predicate;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
-import network.assay.contracts.service.Amounts;
+import network.assay.contracts.service.holdings.Balance;
 import network.assay.coordinator.client.keys.internal.LedgerLog.Line;
 import network.assay.oracle.inference.workload.RequestRefused;
 
@@ -21,14 +22,7 @@ import network.assay.oracle.inference.workload.RequestRefused;
  * Keeps each key within its limit. A request's signed maximum is on disk before the request is
  * sent, and counts until its receipt gives the cost. Thread-safe.
  */
-public final class KeyLedger {
-  /** A key's current period. {@code held} is for requests whose cost is not known yet. */
-  public record Balance(NamedKey key, BigInteger spent, BigInteger held) {
-    public BigInteger left() {
-      return key.limit().subtract(spent).subtract(held).max(BigInteger.ZERO);
-    }
-  }
-
+public final class KeyLedger implements SpendingLedger {
   private record KeyDay(String key, LocalDate day) {}
 
   private final NamedKeys keys;
@@ -54,16 +48,25 @@ public final class KeyLedger {
     return keys;
   }
 
+  @Override
+  public Optional<NamedKey> limitsOf(String key) {
+    return key.equals(NamedKey.OWNER)
+        ? Optional.empty()
+        : Optional.of(keys.find(key).orElseThrow());
+  }
+
+  @Override
   public LocalDate today() {
     return LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
   }
 
+  @Override
   public synchronized Balance balance(NamedKey key) {
     LocalDate from = key.per().firstDay(today());
     return new Balance(key, sum(spent, key.name(), from), sum(held, key.name(), from));
   }
 
-  /** What a key has spent since a day of this month or the last. */
+  @Override
   public synchronized BigInteger spentSince(String key, LocalDate from) {
     return sum(spent, key, from);
   }
@@ -74,23 +77,13 @@ public final class KeyLedger {
         .reduce(BigInteger.ZERO, BigInteger::add);
   }
 
-  /**
-   * Refuses unless the key may spend this amount on a model, now or after its running requests.
-   *
-   * @param meansModel whether a name or id means that model
-   */
+  @Override
   public void require(String name, Predicate<String> meansModel, BigInteger amount) {
     if (name.equals(NamedKey.OWNER)) {
       return;
     }
     NamedKey key = active(name);
-    if (!key.allows(meansModel)) {
-      throw new RequestRefused(
-          403,
-          "model_not_allowed",
-          "model",
-          "The key %s may use only %s.".formatted(name, String.join(", ", key.models())));
-    }
+    key.requireModel(meansModel);
     boolean _ = hasRoom(key, amount);
   }
 
@@ -111,28 +104,17 @@ public final class KeyLedger {
         && running.containsValue(key.name())) {
       return false;
     }
-    throw new RequestRefused(
-        402,
-        "insufficient_quota",
-        "",
-        "The key %s has %s left of its %s a %s, with %s held for requests that are open or were interrupted in the last two hours. This request can cost %s. Ask for fewer tokens, or for a higher limit."
-            .formatted(
-                key.name(),
-                Amounts.dollars(balance.left()),
-                Amounts.dollars(key.limit()),
-                key.per().label(),
-                Amounts.dollars(balance.held()),
-                Amounts.dollars(amount)));
+    throw balance.refusal(amount);
   }
 
-  /** Throws {@link Occupied} or refuses, unless the amount fits now. */
+  @Override
   public synchronized void requireRoom(String key, BigInteger amount) {
     if (!key.equals(NamedKey.OWNER) && !hasRoom(active(key), amount)) {
       throw new Occupied("the key's limit", nextFinish);
     }
   }
 
-  /** Holds the maximum again for a repeat, unless it is still held or its cost is known. */
+  @Override
   public synchronized void resume(Bytes32 request, BigInteger amountMax) {
     Line open = unsettled.get(request.hex());
     if (open == null) {
@@ -144,7 +126,7 @@ public final class KeyLedger {
     running.put(request, open.key());
   }
 
-  /** The request no longer runs. What it still holds is not worth waiting for. */
+  @Override
   public synchronized void finish(Bytes32 request) {
     running.remove(request);
     nextFinish.countDown();

@@ -35,7 +35,7 @@ public final class ResponseStore {
    */
   private static final long READ_BYTES_MAX = 64L * Payload.BODY_BYTES_MAX;
 
-  private final Path folder;
+  private final Optional<Path> folder;
   private final Consumer<String> warnings;
   private final Consumer<Path> onSaved;
 
@@ -46,9 +46,26 @@ public final class ResponseStore {
   /** The same with a listener for each new file. */
   public ResponseStore(Path folder, Consumer<String> warnings, Consumer<Path> onSaved)
       throws IOException {
+    this(Optional.of(Files.createDirectories(folder)), warnings, onSaved);
+  }
+
+  private ResponseStore(Optional<Path> folder, Consumer<String> warnings, Consumer<Path> onSaved) {
     this.onSaved = onSaved;
-    this.folder = Files.createDirectories(folder);
+    this.folder = folder;
     this.warnings = warnings;
+  }
+
+  /** The store of a hosted key. It keeps nothing, and refuses whatever needs a stored response. */
+  public static ResponseStore none() {
+    return new ResponseStore(Optional.empty(), _ -> {}, _ -> {});
+  }
+
+  /** The folder, or a refusal that names the field which needs one. */
+  Path requireFolder(String param) {
+    return folder.orElseThrow(() ->
+        RequestRefused.invalid(
+            param,
+            "A hosted key stores no responses. Set \"store\" to false and send the whole history as \"input\", or use assay proxy."));
   }
 
   public JsonNode get(String id) {
@@ -73,7 +90,7 @@ public final class ResponseStore {
   /** Deletes the responses that have expired. */
   public void prune() {
     Instant oldest = Instant.now().minus(AGE_MAX);
-    try (var files = Files.newDirectoryStream(folder, "resp_*.json")) {
+    try (var files = Files.newDirectoryStream(requireFolder(""), "resp_*.json")) {
       for (Path file : files) {
         if (Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {
           Files.deleteIfExists(file);
@@ -86,8 +103,11 @@ public final class ResponseStore {
 
   /** False if it cannot be written. A full disk does not lose the paid answer. */
   boolean save(JsonNode input, JsonNode response) {
+    if (folder.isEmpty()) {
+      return false;
+    }
     try {
-      Path file = folder.resolve(response.path("id").asString() + ".json");
+      Path file = folder.get().resolve(response.path("id").asString() + ".json");
       AtomicWriter.PRIVATE.write(
           file, JSON.writeValueAsBytes(Map.of("input", input, "response", response)));
       onSaved.accept(file);
@@ -142,9 +162,10 @@ public final class ResponseStore {
   }
 
   private Path file(String id, String param) {
+    Path root = requireFolder(param);
     return Optional.of(ID.matcher(id))
         .filter(Matcher::matches)
-        .map(parts -> folder.resolve("resp_" + parts.group(1) + ".json"))
+        .map(parts -> root.resolve("resp_" + parts.group(1) + ".json"))
         .filter(Files::exists)
         .orElseThrow(() -> missing(param));
   }

@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.proxy.responses;
 
+import java.nio.file.Path;
 import network.assay.coordinator.client.proxy.Api;
 import network.assay.coordinator.client.proxy.ApiCall;
 import network.assay.coordinator.client.proxy.Blocks;
@@ -20,6 +21,9 @@ public final class ResponsesApi implements Api {
     ResponseWriter writer = new ResponseWriter(call, request);
     call.onSilence(writer::keepAlive);
     boolean stores = call.request().get("store").flag(true);
+    if (call.request().get("store").flag(false)) {
+      Path _ = store.requireFolder("store");
+    }
     try {
       ObjectNode response = writer.complete(Blocks.buy(call, request.toChat(), writer));
       response.put("store", stores && store.save(request.input(), response));

@@ -20,7 +20,7 @@ public record CoordinatorRole(RoleProcess process, int port) {
     process.await("start", () -> offers().isPresent());
   }
 
-  String url() {
+  public String url() {
     return "http://127.0.0.1:" + port;
   }
 

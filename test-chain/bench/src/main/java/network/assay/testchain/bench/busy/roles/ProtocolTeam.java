@@ -109,7 +109,7 @@ public final class ProtocolTeam implements AutoCloseable {
     return deployments.resolve(TestChain.CHAIN_ID + "-network.json");
   }
 
-  void list(Manifest model) {
+  public void list(Manifest model) {
     if (!new Deployer(rpc, sender)
         .listFirst(
             contracts.deployment(), ModelRegistration.terms(model), ManifestJson.write(model))) {

@@ -15,11 +15,11 @@ import network.assay.coordinator.client.keys.internal.NamedKeys;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A team's wallet and proxy. */
-public record ProxyRole(RoleProcess process, int port) {
+public record ProxyRole(RoleProcess process, int port) implements Team {
   private static final String WALLET = "wallet.key";
 
   /** A coding agent spends about $6 a day. */
-  private static final BigInteger KEY_LIMIT = BigInteger.valueOf(10_000_000);
+  static final BigInteger KEY_LIMIT = BigInteger.valueOf(10_000_000);
 
   void start(ProtocolTeam team, CoordinatorRole coordinator) {
     team.fundConsumer(wallet());
@@ -34,7 +34,7 @@ public record ProxyRole(RoleProcess process, int port) {
     process.await("start", () -> LocalHttp.send(models).isPresent());
   }
 
-  /** Returns the secret of a new named key. */
+  @Override
   public String createKey(String name) {
     try {
       return new NamedKeys(process.folder().resolve("data"))
@@ -44,27 +44,28 @@ public record ProxyRole(RoleProcess process, int port) {
     }
   }
 
+  @Override
   public Address wallet() {
     return process.account(WALLET);
   }
 
+  @Override
   public String url() {
     return "http://127.0.0.1:" + port;
   }
 
-  /** What a receipt costs in token base units, and the run that oracles would audit it with. */
-  public record Bill(long cost, long run, boolean isSealed) {}
+  @Override
+  public void stop() {
+    process.stop();
+  }
 
+  @Override
   public List<Bill> bills() {
     try (Stream<Path> files = Files.list(process.folder().resolve("data/receipts"))) {
       return files
           .filter(file -> file.toString().endsWith(".json"))
           .map(file -> InferenceReceipt.parse(JsonMapper.shared().readTree(file)))
-          .map(receipt ->
-              new Bill(
-                  receipt.cost().longValueExact(),
-                  receipt.request().message().turn().orElseThrow().run(),
-                  receipt.request().message().sealed()))
+          .map(Bill::of)
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -146,8 +146,8 @@ public final class Testnet implements AutoCloseable {
     runTogether(users);
   }
 
-  public void stopProxies() {
-    runTogether(proxies.stream().<Runnable>map(proxy -> proxy.process()::stop).toList());
+  public static void stop(List<? extends Team> teams) {
+    runTogether(teams.stream().<Runnable>map(team -> team::stop).toList());
   }
 
   private static void runTogether(List<Runnable> tasks) {
