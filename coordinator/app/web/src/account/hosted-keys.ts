@@ -1,4 +1,4 @@
-// Hosted API keys. Each has its own account at the coordinator, which the wallet funds; see docs/buy/keys.md.
+// Hosted API keys. Each has its own account at the coordinator, which the wallet funds; see docs/buy/hosted-keys.md.
 import type { Connection } from "../connection";
 import { copyButton, make, one, say } from "../dom";
 import { offerGas } from "../gas";

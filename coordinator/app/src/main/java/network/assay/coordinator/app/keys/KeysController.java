@@ -29,7 +29,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The routes with which a wallet manages its hosted keys; see docs/buy/keys.md. */
+/** The routes with which a wallet manages its hosted keys; see docs/buy/hosted-keys.md. */
 @RestController
 public class KeysController {
   private static final int BODY_BYTES_MAX = 16_384;
