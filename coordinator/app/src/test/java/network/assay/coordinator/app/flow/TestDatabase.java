@@ -32,7 +32,7 @@ public final class TestDatabase {
           inference_receipts inference_ratios network_orders network_reports network_feed_values
           network_device_hours rentals rental_vouchers rental_tranches volume_files acceptances job_vouchers
           volume_reservations network_events network_windows gas_accounts gas_charges account_events
-          inference_audit_counts
+          inference_audit_counts api_keys api_key_charges api_key_days
           service_rentals service_relays cluster_relay_key cluster_relays cluster_nodes upload_parts
           """
               .split("\\s+"));
