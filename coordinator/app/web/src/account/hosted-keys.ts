@@ -1,7 +1,6 @@
 // Hosted API keys. Each has its own account at the coordinator, which the wallet funds; see docs/buy/hosted-keys.md.
 import type { Connection } from "../connection";
 import { copyButton, make, one, say } from "../dom";
-import { offerGas } from "../gas";
 import { ApiError, request } from "../http";
 import { baseUnits } from "../money";
 import { readNetwork } from "../network";
@@ -30,7 +29,6 @@ export interface KeyList {
   /** Absent if the coordinator creates no keys. */
   balanceMax?: string;
   nextAccount: Hex;
-  needsGas: boolean;
   chainTimeS: number;
   keys: Key[];
   hasMore: boolean;
@@ -48,7 +46,7 @@ interface Settings {
 let shownPage = 0;
 
 /** A network without an inference market has no such route. */
-const NO_KEYS: KeyList = { nextAccount: "0x", needsGas: false, chainTimeS: 0, keys: [], hasMore: false };
+const NO_KEYS: KeyList = { nextAccount: "0x", chainTimeS: 0, keys: [], hasMore: false };
 
 export async function readKeys(wallet: Hex): Promise<KeyList> {
   try {
@@ -152,7 +150,7 @@ const revoke = (key: Key): Action =>
     say(where, "wait", "Revoking the key.", "Its sessions are being closed.");
     const failure = await awaitRelayed(`/v1/keys/${key.account}/revoke`, { signature });
     if (failure !== null) throw new Error(`${failure} If the key is listed as revoked, its balance returns later by itself.`);
-    say(where, "good", `${nameOf(key)} is revoked.`, "Its balance is back in your wallet, and any later refund follows.");
+    say(where, "good", `${nameOf(key)} is revoked.`, "Its balance returns to your wallet. The list shows any part that is still on its way.");
   });
 
 function describe({ state, limit, per, spentInPeriod, models, reduced }: Key): string {
@@ -177,7 +175,7 @@ function row(key: Key, takesMoney: boolean): (Node | string)[] {
   return [make("a", { href: `/explorer/accounts/${key.account}` }, nameOf(key)), dollars(key.balance), dollars(key.spent), describe(key), actions];
 }
 
-export function showHostedKeys(wallet: Hex, list: KeyList): void {
+export function showHostedKeys(list: KeyList): void {
   const takesMoney = list.balanceMax !== undefined;
   one("#new-hosted-key").hidden = !takesMoney;
   one("#deposit-keys").hidden = takesMoney;
@@ -185,9 +183,6 @@ export function showHostedKeys(wallet: Hex, list: KeyList): void {
   showRows("#hosted-keys", list.keys.map((key) => row(key, takesMoney)));
   one("#newer-keys").hidden = shownPage === 0;
   one("#older-keys").hidden = !list.hasMore;
-  const gas = one("#key-gas");
-  if (!list.needsGas || !list.keys.some((key) => key.state === "ACTIVE")) gas.replaceChildren();
-  else if (!gas.hasChildNodes()) void offerGas(gas, wallet);
 }
 
 export function resetHostedKeys(): void {

@@ -11,7 +11,7 @@ interface Receipt {
   timeS: number;
   model: string;
   cost: string;
-  /** Empty once the coordinator has deleted the receipt. */
+  /** Empty for prepaid gas, and once the coordinator has deleted the receipt. */
   audit: string;
 }
 
@@ -21,7 +21,7 @@ const AUDITS: Record<string, string> = {
   PASSED: "Passed",
   FAILED: "Failed",
   INCONCLUSIVE: "Inconclusive",
-  UNCLAIMED: "Never charged",
+  UNCLAIMED: "Unknown to the oracles",
 };
 
 function row({ id, timeS, model, cost, audit }: Receipt): (Node | string)[] {

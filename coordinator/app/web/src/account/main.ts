@@ -69,7 +69,7 @@ async function refresh(account: Hex): Promise<void> {
   one("#balances").hidden = false;
   // An earlier balance can be older than a key, and would hide it.
   showKeys(account, balance.status === "fulfilled" ? balance.value : null);
-  if (keys.status === "fulfilled") showHostedKeys(account, keys.value);
+  if (keys.status === "fulfilled") showHostedKeys(keys.value);
   showRunning(page.balance, orders.status === "fulfilled" ? orders.value : []);
   if (spending.status === "fulfilled") showSpending(spending.value.days);
   const failure = [balance, orders, spending, keys].find((each) => each.status === "rejected");

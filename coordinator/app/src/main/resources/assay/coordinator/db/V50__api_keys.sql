@@ -27,7 +27,8 @@ CREATE TABLE api_key_charges (
 );
 CREATE INDEX api_key_charges_by_account ON api_key_charges (account, at_s);
 CREATE INDEX api_key_charges_by_time ON api_key_charges (at_s);
-CREATE INDEX api_key_charges_open ON api_key_charges (account) WHERE NOT settled;
+CREATE INDEX api_key_charges_open ON api_key_charges (account) WHERE NOT settled AND amount > 0;
+CREATE INDEX api_key_charges_released ON api_key_charges (at_s) WHERE NOT settled AND amount = 0;
 
 -- The sums of the settled charges, which outlast them.
 CREATE TABLE api_key_days (

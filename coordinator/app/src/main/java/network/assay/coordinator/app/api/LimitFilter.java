@@ -36,9 +36,6 @@ public final class LimitFilter extends OncePerRequestFilter {
   /** An x402 route keeps the body as it arrived, as it was cleaned, and with its salt. */
   private static final int X402_COPIES = 3;
 
-  /** A hosted key's request is also parsed, translated and signed here. */
-  private static final int KEY_COPIES = 8;
-
   private static final long RETRY_AFTER_S = 2;
 
   /** Tokenising a body of this size costs about as much as a small request. */
@@ -119,11 +116,11 @@ public final class LimitFilter extends OncePerRequestFilter {
     }
   }
 
+  /** A hosted key's route charges its further copies itself. */
   private static int copies(HttpServletRequest request) {
-    if (KeyRequests.includes(request)) {
-      return KEY_COPIES;
-    }
-    return request.getServletPath().startsWith(SIGNED) ? 1 : X402_COPIES;
+    return request.getServletPath().startsWith(SIGNED) || KeyRequests.includes(request)
+        ? 1
+        : X402_COPIES;
   }
 
   static boolean isInference(HttpServletRequest request) {

@@ -56,20 +56,6 @@ public record Allowances(
     });
   }
 
-  /** Whether the wallet could get the gas of a purchase now. */
-  public boolean coversPurchase(Address wallet) {
-    if (config.isEmpty()) {
-      return true;
-    }
-    GasPrices now = ask(prices);
-    long gas = now.of(Relay.PURCHASE);
-    creditPurchases(wallet, gas, config.get());
-    return database.transaction(tx -> {
-      GasRows rows = new GasRows(tx);
-      return rows.ownGas(wallet) >= gas || sharedLeft(rows, wallet, now) >= gas;
-    });
-  }
-
   /** Adding up a wallet's purchases is slow, so it holds no lock and waits until gas is short. */
   private void creditPurchases(Address wallet, long wanted, AllowanceConfig rates) {
     database.run(tx -> {

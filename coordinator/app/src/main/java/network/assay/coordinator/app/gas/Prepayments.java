@@ -29,7 +29,7 @@ public record Prepayments(Allowances allowances, TokenRelay relay) {
   private static final int SUGGESTED_PURCHASES = 4;
 
   /** Anyone can ask for this, so it writes and locks nothing. */
-  Terms terms(Address wallet) {
+  public Terms terms(Address wallet) {
     AllowanceConfig rates = rates();
     GasPrices prices = ask(allowances.prices());
     long nowS = relay.chain().nowS();
@@ -56,7 +56,7 @@ public record Prepayments(Allowances allowances, TokenRelay relay) {
   }
 
   /** Sends a prepayment, or returns the progress of a known one. */
-  Progress take(PaymentAuthorization payment, AccountSignature signature) {
+  public Progress take(PaymentAuthorization payment, AccountSignature signature) {
     String key = relay.key("prepay/", payment);
     Optional<Progress> known = relay.progress(key);
     if (known.isPresent()) {
@@ -75,10 +75,11 @@ public record Prepayments(Allowances allowances, TokenRelay relay) {
         .database()
         .run(tx -> {
           GasRows rows = new GasRows(tx);
-          if (rows.addCharge(key, payment.from(), Relay.PREPAYMENT, held, 0)) {
+          Address wallet = rows.walletOf(payment.from());
+          if (rows.addCharge(key, wallet, Relay.PREPAYMENT, held, 0)) {
             // Code can fail for free, so wallets with code leave half of the budget to keys.
             long budget = prices.affordable() * BUDGET_PERCENT / (hasCode ? 200 : 100);
-            requireRoom(rows, payment.from(), drawn, budget);
+            requireRoom(rows, wallet, drawn, budget);
             rows.drawShared(key, drawn);
             rows.setBuys(key, bought - held);
           }

@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.time.InstantSource;
 import java.util.Optional;
 import network.assay.coordinator.app.chain.Chain;
+import network.assay.coordinator.app.gas.Prepayments;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.store.Database;
 
@@ -17,6 +18,7 @@ record HostedKeys(
     Database database,
     Chain chain,
     InferenceModule inference,
+    Prepayments prepayments,
     KeyAccounts accounts,
     KeySessions sessions,
     InstantSource clock) {
@@ -42,7 +44,9 @@ record HostedKeys(
 
   /** The part of an amount that is above the cap. */
   BigInteger excess(BigInteger amount) {
-    return amount.subtract(balanceMax().orElse(amount)).max(BigInteger.ZERO);
+    return amount
+        .subtract(balanceMax().orElse(BigInteger.valueOf(ApiKeysConfig.DEFAULT_MAX)))
+        .max(BigInteger.ZERO);
   }
 
   /** The dollars in the key's account. Anyone can add to them, so this also notices an excess. */

@@ -18,7 +18,7 @@ import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.workload.RequestRefused;
 
 /** One key's account, as the proxy's client uses it. */
-final class KeyAccount implements HostedAccount {
+final class KeyAccount implements HostedAccount, LocalMarket.Payer {
   /** A recalled session's rest is normally back within this time. */
   private static final long REFUND_S = 30;
 
@@ -30,11 +30,19 @@ final class KeyAccount implements HostedAccount {
   KeyAccount(HostedKeys keys, ApiKey key, InferenceController routes) {
     this.keys = keys;
     this.key = key;
-    this.market = new LocalMarket(routes, keys.inference(), key.wallet().hex(), this::recallFunds);
+    this.market = new LocalMarket(routes, keys.inference(), key.wallet().hex(), this);
   }
 
-  private boolean recallFunds() {
-    if (keys.sessions().recall(key, keys.spending(key).isRunning())) {
+  /** Requests that were refused together share one prepayment. */
+  @Override
+  public synchronized void prepayGas() {
+    new KeyGas(keys, key).prepay();
+  }
+
+  @Override
+  public boolean recallFunds(BigInteger needed) {
+    if (balance().compareTo(needed) >= 0
+        && keys.sessions().recall(key, keys.spending(key).isRunning())) {
       refundsUntilS = keys.nowS() + REFUND_S;
     }
     return keys.nowS() < refundsUntilS;

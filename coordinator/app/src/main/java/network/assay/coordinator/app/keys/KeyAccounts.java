@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.Map;
+import java.util.UUID;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.MoneyCalls;
@@ -28,8 +29,10 @@ final class KeyAccounts {
   /** A key whose money is all in sessions looks unused, so a search goes past this many. */
   private static final int GAP = 5;
 
-  /** A wallet's keys are searched for once in each such period. Refunds can reveal one later. */
-  private static final long SEARCH_PERIOD_S = 600;
+  /**
+   * How long the chain is not asked again. A database that fails over can lose rows at any time.
+   */
+  private static final long READING_LIFE_S = 600;
 
   private static final int REMEMBERED_MAX = 65_536;
 
@@ -40,8 +43,8 @@ final class KeyAccounts {
   private final Map<Address, Long> searchedS =
       Collections.synchronizedMap(BoundedMap.lru(REMEMBERED_MAX));
 
-  /** Keys that the chain did not show as revoked. A restore needs a restart, so that stays true. */
-  private final Map<Address, Boolean> confirmed =
+  /** When the chain last showed a key as not revoked. */
+  private final Map<Address, Long> confirmedS =
       Collections.synchronizedMap(BoundedMap.lru(REMEMBERED_MAX));
 
   KeyAccounts(
@@ -57,6 +60,10 @@ final class KeyAccounts {
     this.money = contracts.money();
     this.rows = rows;
     this.clock = clock;
+  }
+
+  static Bytes32 newNonce() {
+    return Keccak.hashUtf8(UUID.randomUUID().toString());
   }
 
   Secp256k1.PrivateKey signer(Address wallet, int number) {
@@ -79,23 +86,35 @@ final class KeyAccounts {
 
   /** The key, revoked if the chain says so. */
   ApiKey confirm(ApiKey key) {
-    if (key.isRevoked() || confirmed.containsKey(key.account())) {
+    long lastS = confirmedS.getOrDefault(key.account(), 0L);
+    if (key.isRevoked() || !isOld(lastS)) {
       return key;
     }
+    if (lastS > 0) {
+      // An open session needs no chain, so an outage fails at most one request in each period.
+      confirmedS.put(key.account(), nowS());
+    }
     if (isRevokedOnChain(key.account())) {
-      rows.revoke(key.account(), clock.instant().getEpochSecond());
+      rows.revoke(key.account(), nowS());
       return rows.find(key.account()).orElseThrow();
     }
-    confirmed.put(key.account(), true);
+    confirmedS.put(key.account(), nowS());
     return key;
+  }
+
+  private long nowS() {
+    return clock.instant().getEpochSecond();
+  }
+
+  private boolean isOld(long timeS) {
+    return Math.abs(nowS() - timeS) >= READING_LIFE_S;
   }
 
   /** The number of the wallet's next key. Stores the keys that only the chain knows. */
   int nextNumber(Address wallet) {
-    long nowS = clock.instant().getEpochSecond();
-    if (Math.abs(nowS - searchedS.getOrDefault(wallet, 0L)) >= SEARCH_PERIOD_S) {
+    if (isOld(searchedS.getOrDefault(wallet, 0L))) {
       recover(wallet);
-      searchedS.put(wallet, nowS);
+      searchedS.put(wallet, nowS());
     }
     return rows.nextNumber(wallet);
   }

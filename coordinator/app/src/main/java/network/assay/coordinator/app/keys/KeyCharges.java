@@ -56,6 +56,27 @@ record KeyCharges(JdbcClient jdbc) {
         .update();
   }
 
+  /** Records a cost that has no receipt. */
+  void add(Address account, Bytes32 id, String what, BigInteger amount, long nowS) {
+    jdbc.sql(
+            """
+            WITH done AS (INSERT INTO api_key_charges VALUES (?, ?, ?, ?, ?, true) RETURNING *)
+            INSERT INTO api_key_days AS d SELECT account, at_s / 86400, amount FROM done
+            ON CONFLICT (account, day) DO UPDATE SET spent = d.spent + excluded.spent
+            """)
+        .params(id.toArray(), account.toArray(), nowS, what, new BigDecimal(amount))
+        .update();
+  }
+
+  BigInteger today(Address account, String what, long nowS) {
+    return jdbc.sql(
+            "SELECT coalesce(sum(amount), 0) FROM api_key_charges WHERE account = ? AND model = ? AND at_s >= ?")
+        .params(account.toArray(), what, nowS - nowS % DAY_S)
+        .query(BigDecimal.class)
+        .single()
+        .toBigIntegerExact();
+  }
+
   void release(Bytes32 request) {
     jdbc.sql("UPDATE api_key_charges SET amount = 0 WHERE request = ? AND NOT settled")
         .param(request.toArray())
@@ -76,20 +97,28 @@ record KeyCharges(JdbcClient jdbc) {
 
   /** Finishes the charges of interrupted requests, and of replicas that have stopped. */
   void sweep(long nowS) {
-    jdbc.sql(SETTLE.formatted("true")).update();
+    jdbc.sql(SETTLE.formatted("c.amount > 0")).update();
     jdbc.sql("UPDATE api_key_charges SET amount = 0 WHERE NOT settled AND amount > 0 AND at_s < ?")
         .param(nowS - HOLD_MAX_S)
         .update();
-    jdbc.sql("DELETE FROM api_key_charges WHERE NOT settled AND at_s < ?")
+  }
+
+  /**
+   * A device can still charge a request that it has refused. There are many, so this runs rarely.
+   */
+  void sweepReleased(long nowS) {
+    jdbc.sql(SETTLE.formatted("c.amount = 0")).update();
+    jdbc.sql("DELETE FROM api_key_charges WHERE NOT settled AND amount = 0 AND at_s < ?")
         .param(nowS - UNSETTLED_MAX_S)
         .update();
   }
 
   void prune(long beforeS) {
-    jdbc.sql(
-            "DELETE FROM api_key_charges WHERE request IN (SELECT request FROM api_key_charges WHERE at_s < ? AND settled LIMIT 20000)")
-        .param(beforeS)
-        .update();
+    String batch =
+        "DELETE FROM api_key_charges WHERE request IN (SELECT request FROM api_key_charges WHERE at_s < ? AND settled LIMIT 10000)";
+    for (int deleted = 1; deleted > 0; ) {
+      deleted = jdbc.sql(batch).param(beforeS).update();
+    }
   }
 
   /**
@@ -101,7 +130,7 @@ record KeyCharges(JdbcClient jdbc) {
             """
             SELECT (SELECT coalesce(sum(spent), 0) FROM api_key_days WHERE account = :account AND day >= :day),
               (SELECT coalesce(sum(amount), 0) FROM api_key_charges
-               WHERE account = :account AND NOT settled AND at_s / 86400 >= :day)
+               WHERE account = :account AND NOT settled AND amount > 0 AND at_s / 86400 >= :day)
             """)
         .param("account", account.toArray())
         .param("day", from.toEpochDay())

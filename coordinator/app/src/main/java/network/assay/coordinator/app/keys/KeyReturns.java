@@ -2,11 +2,9 @@ package network.assay.coordinator.app.keys;
 
 import java.math.BigInteger;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.payment.AccountSignature;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.chain.GasAllowance.Relay;
@@ -70,16 +68,18 @@ final class KeyReturns {
     ApiKey key = due.key();
     keys.sessions().endAll(key);
     BigInteger tokens = keys.accounts().tokens(key.account());
+    // Only a key's creation reserves gas, and anyone can make a key appear that was never created.
+    boolean isGuaranteed = key.hasSecret() && due.returns() < GUARANTEED_RETURNS;
     if (!keys.accounts().isRevokedOnChain(key.account())) {
-      return send(key, tokens, KeyAccounts.REVOKED, true);
+      return send(key, tokens, KeyAccounts.REVOKED, isGuaranteed);
     }
-    return tokens.signum() > 0 && send(key, tokens, newNonce(), due.returns() < GUARANTEED_RETURNS);
+    return tokens.signum() > 0 && send(key, tokens, KeyAccounts.newNonce(), isGuaranteed);
   }
 
   /** Does not count as a return, so that a revocation keeps its guaranteed ones. */
   private boolean trim(ApiKey key) {
     BigInteger excess = keys.excess(keys.accounts().tokens(key.account()));
-    boolean _ = excess.signum() > 0 && send(key, excess, newNonce(), false);
+    boolean _ = excess.signum() > 0 && send(key, excess, KeyAccounts.newNonce(), false);
     return false;
   }
 
@@ -104,9 +104,5 @@ final class KeyReturns {
       LOG.info("The API key {} could not return its money yet: {}", key.account(), failed.detail());
     }
     return sent instanceof Sender.Included;
-  }
-
-  private static Bytes32 newNonce() {
-    return Keccak.hashUtf8(UUID.randomUUID().toString());
   }
 }

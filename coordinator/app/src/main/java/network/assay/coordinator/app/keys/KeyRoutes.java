@@ -2,12 +2,11 @@ package network.assay.coordinator.app.keys;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.inference.Payload;
-import network.assay.contracts.service.limit.RateLimiter;
 import network.assay.coordinator.app.api.KeyRequests;
 import network.assay.coordinator.app.api.ProblemHandler;
 import network.assay.coordinator.app.inference.http.DirectResponse;
@@ -19,22 +18,28 @@ import network.assay.coordinator.client.hosting.internal.KeyApi;
 import network.assay.oracle.inference.workload.RequestRefused;
 import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.ServerResponse;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Serves the requests that carry a hosted key, and all under /api/v1. */
 final class KeyRoutes {
-  /** Room for several photos, which are then scaled down to fit a signed request. */
-  private static final int IMAGE_BODY_BYTES_MAX = 20_000_000;
+  /** A request is parsed, translated and signed here, and each step keeps a copy. */
+  private static final int COPIES = 7;
 
-  /** Requests of one key that buy nothing, such as refused ones. Purchases have no rate limit. */
-  private static final int UNPAID_PER_MINUTE = 600;
+  /** What the trees of a request take for each of its JSON tokens, besides the text. */
+  private static final int BYTES_PER_TOKEN = 150;
+
+  private static final Duration MEMORY_WAIT = Duration.ofMinutes(3);
 
   private final HostedKeys keys;
   private final KeyClients clients;
-  private final RateLimiter<Address> unpaid = RateLimiter.perMinute(UNPAID_PER_MINUTE);
+  private final KeyRates rates;
 
   KeyRoutes(HostedKeys keys, KeyClients clients) {
     this.keys = keys;
     this.clients = clients;
+    this.rates = new KeyRates(keys.clock());
   }
 
   RouterFunction<ServerResponse> router() {
@@ -49,18 +54,19 @@ final class KeyRoutes {
     channel.header("Cache-Control", "no-store");
     ApiKey key;
     try {
-      key = admit(request);
+      key = authenticate(request);
+      rates.take(key, request);
     } catch (RuntimeException e) {
       refuse(request, channel, ProblemHandler.refusal(e));
       return;
     }
     Upload.of(request).paidBy(key.wallet());
-    if (!clients.serve(key, read(request), channel)) {
-      unpaid.charge(key.account(), 1, keys.clock().millis());
+    if (clients.serve(key, read(request), channel)) {
+      rates.giveBack(key);
     }
   }
 
-  private ApiKey admit(HttpServletRequest request) {
+  private ApiKey authenticate(HttpServletRequest request) {
     ApiKey key =
         KeyRequests.secretOf(request)
             .flatMap(keys.rows()::withSecret)
@@ -74,28 +80,12 @@ final class KeyRoutes {
     if (key.isRevoked()) {
       throw ApiKey.revoked();
     }
-    requireRate(key);
     return key;
-  }
-
-  /** Returns its token at once, because it is not known yet whether the request buys something. */
-  private void requireRate(ApiKey key) {
-    long nowMs = keys.clock().millis();
-    if (unpaid.retryAfterS(key.account(), nowMs) > 0) {
-      throw new RequestRefused(
-          429,
-          "RATE_LIMITED",
-          "",
-          "A key can send %d requests a minute that buy nothing. Retry shortly."
-              .formatted(UNPAID_PER_MINUTE));
-    }
-    unpaid.charge(key.account(), -1, nowMs);
   }
 
   private static KeyApi.Request read(HttpServletRequest request) {
     String path = request.getRequestURI();
     boolean hasBody = request.getMethod().equals("POST");
-    int bytesMax = ApiPaths.takesImages(path) ? IMAGE_BODY_BYTES_MAX : Payload.BODY_BYTES_MAX;
     Map<String, String> query = new HashMap<>();
     // Tomcat would read the body of a POST as a form.
     if (!hasBody) {
@@ -106,7 +96,26 @@ final class KeyRoutes {
         path,
         query,
         Optional.ofNullable(request.getHeader("Assay-Audit")),
-        () -> hasBody ? RequestBodies.bytes(request, bytesMax) : new byte[0]);
+        () -> hasBody ? body(request) : new byte[0]);
+  }
+
+  private static byte[] body(HttpServletRequest request) {
+    byte[] body = RequestBodies.bytes(request, Payload.BODY_BYTES_MAX);
+    Upload.of(request)
+        .awaitMemory((long) COPIES * body.length + BYTES_PER_TOKEN * jsonTokens(body), MEMORY_WAIT);
+    return body;
+  }
+
+  private static long jsonTokens(byte[] body) {
+    long count = 0;
+    try (JsonParser parser = JsonMapper.shared().createParser(body)) {
+      while (parser.nextToken() != null) {
+        count++;
+      }
+    } catch (JacksonException _) {
+      // The API reports malformed JSON in its own form.
+    }
+    return count;
   }
 
   private static void refuse(

@@ -31,7 +31,7 @@ final class KeySessions {
   /** After a restart, agents reconnect within this time, and can then sign their totals at once. */
   private static final Duration LEASE_TERM = Duration.ofSeconds(45);
 
-  private static final int ORPHANS_AT_ONCE = 100;
+  private static final int ORPHANS_AT_ONCE = 1_000;
 
   /** The salt is the end of a session's words. */
   private static final String SELECT =
@@ -86,7 +86,7 @@ final class KeySessions {
     database.run(tx -> Leases.deleteExpired(tx, LEASE));
     KeyRows keys = new KeyRows(database.jdbc());
     String orphans =
-        "WHERE state = 'OPEN' AND NOT is_held AND consumer IN (SELECT account FROM api_keys) LIMIT ?";
+        "WHERE state = 'OPEN' AND NOT is_held AND consumer IN (SELECT account FROM api_keys) ORDER BY random() LIMIT ?";
     end(query(orphans, ORPHANS_AT_ONCE), row -> keys.find(row.terms().consumer()).orElseThrow());
   }
 

@@ -10,6 +10,7 @@ import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.chain.JournalledSender;
+import network.assay.coordinator.app.gas.Prepayments;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.http.InferenceController;
 import network.assay.coordinator.app.scheduling.PeriodicTask;
@@ -38,12 +39,14 @@ public class KeysConfiguration {
       Chain chain,
       AssayContracts contracts,
       InferenceModule inference,
+      Prepayments prepayments,
       Secp256k1.PrivateKey key,
       LongSupplier clockMs) {
     InstantSource clock = () -> Instant.ofEpochMilli(clockMs.getAsLong());
     var accounts = new KeyAccounts(key, contracts, new KeyRows(database.jdbc()), clock);
     var sessions = new KeySessions(database, inference, accounts);
-    return new HostedKeys(settings.config(), database, chain, inference, accounts, sessions, clock);
+    return new HostedKeys(
+        settings.config(), database, chain, inference, prepayments, accounts, sessions, clock);
   }
 
   @Bean
@@ -77,14 +80,23 @@ public class KeysConfiguration {
   }
 
   @Bean
-  PeriodicTask keyChargeTask(
-      PeriodicTasks tasks, Lease leader, HostedKeys keys, Settings settings) {
+  PeriodicTask keyChargeTask(PeriodicTasks tasks, Lease leader, HostedKeys keys) {
     Runnable step =
         () -> {
           keys.charges().sweep(keys.nowS());
-          settings.receiptRetentionS().ifPresent(ageS -> keys.charges().prune(keys.nowS() - ageS));
           keys.sessions().endOrphans();
         };
     return tasks.background("key charges", Duration.ofSeconds(5), leader.whileHeld(step));
+  }
+
+  @Bean
+  PeriodicTask keyRetentionTask(
+      PeriodicTasks tasks, Lease leader, HostedKeys keys, Settings settings) {
+    Runnable step =
+        () -> {
+          keys.charges().sweepReleased(keys.nowS());
+          settings.receiptRetentionS().ifPresent(ageS -> keys.charges().prune(keys.nowS() - ageS));
+        };
+    return tasks.background("key retention", Duration.ofMinutes(10), leader.whileHeld(step));
   }
 }

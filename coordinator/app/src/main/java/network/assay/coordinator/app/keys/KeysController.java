@@ -13,10 +13,8 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.payment.AccountSignature;
 import network.assay.contracts.service.wallet.RelayClient.Progress;
 import network.assay.coordinator.app.account.ReadGate;
-import network.assay.coordinator.app.gas.Allowances;
 import network.assay.coordinator.app.gas.GasController.AuthorizationMessage;
 import network.assay.coordinator.app.gas.GasController.SignedAuthorization;
-import network.assay.coordinator.app.gas.Prepayments;
 import network.assay.coordinator.app.json.Decimal;
 import network.assay.coordinator.app.json.JsonBody;
 import network.assay.coordinator.app.uploads.Upload;
@@ -34,17 +32,15 @@ import org.springframework.web.bind.annotation.RestController;
 public class KeysController {
   private static final int BODY_BYTES_MAX = 16_384;
   private static final int KEYS_PER_PAGE = 10;
-  private static final int RECEIPTS_PER_PAGE = 100;
+  private static final int RECEIPTS_PER_PAGE = 20;
 
   private final HostedKeys keys;
   private final KeyIntake intake;
-  private final Allowances allowances;
   private final ReadGate gate;
 
-  KeysController(HostedKeys keys, Prepayments prepayments) {
+  KeysController(HostedKeys keys) {
     this.keys = keys;
-    this.intake = new KeyIntake(keys, prepayments.relay());
-    this.allowances = prepayments.allowances();
+    this.intake = new KeyIntake(keys, keys.prepayments().relay());
     this.gate = new ReadGate(keys.clock()::millis);
   }
 
@@ -52,8 +48,6 @@ public class KeysController {
       @Schema(description = "The most that a key holds; absent if this coordinator creates none")
           @Nullable BigInteger balanceMax,
       Address nextAccount,
-      @Schema(description = "Whether the wallet's gas allowance is too small for a session")
-          boolean needsGas,
       long chainTimeS,
       List<KeyView> keys,
       boolean hasMore) {}
@@ -99,7 +93,6 @@ public class KeysController {
     return new KeyList(
         keys.balanceMax().orElse(null),
         keys.accounts().signer(wallet, next).address(),
-        next > 0 && !allowances.coversPurchase(wallet),
         keys.chain().nowS(),
         keys.rows().of(wallet, skipped, KEYS_PER_PAGE).stream()
             .map(keys.accounts()::confirm)

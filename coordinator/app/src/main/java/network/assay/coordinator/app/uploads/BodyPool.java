@@ -1,10 +1,12 @@
 package network.assay.coordinator.app.uploads;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import network.assay.oracle.inference.workload.RequestRefused;
 
@@ -14,6 +16,9 @@ import network.assay.oracle.inference.workload.RequestRefused;
  * holds more than is left for the others. Thread-safe.
  */
 public final class BodyPool {
+  /** A wait leaves this part of the pool for the bodies that arrive meanwhile. */
+  private static final int WAITING_PART = 4;
+
   private final String name;
   private final long capacityBytes;
   private final int uploadsMax;
@@ -67,6 +72,27 @@ public final class BodyPool {
     victim.onDisplaced.run();
   }
 
+  /** Waits until a sender's share has room for a body that has arrived, and takes that room. */
+  synchronized Lease await(String sender, long bytes, Duration timeout)
+      throws InterruptedException {
+    long endNs = System.nanoTime() + timeout.toNanos();
+    while (exceedsShare(sender, bytes + capacityBytes / WAITING_PART)) {
+      if (bytes > capacityBytes / 2 || System.nanoTime() - endNs >= 0) {
+        throw overloaded();
+      }
+      TimeUnit.NANOSECONDS.timedWait(this, endNs - System.nanoTime());
+    }
+    Lease lease = new Lease(sender, () -> {});
+    unfinished.add(lease);
+    lease.grow(bytes);
+    lease.complete();
+    return lease;
+  }
+
+  private boolean exceedsShare(String sender, long spareBytes) {
+    return completeBySender.getOrDefault(sender, 0L) + spareBytes > capacityBytes - completeBytes;
+  }
+
   private RequestRefused overloaded() {
     return new RequestRefused(
         503,
@@ -110,8 +136,7 @@ public final class BodyPool {
     /** Keeps the memory until {@link #close}, unless the sender already has its share. */
     void complete() {
       synchronized (BodyPool.this) {
-        if (displaced
-            || completeBySender.getOrDefault(sender, 0L) > capacityBytes - completeBytes) {
+        if (displaced || exceedsShare(sender, 0)) {
           displaced = true;
           close();
           throw overloaded();
@@ -134,6 +159,7 @@ public final class BodyPool {
           addComplete(-bytes);
         }
         free();
+        BodyPool.this.notifyAll();
       }
     }
 

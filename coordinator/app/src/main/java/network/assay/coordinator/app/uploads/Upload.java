@@ -3,9 +3,11 @@ package network.assay.coordinator.app.uploads;
 import com.google.protobuf.ByteString;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
@@ -151,6 +153,18 @@ public final class Upload implements AutoCloseable {
       } catch (RequestRefused _) {
         // An x402 client has paid by now, so its request keeps the memory that it has.
       }
+    }
+  }
+
+  /**
+   * Takes more of the payer's memory for what a route makes of the body. Waits for it if need be.
+   */
+  public void awaitMemory(long bytes, Duration timeout) {
+    try {
+      onClose(pools.paid().await(Objects.requireNonNull(payer).hex(), bytes, timeout)::close);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException(e.getMessage());
     }
   }
 

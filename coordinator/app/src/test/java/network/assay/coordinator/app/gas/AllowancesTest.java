@@ -120,11 +120,10 @@ class AllowancesTest {
             "INSERT INTO api_keys (account, wallet, number, name, period, models, reduced) VALUES (?, ?, 0, '', 'DAY', '{}', false)")
         .params(account.toArray(), BUYER.toArray())
         .update();
-    assertThat(allowances.coversPurchase(BUYER)).isTrue();
 
     assertThat(opens(account, 200)).isTrue();
 
-    assertThat(allowances.coversPurchase(BUYER)).isFalse();
+    assertThat(ownGas()).isZero();
   }
 
   @Test

@@ -122,6 +122,10 @@ final class InferenceRig implements AutoCloseable {
             });
   }
 
+  <T> T bean(Class<T> type) {
+    return api.context().getBean(type);
+  }
+
   /** A new key with a funded wallet. */
   Secp256k1.PrivateKey newKey() {
     keys++;

@@ -119,7 +119,7 @@ class KeySpendingTest {
     assertThat(left()).isEqualTo(1_000);
 
     storeReceipt(1, 7);
-    sweep();
+    new KeyCharges(database.jdbc()).sweepReleased(now.getEpochSecond());
 
     assertThat(left()).isEqualTo(993);
   }

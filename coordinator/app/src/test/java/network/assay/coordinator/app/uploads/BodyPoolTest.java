@@ -3,6 +3,7 @@ package network.assay.coordinator.app.uploads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,6 +30,19 @@ class BodyPoolTest {
     IntStream.range(0, 64).forEach(_ -> upload("team", 534_000));
 
     assertThat(displaced).hasSize(35).doesNotContain("team");
+  }
+
+  @Test
+  void aWalletWaitsForItsShareAndLeavesRoomForItsNextBodies() throws InterruptedException {
+    BodyPool.Lease first = pool.await("team", 20 * MB, Duration.ZERO);
+    assertThatThrownBy(() -> pool.await("team", 20 * MB, Duration.ZERO))
+        .hasMessageContaining("64 MB");
+    upload("team", MB).complete();
+    Thread.startVirtualThread(first::close);
+
+    pool.await("team", 20 * MB, Duration.ofMinutes(1)).close();
+
+    assertThat(displaced).isEmpty();
   }
 
   @Test

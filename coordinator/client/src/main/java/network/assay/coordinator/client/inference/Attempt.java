@@ -120,6 +120,10 @@ record Attempt(
         if (Errors.endsSession(refused) && !purchase.retries().mayBeRestarting(this, refused)) {
           client.budget().retire(reservation.session());
         }
+        if (refused.code().equals("SESSION_ENDED") && client.wallet().isHosted()) {
+          // Another replica has ended all of them for their money, and the device is not at fault.
+          client.budget().retireIdle(offer);
+        }
         throw refused;
       }
     } finally {

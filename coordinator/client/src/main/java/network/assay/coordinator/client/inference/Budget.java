@@ -384,6 +384,13 @@ final class Budget {
     }
   }
 
+  synchronized void retireIdle(ModelOffer offer) {
+    of(offer)
+        .filter(session -> session.running == 0 && session.isOpen())
+        .toList()
+        .forEach(this::retire);
+  }
+
   /** Retires idle and old sessions, and hands over the retired ones in which no request runs. */
   synchronized List<PaidSession> takeFinished(Duration idleMax) {
     Instant now = clock.instant();

@@ -51,12 +51,13 @@ record PreparedRequest(
     Workload workload = workload(client, given.route(), tree.path("model").stringValue());
     Predicate<InetAddress> allowed =
         client.settings().privateImages ? _ -> true : PublicAddresses::isPublic;
-    ImageFetcher fetcher =
-        client.settings().host.isPresent() ? ImageFetcher.NONE : new ImageFetcher(allowed);
     HistoryRepair repair = new HistoryRepair(ignored);
+    // A coordinator neither fetches nor scales images: that is costly, and comes before any
+    // payment.
+    boolean scalesImages = workload.readsImages() && client.settings().host.isEmpty();
     byte[] body =
-        workload.readsImages()
-            ? new RequestImages(fetcher, repair).inline(tree, given.body())
+        scalesImages
+            ? new RequestImages(new ImageFetcher(allowed), repair).inline(tree, given.body())
             : withoutEarlierImages(tree, given.body(), repair);
     byte[] cleaned = workload.clean(bounded(body, Payload.BODY_BYTES_MAX), ignored);
     // The scope comes last, so that no field of the client can replace it.

@@ -101,6 +101,12 @@ final class ProxyRoutes {
     return chatApis;
   }
 
+  static boolean takesImages(String path) {
+    return path.equals(ProxyCall.CHAT)
+        || path.startsWith(RESPONSES)
+        || path.startsWith("/v1/messages");
+  }
+
   /**
    * Finds the route of a request.
    *

@@ -167,7 +167,7 @@ public final class ProxyServer implements AutoCloseable {
       this.channel = new VertxChannel(request.response());
       this.reply = new Reply(channel);
       this.bytesMax =
-          ApiPaths.takesImages(path) ? RequestImages.BODY_BYTES_MAX : Payload.BODY_BYTES_MAX;
+          ProxyRoutes.takesImages(path) ? RequestImages.BODY_BYTES_MAX : Payload.BODY_BYTES_MAX;
     }
 
     void read() {

@@ -216,7 +216,8 @@ final class Retries {
       return signed.unanswered(device).isEmpty() ? Next.CONTINUE : afterFull(attempt, refused);
     } else if (code.equals(Errors.INSUFFICIENT_FUNDS)
         && signed.unanswered(device).isEmpty()
-        && (client.budget().expectsFunds() || client.api().recallFunds())) {
+        && (client.budget().expectsFunds()
+            || client.api().recallFunds(attempt.purchase().costMax(attempt.offer())))) {
       return Next.BACK_OFF;
     } else if (code.equals(Errors.AMOUNT_TOO_LOW)
         && attempt.purchase().hasUsageBound()

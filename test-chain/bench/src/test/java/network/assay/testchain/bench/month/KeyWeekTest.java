@@ -81,6 +81,7 @@ class KeyWeekTest {
       runsEmptyAndIsRefilled();
       isRevokedFromANewProfile();
       aRestoredDatabaseLosesNoBalanceAndRevivesNoKey();
+      aKeyPrepaysGasOnceNoneIsFree();
     }
   }
 
@@ -174,7 +175,7 @@ class KeyWeekTest {
           assertThat(call.path("message").asString()).contains("revoked");
         });
     List<JsonNode> receipts = owner.receipts(account);
-    assertThat(shown).isEqualTo(Math.min(100, receipts.size()));
+    assertThat(shown).isEqualTo(Math.min(20, receipts.size()));
     long cost =
         receipts.stream().mapToLong(each -> owner.receipt(each).cost().longValueExact()).sum();
     awaitCharges();
@@ -201,6 +202,26 @@ class KeyWeekTest {
     // Money that arrives after a revocation follows, as a late refund does.
     network.team().fundConsumer(later);
     awaitSpent(spent - 100 * DOLLAR);
+  }
+
+  private void aKeyPrepaysGasOnceNoneIsFree() {
+    var newcomer = new KeyOwner(owner.coordinator(), owner.deployment(), KeyFiles.random());
+    network.team().fundConsumer(newcomer.wallet().address());
+    KeyOwner.Key key = newcomer.create("unattended", DOLLAR);
+    coordinator.stop();
+    coordinator.editConfig(
+        "coordinator.json",
+        config -> config.withObject("/gasAllowance").put("newWalletsPercent", 0));
+    restart();
+
+    HttpResponse<String> response = longChat(key.secret());
+
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    assertThat(newcomer.receipts(key.account()))
+        .extracting(each -> each.path("model").asString())
+        .containsExactlyInAnyOrder(WordCheckpoint.NAME, "(prepaid gas)");
+    JsonNode listed = newcomer.list().at("/keys/0");
+    assertThat(listed.path("balance").asLong() + listed.path("spent").asLong()).isEqualTo(DOLLAR);
   }
 
   private void awaitSpent(long amount) {

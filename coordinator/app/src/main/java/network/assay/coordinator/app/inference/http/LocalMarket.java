@@ -2,11 +2,13 @@ package network.assay.coordinator.app.inference.http;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import network.assay.contracts.client.assay.MarketCalls;
@@ -24,9 +26,9 @@ import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.RequestRelay;
 import network.assay.coordinator.app.inference.RequestRelay.Mode;
 import network.assay.coordinator.app.json.ApiJson;
+import network.assay.coordinator.client.cli.ask.Route;
 import network.assay.coordinator.client.hosting.internal.Market;
 import network.assay.oracle.inference.workload.RequestRefused;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -36,8 +38,20 @@ import tools.jackson.databind.JsonNode;
  * @param caller whose unmet demand a missing offer counts as
  */
 public record LocalMarket(
-    InferenceController routes, InferenceModule inference, String caller, BooleanSupplier recall)
+    InferenceController routes, InferenceModule inference, String caller, Payer payer)
     implements Market {
+  /** Other requests of the wallet may take the gas first. */
+  private static final int OPEN_ATTEMPTS_MAX = 8;
+
+  /** How the client's account gets what it lacks. */
+  public interface Payer {
+    /** See {@link Market#recallFunds}. */
+    boolean recallFunds(BigInteger needed);
+
+    /** Returns once the wallet has gas for a session, or refuses. */
+    void prepayGas();
+  }
+
   @Override
   public Duration retryAfter() {
     return Duration.ZERO;
@@ -73,19 +87,29 @@ public record LocalMarket(
             payment.validAfter().longValueExact(),
             payment.validBefore().longValueExact(),
             signature);
-    try {
-      var _ = call(() -> inference.sessions().open(session, paid));
-    } catch (RequestRefused refused) {
-      throw refused.code().equals(GasPrepayment.USED_UP) ? lacksGas() : refused;
+    for (int attempt = 1; !opens(session, paid); attempt++) {
+      if (attempt == OPEN_ATTEMPTS_MAX) {
+        throw new RequestRefused(
+            503,
+            "OVERLOADED",
+            "",
+            "The wallet's other keys have used its prepaid gas. Retry shortly.");
+      }
+      payer.prepayGas();
     }
   }
 
-  private static RequestRefused lacksGas() {
-    return new RequestRefused(
-        402,
-        "insufficient_quota",
-        "",
-        "The free gas for this key's wallet is used up today. Nothing was paid. Prepay a few cents of gas on the coordinator's page /account, or try later.");
+  /** False if the wallet lacks gas. */
+  private boolean opens(InferenceSession session, MarketCalls.Payment payment) {
+    try {
+      var _ = call(() -> inference.sessions().open(session, payment));
+      return true;
+    } catch (RequestRefused refused) {
+      if (refused.code().equals(GasPrepayment.USED_UP)) {
+        return false;
+      }
+      throw refused;
+    }
   }
 
   @Override
@@ -125,52 +149,45 @@ public record LocalMarket(
           case AT_ONCE -> Mode.AT_ONCE;
           case STORED -> Mode.STORED;
         };
-    Deltas deltas = new Deltas(onDelta);
+    // As after a closed connection, the relay goes on alone, and stores whatever the device signs.
+    var outcome = new CompletableFuture<JsonNode>();
+    RequestRelay.DeltaSink sink = delta -> pass(delta, onDelta, outcome);
+    Thread.startVirtualThread(() -> {
+      try {
+        outcome.complete(json(() -> routes.serve(request, payload, mode, sink, caller)));
+      } catch (RuntimeException | Error e) {
+        outcome.completeExceptionally(new CompletionException(e));
+      }
+    });
     try {
-      JsonNode result = json(() -> routes.serve(request, payload, mode, deltas, caller));
-      return deltas.orFailure(result);
-    } catch (RequestRefused refused) {
-      throw deltas.orFailure(refused);
+      return outcome.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
   }
 
   /** To the relay, a listener that fails is a consumer that has disconnected. */
-  private static final class Deltas implements RequestRelay.DeltaSink {
-    private final Consumer<JsonNode> listener;
-    private @Nullable RuntimeException failure;
-
-    Deltas(Consumer<JsonNode> listener) {
-      this.listener = listener;
+  private static void pass(
+      ByteString delta, Consumer<JsonNode> listener, CompletableFuture<JsonNode> outcome)
+      throws IOException {
+    try {
+      if (!outcome.isDone()) {
+        listener.accept(
+            delta.isEmpty()
+                ? ApiJson.MAPPER.missingNode()
+                : ApiJson.MAPPER.createObjectNode().put("text", delta.toStringUtf8()));
+      }
+    } catch (RuntimeException e) {
+      outcome.completeExceptionally(new CompletionException(e));
     }
-
-    @Override
-    public void accept(ByteString delta) throws IOException {
-      try {
-        if (failure == null) {
-          listener.accept(
-              delta.isEmpty()
-                  ? ApiJson.MAPPER.missingNode()
-                  : ApiJson.MAPPER.createObjectNode().put("text", delta.toStringUtf8()));
-        }
-      } catch (RuntimeException e) {
-        failure = e;
-      }
-      if (failure != null) {
-        throw new IOException(failure);
-      }
-    }
-
-    <T> T orFailure(T outcome) {
-      if (failure != null) {
-        throw failure;
-      }
-      return outcome;
+    if (outcome.isDone()) {
+      throw new IOException("The request was given up.");
     }
   }
 
   @Override
-  public boolean recallFunds() {
-    return call(recall::getAsBoolean);
+  public boolean recallFunds(BigInteger needed) {
+    return call(() -> payer.recallFunds(needed));
   }
 
   private static JsonNode json(Supplier<Object> route) {

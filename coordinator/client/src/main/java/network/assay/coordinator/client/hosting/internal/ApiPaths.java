@@ -35,10 +35,6 @@ public final class ApiPaths {
     return OF_KEY.matcher(normalise(rawPath)).matches();
   }
 
-  public static boolean takesImages(String rawPath) {
-    return normalise(rawPath).matches("/v1/(chat/completions|responses.*|messages.*)");
-  }
-
   /** The body of an error that comes before any route, in the form of the path's API. */
   public static ObjectNode error(String rawPath, RequestRefused refused) {
     ObjectNode body =

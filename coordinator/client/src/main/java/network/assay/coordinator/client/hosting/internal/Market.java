@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.hosting.internal;
 
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -63,8 +64,11 @@ public interface Market {
       Route route,
       Consumer<JsonNode> onDelta);
 
-  /** Ends the wallet's sessions in other processes. Returns whether a refund is on its way. */
-  default boolean recallFunds() {
+  /**
+   * Ends the wallet's sessions in other processes, if it then has this amount. Returns whether a
+   * refund is on its way.
+   */
+  default boolean recallFunds(BigInteger needed) {
     return false;
   }
 }

@@ -23,9 +23,6 @@ import network.assay.oracle.models.hub.Connections;
  *     JVM caches a lookup for 30 seconds.
  */
 public record ImageFetcher(Predicate<InetAddress> allowed) {
-  /** Reads only data URLs. Fetching is free for a request's sender, and takes time and memory. */
-  public static final ImageFetcher NONE = new ImageFetcher(_ -> false);
-
   static final int BYTES_MAX = 20_000_000;
   private static final int REDIRECTS_MAX = 5;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -43,9 +40,6 @@ public record ImageFetcher(Predicate<InetAddress> allowed) {
   }
 
   private byte[] fetch(Fields url) {
-    if (equals(NONE)) {
-      throw url.refuse("must be a data URL, because only assay proxy fetches images");
-    }
     Instant deadline = Instant.now().plus(TIMEOUT);
     try {
       URI place = URI.create(url.text());
