@@ -57,10 +57,10 @@ export async function decideHere(receipt: InferenceVerdict, page: DOMStringMap, 
     committee: page["committee"] as Hex,
     rpc: readersEndpoint ? [readersEndpoint] : (page["endpoints"] ?? "").split(" "),
   };
-  return decide(receipt, network);
+  return decide(receipt, network, page["firstOracles"]?.split(",") as Hex[] | undefined);
 }
 
-/** Valid signatures alone do not make a passed audit: the chain must know their signers. */
+/** Valid signatures alone do not make a passed audit: their signers must be the network's oracles. */
 export function auditRow(receipt: InferenceVerdict, { outcome }: Verdict): HTMLElement {
   const row = (kind: string, label: string, words: string) =>
     make("li", {}, make("span", { class: `tag ${kind}` }, label), make("span", {}, make("b", { class: "mono" }, "audit"), ` ${words}`));

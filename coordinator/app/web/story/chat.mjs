@@ -142,7 +142,10 @@ async function verifyPageChecksTheReceipt() {
   assert.equal(await page.locator("#checks .tag:not(.good)").innerText(), "not audited");
   assert.match(await withoutResults("passed"), /^Rejected.*No oracle signed/s);
   assert.match(await withoutResults("failed"), /^Rejected.*the chain does not have/s);
-  await withEndpoint((route) => route.abort(), async () => assert.match(await verdictOn(saved), /^Undecided.*could not be read/s));
+  await withEndpoint((route) => route.abort(), async () => {
+    assert.match(await verdictOn(saved), /^Good.*first committee.*Not checked on chain.*could not be read/s);
+    assert.match(await withoutResults("not_sampled"), /^Undecided.*could not be read/s);
+  });
   const noSession = (route) => route.fulfill({ headers: { "access-control-allow-origin": "*" }, json: { result: `0x${"0".repeat(128)}` } });
   await withEndpoint(noSession, async () => assert.match(await verdictOn(saved), /^Rejected.*never opened/s));
   await page.goto(`${url}/verify?rpc=http://localhost:${new URL(rpc).port}`);
