@@ -1,9 +1,14 @@
 package network.assay.contracts.protocol.cluster.internal;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
@@ -32,6 +37,7 @@ public record ClusterTerms(
 
   public static final String PREFIX_LENGTH = "/24";
 
+  private static final Pattern CLUSTER_NAME = Pattern.compile("cluster-[0-9a-f]{8}");
   private static final int FIRST_HOST = 10;
   private static final String RANK_VARIABLE = "ASSAY_NODE";
   private static final String NODES_VARIABLE = "ASSAY_NODES";
@@ -68,6 +74,22 @@ public record ClusterTerms(
         AUTHORITY_VARIABLE, authority,
         RELAY_VARIABLE, relayCertificate,
         REVOKED_VARIABLE, String.join(",", revoked));
+  }
+
+  /** A cluster's certificate authority is named after it, unless another client created it. */
+  public String clusterName() {
+    Matcher name = CLUSTER_NAME.matcher(authorityAsText());
+    return name.find()
+        ? name.group()
+        : "cluster-" + Keccak.hashUtf8(authority).hex().substring(2, 10);
+  }
+
+  private String authorityAsText() {
+    try {
+      return new String(Base64.getDecoder().decode(authority), StandardCharsets.ISO_8859_1);
+    } catch (IllegalArgumentException _) {
+      return ""; // Only its alphabet was checked, and not its padding.
+    }
   }
 
   /** The host names of all nodes, by rank. */
