@@ -203,12 +203,14 @@ async function leaves() {
   const escrows = (await page.locator("#running td.num").allTextContents()).map(units);
   assert.equal(escrows.reduce((a, b) => a + b), await shown("escrow"));
   assert.equal(await shown("total"), (await tokens()) + (await shown("escrow")));
+  await page.locator("#running tbody tr", { hasText: /^Session.*SmolLM2/ }).first().waitFor();
   await look("running");
   await press("Stop");
   await said("running", "billing has ended");
   await page.getByRole("button", { name: /^Close all/ }).click();
   await said("running", "The sessions have ended.");
   await page.locator("#running .empty").waitFor();
+  await page.locator("#stopped").waitFor({ state: "hidden" });
   // The change of a rental that `rent` started may be on its way already.
   await eventually(async () => {
     if (await page.getByRole("button", { name: "Withdraw" }).isVisible()) {

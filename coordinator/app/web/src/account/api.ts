@@ -9,6 +9,8 @@ export interface Holding {
   amount: string;
   returnsAtS?: number;
   release?: WalletCall;
+  /** The name of a session's model. */
+  model?: string;
 }
 
 export interface Balance {
@@ -23,13 +25,20 @@ export interface Balance {
   chainTimeS: number;
 }
 
+export interface Purchase {
+  name: string;
+  kind: "JOB" | "RENTAL" | "SERVICE" | "CLUSTER";
+  runs: string;
+  state: string;
+  price: string;
+  hourly: boolean;
+  spent: string;
+}
+
 export interface Order {
   orderHash: Hex;
   jobId: string;
-  state: string;
-  kind: "JOB" | "RENTAL" | "SERVICE" | "CLUSTER";
-  service: string;
-  metered?: { spent: string; paidPerSecond: string; billing: boolean };
+  purchase: Purchase;
 }
 
 export interface Day {

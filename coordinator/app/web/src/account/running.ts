@@ -8,19 +8,18 @@ import { SESSION_CLOSE } from "../protocol/inference";
 import { assayDomain } from "../protocol/structs";
 import { signText, signTyped } from "../wallets";
 import { type Action, brief, button, dollars, onChain, utc } from "./actions";
-import type { Balance, Holding, Order } from "./api";
+import type { Balance, Holding, Order, Purchase } from "./api";
 import { closeKey, depositOf } from "./keys";
 import { showRows } from "./table";
 
-const ORDER_NAMES = { JOB: "Job", RENTAL: "Rental", SERVICE: "Service", CLUSTER: "Cluster node" };
-const JOB_KINDS = ["JOB", "METERED_JOB"];
-const NOT_STARTED = ["SUBMITTED", "NONE", "FUNDED", "ASSIGNED"];
-const STARTED = ["RUNNING", "CHECKPOINTED", "COMMITTED"];
-const HOUR_S = 3600n;
+type Row = (Node | string)[];
 
-/** The sessions and orders that this page has asked to end. */
+const JOB_KINDS = ["JOB", "METERED_JOB"];
+const ACTIVE = ["STARTING", "RUNNING", "CHECKING"];
+const CLOSING = "CLOSING";
+
+/** The sessions that this page has asked to end. */
 const closing = new Set<string>();
-const stopped = new Set<string>();
 
 export const isRunning = (holding: Holding): boolean => holding.kind === "SESSION" || JOB_KINDS.includes(holding.kind);
 
@@ -60,49 +59,59 @@ const STOPPED: Record<string, [kind: "good" | "wait", title: string, text: strin
 
 const stop = (order: Order): Action =>
   onChain(async (where, { wallet, account }) => {
-    if (order.kind === "SERVICE" || order.kind === "CLUSTER") {
-      say(where, "wait", "Look at your wallet.", `After this, its ${order.kind.toLowerCase()} gets no new machine. Its other machines run until you stop each.`);
+    const { kind } = order.purchase;
+    if (kind === "SERVICE" || kind === "CLUSTER") {
+      say(where, "wait", "Look at your wallet.", `After this, its ${kind.toLowerCase()} gets no new machine. Its other machines run until you stop each.`);
     }
     const signature = await signText(wallet, account, `Assay: stop the order ${order.orderHash} and end its billing`, "It keeps running.");
     const { billing, money } = await request<{ billing: boolean; money: string }>(`/v1/jobs/${order.orderHash}/stop`, { signature, endBilling: true });
     if (billing) return say(where, "bad", "It is still billed.", `Stop it on chain with: ./assay job stop ${order.orderHash} --rpc URL`);
-    stopped.add(order.orderHash);
     say(where, ...(STOPPED[money] ?? ["wait", "The coordinator has the request.", ""]));
   });
 
 const returnsBy = (holding?: Holding): string => (holding?.returnsAtS ? ` The rest returns by ${utc(holding.returnsAtS)}.` : "");
 
-function sessionRow(session: Holding, where: HTMLElement): (Node | string)[] {
+const capitalised = (word: string): string => word.charAt(0) + word.slice(1).toLowerCase();
+const mono = (text = ""): Node | string => (text ? make("span", { class: "mono" }, text) : "–");
+
+function sessionRow(session: Holding, state: string): Row {
   const name = `${depositOf(session.id) ? "API key" : "Session"} ${brief(session.id)}`;
-  if (closing.has(session.id)) return [name, dollars(session.amount), `Ended.${returnsBy(session)}`, ""];
-  return [name, dollars(session.amount), `Includes spending that the provider has yet to claim.${returnsBy(session)}`, button("Close", where, closeSessions([session]))];
+  return [name, mono(session.model), dollars(session.amount), state + returnsBy(session)];
 }
 
-function orderRow(order: Order, holding: Holding | undefined, where: HTMLElement): (Node | string)[] {
-  const link = make("a", { href: `/jobs/${order.orderHash}` }, `${ORDER_NAMES[order.kind]} ${order.service || brief(order.orderHash)}`);
-  const row = (state: string, action: Node | string = ""): (Node | string)[] => [link, holding ? dollars(holding.amount) : "–", state, action];
-  const { metered } = order;
-  if (NOT_STARTED.includes(order.state) && stopped.has(order.orderHash)) return row(`Stopped before it started.${returnsBy(holding)}`);
-  if (NOT_STARTED.includes(order.state)) return row("Waiting for a provider.", button("Stop", where, stop(order)));
-  if (!metered) return row("Running. It is refunded only if it fails.");
-  if (!metered.billing) return row(`Stopped, at a cost of ${dollars(metered.spent)}.${returnsBy(holding)}`);
-  return row(`${dollars(BigInt(metered.paidPerSecond) * HOUR_S)} an hour, and ${dollars(metered.spent)} so far.`, button("Stop", where, stop(order)));
+function cost({ price, hourly, spent }: Purchase): string {
+  if (price === "0") return "";
+  return hourly ? ` ${dollars(price)} an hour, and ${dollars(spent)} spent.` : ` It costs ${dollars(price)}, and is refunded only if it fails.`;
 }
+
+function orderRow({ orderHash, purchase }: Order, holding: Holding | undefined): Row {
+  const link = make("a", { href: `/jobs/${orderHash}` }, `${capitalised(purchase.kind)} ${purchase.name}`);
+  const money = purchase.state === CLOSING ? ` It cost ${dollars(purchase.spent)}.${returnsBy(holding)}` : cost(purchase);
+  return [link, mono(purchase.runs), holding ? dollars(holding.amount) : "–", `${capitalised(purchase.state)}.${money}`];
+}
+
+/** A job at a fixed price cannot be stopped once a provider has accepted it. */
+const canStop = ({ state, hourly }: Purchase): boolean => state === "STARTING" || (state === "RUNNING" && hourly);
 
 /** An order can be stopped even if the chain cannot be read. */
 export function showRunning(balance: Balance | null, orders: Order[]): void {
   const holdings = balance?.holdings ?? [];
   const where = one("#running-say");
   const sessions = holdings.filter((each) => each.kind === "SESSION");
+  const open = sessions.filter((session) => !closing.has(session.id));
   const jobs = new Map(holdings.filter((each) => JOB_KINDS.includes(each.kind)).map((each) => [each.id, each]));
-  const shown = orders.filter((order) => [...NOT_STARTED, ...STARTED].includes(order.state));
-  const elsewhere = [...jobs.values()].filter((job) => !shown.some((order) => order.jobId === job.id));
+  const active = orders.filter((order) => ACTIVE.includes(order.purchase.state));
+  const stopped = orders.filter((order) => order.purchase.state === CLOSING);
+  const elsewhere = [...jobs.values()].filter((job) => ![...active, ...stopped].some((order) => order.jobId === job.id));
   showRows("#running", [
-    ...shown.map((order) => orderRow(order, jobs.get(order.jobId), where)),
-    ...elsewhere.map((job) => [`Job ${job.id}`, dollars(job.amount), `This coordinator does not list it as running.${returnsBy(job)}`, ""]),
-    ...sessions.map((session) => sessionRow(session, where)),
+    ...active.map((order) => [...orderRow(order, jobs.get(order.jobId)), canStop(order.purchase) ? button("Stop", where, stop(order)) : ""]),
+    ...elsewhere.map((job) => [`Job ${job.id}`, mono(), dollars(job.amount), `This coordinator does not list it as running.${returnsBy(job)}`, ""]),
+    ...open.map((session) => [...sessionRow(session, "Includes spending that the provider has yet to claim."), button("Close", where, closeSessions([session]))]),
+  ]);
+  showRows("#stopped", [
+    ...stopped.map((order) => orderRow(order, jobs.get(order.jobId))),
+    ...sessions.filter((session) => closing.has(session.id)).map((session) => sessionRow(session, "Closing.")),
   ]);
   one("#running .empty").hidden ||= balance?.notSearched.length !== 0;
-  const open = sessions.filter((session) => !closing.has(session.id));
   one("#close-all").replaceChildren(open.length > 1 ? button(`Close all ${open.length} sessions`, where, closeSessions(open)) : "");
 }

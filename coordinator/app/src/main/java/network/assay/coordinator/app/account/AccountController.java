@@ -21,9 +21,11 @@ import network.assay.contracts.service.wallet.Chain;
 import network.assay.coordinator.app.explorer.DaySpending;
 import network.assay.coordinator.app.explorer.SessionLine;
 import network.assay.coordinator.app.figures.FiguresService;
+import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.uploads.Upload;
+import network.assay.coordinator.app.web.explorer.ListedModels;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -36,13 +38,21 @@ public class AccountController {
   private final StoredIndex index;
   private final ReadGate gate;
   private final FiguresService figures;
+  private final Database database;
+  private final Optional<InferenceModule> inference;
 
   public AccountController(
-      AssayContracts contracts, Database database, FiguresService figures, LongSupplier clockMs) {
+      AssayContracts contracts,
+      Database database,
+      FiguresService figures,
+      Optional<InferenceModule> inference,
+      LongSupplier clockMs) {
     this.chain = new Chain(contracts.rpc(), contracts.deployment(), Optional.empty());
     this.index = new StoredIndex(database, contracts.deployment());
     this.gate = new ReadGate(clockMs);
     this.figures = figures;
+    this.database = database;
+    this.inference = inference;
   }
 
   record SpendingResponse(List<DaySpending> days) {}
@@ -57,11 +67,20 @@ public class AccountController {
       throws InterruptedException {
     Address account = Address.fromHex(address);
     Holdings holdings = Holdings.of(chain, account, SearchDepth.NONE, index);
+    Balance balance;
     try (LogQuota _ = LogQuota.of(0)) {
-      Balance balance = read(request, () -> Balance.read(holdings));
-      return BalanceResponse.of(
-          balance, balance.notSearched().isEmpty() ? List.of() : indexedSessions(account));
+      balance = read(request, () -> Balance.read(holdings));
     }
+    return BalanceResponse.of(
+        balance,
+        balance.notSearched().isEmpty() ? List.of() : indexedSessions(account),
+        this::modelName);
+  }
+
+  private Optional<String> modelName(Bytes32 session) {
+    return database
+        .transaction(tx -> SessionLine.modelOf(tx, session))
+        .map(model -> ListedModels.of(inference).name(model));
   }
 
   /** A wallet must be able to close its sessions while the index of accounts catches up. */

@@ -4,11 +4,14 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.AccountBalance;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.holdings.Balance;
 import network.assay.contracts.service.holdings.Holding;
 import network.assay.coordinator.app.explorer.SessionLine;
@@ -31,21 +34,32 @@ record BalanceResponse(
       BigInteger amount,
       @Nullable Long returnsAtS,
       @Schema(description = "The call that releases it from returnsAtS")
-          @Nullable ReleaseCall release) {}
+          @Nullable ReleaseCall release,
+      @Schema(description = "The name of a session's model") @Nullable String model) {}
 
   record ReleaseCall(Address to, String data) {}
 
-  /** Adds the indexed sessions that the search of the chain has missed. */
-  static BalanceResponse of(Balance balance, List<SessionLine> indexed) {
+  /**
+   * Adds the indexed sessions that the search of the chain has missed.
+   *
+   * @param models gives the name of a session's model
+   */
+  static BalanceResponse of(
+      Balance balance, List<SessionLine> indexed, Function<Bytes32, Optional<String>> models) {
     AccountBalance account = balance.account();
     List<HoldingResponse> holdings =
-        new ArrayList<>(balance.holdings().stream().map(BalanceResponse::holding).toList());
+        new ArrayList<>(balance.holdings().stream().map(held -> holding(held, models)).toList());
     Set<String> found = holdings.stream().map(HoldingResponse::id).collect(Collectors.toSet());
     indexed.stream()
         .filter(session -> !found.contains(session.id().hex()))
         .map(session ->
             new HoldingResponse(
-                Holding.Kind.SESSION.name(), session.id().hex(), session.escrow(), null, null))
+                Holding.Kind.SESSION.name(),
+                session.id().hex(),
+                session.escrow(),
+                null,
+                null,
+                models.apply(session.id()).orElse(null)))
         .forEach(holdings::add);
     return new BalanceResponse(
         account.wallet(),
@@ -64,13 +78,16 @@ record BalanceResponse(
     return gap.replaceFirst("(?s)(: |\\. |\\.$).*", "");
   }
 
-  private static HoldingResponse holding(Holding held) {
+  private static HoldingResponse holding(Holding held, Function<Bytes32, Optional<String>> models) {
     return new HoldingResponse(
         held.kind().name(),
         held.id(),
         held.amount(),
         held.returnsAt().orElse(null),
-        held.release().map(intent -> call(intent.apply("release"))).orElse(null));
+        held.release().map(intent -> call(intent.apply("release"))).orElse(null),
+        held.kind() == Holding.Kind.SESSION
+            ? models.apply(Bytes32.fromHex(held.id())).orElse(null)
+            : null);
   }
 
   private static ReleaseCall call(TxIntent intent) {

@@ -2,24 +2,26 @@ package network.assay.coordinator.app.api;
 
 import java.math.BigInteger;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.JobIds;
-import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.VerdictCode;
+import network.assay.contracts.protocol.internal.PurchaseLabel;
+import network.assay.contracts.protocol.internal.PurchaseState;
 import network.assay.contracts.protocol.program.ProgramJob;
-import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.coordinator.app.api.model.JobResponse;
 import network.assay.coordinator.app.api.model.JobResponse.AttemptResponse;
 import network.assay.coordinator.app.api.model.JobResponse.JobSummary;
 import network.assay.coordinator.app.api.model.JobResponse.Metered;
-import network.assay.coordinator.app.api.model.JobResponse.PurchaseKind;
+import network.assay.coordinator.app.api.model.JobResponse.Purchase;
 import network.assay.coordinator.app.api.model.JobResponse.State;
 import network.assay.coordinator.app.api.model.JobResponse.StateEvent;
 import network.assay.coordinator.app.api.model.JobResponse.TimelineLine;
@@ -49,6 +51,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Jobs as JSON: where they stand, since when and why. */
 public final class JobQueryService {
+  private static final BigInteger HOUR_S = BigInteger.valueOf(3_600);
+
   private final Database database;
   private final Chain chain;
 
@@ -136,8 +140,13 @@ public final class JobQueryService {
   /** One line of a list. */
   JobSummary line(Job job) {
     Attempt attempt = database.transaction(tx -> Jobs.attempt(tx, job.jobId())).orElseThrow();
-    PurchaseKind kind = kind(job);
     long nowS = chain.nowS();
+    Metered metered =
+        job.isMetered()
+            ? database.transaction(
+                tx -> metered(tx, job, attempt, ChainEvents.of(tx, job.jobId()), nowS))
+            : null;
+    Purchase purchase = purchase(job, attempt, state(attempt, nowS), metered);
     return new JobSummary(
         job.orderHash(),
         new JobId(job.jobId()),
@@ -147,28 +156,59 @@ public final class JobQueryService {
         state(attempt, nowS),
         verdict(attempt),
         attempt.paid(),
-        kind,
-        kind == PurchaseKind.SERVICE ? serviceName(job) : "",
+        purchase.kind(),
+        purchase.kind() == PurchaseLabel.Kind.SERVICE ? purchase.name() : "",
         attempt.amount(),
         attempt.deadlineS(),
-        job.isMetered()
-            ? database.transaction(
-                tx -> metered(tx, job, attempt, ChainEvents.of(tx, job.jobId()), nowS))
-            : null);
+        metered,
+        purchase);
   }
 
-  private static PurchaseKind kind(Job job) {
-    if (!job.isMeteredWith(ContainerFeature.RENTAL)) {
-      return PurchaseKind.JOB;
+  /** A consumer's newest open orders, and then its other newest ones. */
+  public List<JobSummary> newest(Address consumer, int maxOfEach) {
+    Map<Bytes32, Job> jobs = new LinkedHashMap<>();
+    for (boolean onlyOpen : List.of(true, false)) {
+      var filter = new Jobs.Filter(Optional.of(consumer), onlyOpen, Optional.empty());
+      database
+          .transaction(tx -> Jobs.page(tx, filter, maxOfEach))
+          .forEach(job -> jobs.putIfAbsent(job.orderHash(), job));
     }
-    if (job.isMeteredWith(ContainerFeature.HTTP_SERVICE)) {
-      return PurchaseKind.SERVICE;
-    }
-    return job.isMeteredWith(ContainerFeature.CLUSTER) ? PurchaseKind.CLUSTER : PurchaseKind.RENTAL;
+    return jobs.values().stream().map(this::line).toList();
   }
 
-  private static String serviceName(Job job) {
-    return ServiceTerms.of(JobSpec.parse(job.spec()).container().orElseThrow().env()).name();
+  private Purchase purchase(Job job, Attempt attempt, State state, @Nullable Metered metered) {
+    PurchaseLabel label = PurchaseLabel.of(job.orderHash(), job.spec());
+    return new Purchase(
+        label.name(),
+        label.kind(),
+        label.runs(),
+        purchaseState(job, attempt, state, metered),
+        metered == null ? attempt.amount() : metered.paidPerSecond().multiply(HOUR_S),
+        metered != null,
+        metered == null ? attempt.paid() : metered.spent());
+  }
+
+  /** Adds what only this coordinator knows: a stop, and a result that waits. */
+  private PurchaseState purchaseState(
+      Job job, Attempt attempt, State state, @Nullable Metered metered) {
+    PurchaseState onChain = PurchaseState.of(state.name(), verdict(attempt), attempt.paid());
+    return switch (onChain) {
+      case STARTING ->
+          database.transaction(tx -> Jobs.isStopped(tx, job.orderHash()))
+              ? PurchaseState.CLOSING
+              : onChain;
+      case RUNNING -> metered == null || metered.billing() ? onChain : afterBilling(job, attempt);
+      case REFUNDED, UNPLACED ->
+          job.isMeteredWith(ContainerFeature.RENTAL) ? PurchaseState.ENDED : onChain;
+      case CHECKING, CLOSING, FINISHED, ENDED, DISPUTED -> onChain;
+    };
+  }
+
+  private PurchaseState afterBilling(Job job, Attempt attempt) {
+    return database.transaction(
+            tx -> Results.has(tx, attempt.jobId()) && !Billing.isCapped(tx, job))
+        ? PurchaseState.CHECKING
+        : PurchaseState.CLOSING;
   }
 
   private static String verdict(Attempt attempt) {
@@ -181,6 +221,7 @@ public final class JobQueryService {
     // State and attempts come from one query, since the job may move on between two.
     List<Attempt> all = database.transaction(tx -> Jobs.attempts(tx, job.orderHash()));
     Attempt newest = all.getLast();
+    List<AttemptResponse> attempts = all.stream().map(each -> attempt(job, each, nowS)).toList();
     return new JobResponse(
         job.orderHash(),
         new JobId(newest.jobId()),
@@ -193,7 +234,8 @@ public final class JobQueryService {
         database.transaction(tx -> Billing.isEndedByWallet(tx, job.orderHash())),
         job.order(),
         MaskedSpec.of(job.spec()),
-        all.stream().map(each -> attempt(job, each, nowS)).toList());
+        attempts,
+        purchase(job, newest, state(newest, nowS), attempts.getLast().metered()));
   }
 
   private AttemptResponse attempt(Job job, Attempt attempt, long nowS) {

@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.coordinator.app.figures.Span;
@@ -54,6 +55,15 @@ public record SessionLine(
     String open =
         "AND o.amount + later.spare > later.charged + later.returned ORDER BY o.at_s DESC LIMIT 1000";
     return tx.sql(OF_CONSUMER + open, consumer, span.fromS()).query((row, _) -> read(row)).list();
+  }
+
+  /** Empty until the session's opening is indexed. */
+  public static Optional<Bytes32> modelOf(Transaction tx, Bytes32 session) {
+    return tx.sql(
+            "SELECT model FROM network_events WHERE session=? AND kind='SESSION_OPENED' LIMIT 1",
+            session)
+        .query((row, _) -> Bytes32.of(row.getBytes("model")))
+        .optional();
   }
 
   private static SessionLine read(ResultSet row) throws SQLException {

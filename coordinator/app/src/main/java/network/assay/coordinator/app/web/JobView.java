@@ -3,14 +3,12 @@ package network.assay.coordinator.app.web;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobSpec;
-import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.internal.PurchaseState;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -41,6 +39,12 @@ public record JobView(
   private static final Set<String> ENDED_WITHOUT_VERDICT =
       Set.of("UNPLACED", "REFUNDED", "CANCELLED", "EXPIRED");
   private static final Set<String> ACCEPTED = Set.of("JobAccepted", "JobOpened", "RateJobOpened");
+  private static final Telling ENDED_AFTER_PAY =
+      new Telling(
+          4,
+          true,
+          "The job has ended",
+          "The provider was paid for the time used. The rest of the escrow was refunded.");
 
   /** What a state means for its consumer. */
   private record Telling(int stage, boolean over, String headline, String explanation) {}
@@ -100,9 +104,12 @@ public record JobView(
             : overturned && !state.equals("DISPUTED")
                 ? overturned(state, verdict, ready)
                 : delivered ? delivered(newest) : telling(state, verdict, ready, byBuyer);
-    JobKind kind = kind(text(job, "spec"), byBuyer);
+    JobKind kind = kind(job.path("purchase"), byBuyer);
     if (kind == JobKind.RENTAL && newest.at("/metered/runUntilS").asLong(0) > 0) {
       telling = rental(telling.over(), newest.at("/metered/billing").asBoolean(true));
+    } else if (verdict.isEmpty()
+        && PurchaseState.of(state, verdict, number(newest, "paid")) == PurchaseState.ENDED) {
+      telling = ENDED_AFTER_PAY;
     }
     List<String> stages = stages(kind, newest);
     List<JsonNode> decided =
@@ -126,8 +133,8 @@ public record JobView(
         attempts.stream().flatMap(attempt -> JobLine.of(attempt, kind).stream()).toList());
   }
 
-  private static JobKind kind(String spec, boolean byBuyer) {
-    if (isRental(spec)) {
+  private static JobKind kind(JsonNode purchase, boolean byBuyer) {
+    if (!purchase.path("kind").asString("JOB").equals("JOB")) {
       return JobKind.RENTAL;
     }
     return byBuyer ? JobKind.UNVERIFIED : JobKind.VERIFIED;
@@ -217,14 +224,6 @@ public record JobView(
 
   private static String time(JsonNode from, String member) {
     return JobLine.TIME.format(Instant.ofEpochSecond(from.path(member).asLong(0)));
-  }
-
-  private static boolean isRental(String spec) {
-    try {
-      return JobSpec.parse(spec.getBytes(StandardCharsets.UTF_8)).has(ContainerFeature.RENTAL);
-    } catch (ProtocolException _) {
-      return false;
-    }
   }
 
   private static Telling rental(boolean over, boolean billing) {

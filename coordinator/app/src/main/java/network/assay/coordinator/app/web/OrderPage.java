@@ -48,6 +48,7 @@ public class OrderPage {
     JobView view =
         job.map(known -> JobView.of(ApiJson.MAPPER.valueToTree(known))).orElseGet(JobView::unknown);
     model.addAttribute("job", view);
+    model.addAttribute("purchase", job.map(JobResponse::purchase).orElse(null));
     model.addAttribute("loss", view.container() ? loss(view.jobId()).orElse(null) : null);
     model.addAttribute("command", job.flatMap(known -> JobCommand.of(known.spec())).orElse(null));
     model.addAttribute("stages", view.stages());

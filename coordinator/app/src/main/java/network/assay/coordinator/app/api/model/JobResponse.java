@@ -7,6 +7,8 @@ import java.util.Map;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Order;
+import network.assay.contracts.protocol.internal.PurchaseLabel;
+import network.assay.contracts.protocol.internal.PurchaseState;
 import network.assay.coordinator.app.json.JobId;
 import network.assay.coordinator.app.store.QueuePositions.Place;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,8 @@ public record JobResponse(
     @Schema(description = "Its wallet has asked to end its billing") boolean endedByWallet,
     Order order,
     @Schema(description = "The signed text, unless credentials in it are masked") String spec,
-    List<AttemptResponse> attempts) {
+    List<AttemptResponse> attempts,
+    Purchase purchase) {
 
   /** The states on chain, and two that come before them. */
   public enum State {
@@ -100,18 +103,22 @@ public record JobResponse(
       State state,
       @Schema(description = VERDICTS) String verdict,
       BigInteger paid,
-      PurchaseKind kind,
+      PurchaseLabel.Kind kind,
       @Schema(description = "The name of its service, or empty") String service,
       BigInteger amount,
       long deadlineS,
-      @Nullable Metered metered) {}
+      @Nullable Metered metered,
+      Purchase purchase) {}
 
-  public enum PurchaseKind {
-    JOB,
-    RENTAL,
-    SERVICE,
-    CLUSTER
-  }
+  @Schema(name = "PurchaseDescription", description = "An order as lists show it to its consumer")
+  public record Purchase(
+      String name,
+      PurchaseLabel.Kind kind,
+      @Schema(description = "Its image, model or workload, or empty") String runs,
+      PurchaseState state,
+      @Schema(description = "Zero until a provider has the order") BigInteger price,
+      @Schema(description = "Whether the price is that of an hour") boolean hourly,
+      BigInteger spent) {}
 
   /** The data of the stream's events {@code state}, {@code now} and {@code end}. */
   public record StateEvent(

@@ -5,6 +5,8 @@ import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.stats.InferenceSales;
+import network.assay.coordinator.app.api.JobQueryService;
+import network.assay.coordinator.app.api.model.JobResponse.JobSummary;
 import network.assay.coordinator.app.explorer.AuditLine;
 import network.assay.coordinator.app.explorer.Earnings;
 import network.assay.coordinator.app.explorer.JobStep;
@@ -26,6 +28,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 public class ChainPages {
   private static final int JOBS_SHOWN = 20;
   private final FiguresService figures;
+  private final JobQueryService orders;
 
   /** Identifies a page's query in the cache. */
   private record Key(String page, Object subject) {}
@@ -44,8 +47,9 @@ public class ChainPages {
       List<JobLine> jobs,
       List<QuestionView> questions) {}
 
-  public ChainPages(FiguresService figures) {
+  public ChainPages(FiguresService figures, JobQueryService orders) {
     this.figures = figures;
+    this.orders = orders;
   }
 
   @GetMapping("/explorer")
@@ -118,6 +122,9 @@ public class ChainPages {
   String account(@PathVariable("address") String text, Model model) {
     Address address = PathIds.address(text);
     model.addAttribute("address", address);
+    List<JobSummary> newest = orders.newest(address, JOBS_SHOWN);
+    model.addAttribute("orders", newest);
+    model.addAttribute("listed", newest.stream().map(JobSummary::orderHash).toList());
     model.addAttribute(
         "view",
         figures.recent(
