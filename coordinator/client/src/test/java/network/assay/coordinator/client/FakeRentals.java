@@ -44,6 +44,9 @@ public final class FakeRentals implements AutoCloseable {
     public volatile boolean closed;
     public volatile boolean unreadable;
 
+    /** Whether the chain has paid its vouchers and refunded the rest. */
+    public volatile boolean paidOut;
+
     private Machine(String order, JobSpec spec) {
       this.order = order;
       this.name = "assay-" + order.substring(2, 10);
@@ -78,7 +81,7 @@ public final class FakeRentals implements AutoCloseable {
     ContainerJob job =
         new ContainerJob(
             FakeCoordinator.IMAGE,
-            "",
+            "example.org/tools",
             List.of("true"),
             new TreeMap<>(env),
             outputs,
@@ -112,6 +115,10 @@ public final class FakeRentals implements AutoCloseable {
     String path = exchange.getRequestURI().getPath();
     JsonNode body = CoordinatorApi.JSON.readTree(exchange.getRequestBody().readAllBytes());
     ObjectNode out = CoordinatorApi.JSON.createObjectNode();
+    if (path.endsWith("/stream")) {
+      streamTheEnd(exchange);
+      return;
+    }
     if (path.equals("/v1/jobs")) {
       list(exchange.getRequestURI().getQuery(), out);
     } else if (isOld && body.has("endBilling")) {
@@ -132,6 +139,16 @@ public final class FakeRentals implements AutoCloseable {
     byte[] bytes = CoordinatorApi.JSON.writeValueAsBytes(out);
     exchange.sendResponseHeaders(out.has("reason") ? 400 : 200, bytes.length);
     exchange.getResponseBody().write(bytes);
+    exchange.close();
+  }
+
+  private void streamTheEnd(HttpExchange exchange) throws IOException {
+    byte[] events =
+        "event: state\ndata: {\"state\": \"REFUNDED\"}\n\nevent: end\ndata: {}\n\n"
+            .getBytes(StandardCharsets.UTF_8);
+    exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
+    exchange.sendResponseHeaders(200, events.length);
+    exchange.getResponseBody().write(events);
     exchange.close();
   }
 
@@ -157,6 +174,9 @@ public final class FakeRentals implements AutoCloseable {
     if (machine.closed) {
       attempt.put("state", "FINAL");
     }
+    if (machine.paidOut) {
+      List.of(out, attempt).forEach(each -> each.put("state", "REFUNDED").put("paid", "6000"));
+    }
     if (machine.noted) {
       attempt
           .putArray("timeline")
@@ -167,6 +187,14 @@ public final class FakeRentals implements AutoCloseable {
     if (!isOld) {
       out.put("billing", !ended).put("endedByWallet", machine.endedByWallet);
       meter.put("billing", !ended);
+      out.putObject("purchase")
+          .put("name", machine.name)
+          .put("kind", "RENTAL")
+          .put("runs", "example.org/tools\u001b[2J")
+          .put("state", machine.paidOut ? "ENDED" : ended ? "CLOSING" : "RUNNING")
+          .put("price", "360000")
+          .put("hourly", true)
+          .put("spent", "6000");
       out.put(
           "service",
           machine.spec.container().orElseThrow().env().getOrDefault("ASSAY_SERVICE", ""));

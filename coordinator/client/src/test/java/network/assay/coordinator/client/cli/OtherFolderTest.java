@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
@@ -26,12 +27,14 @@ import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.rental.internal.RentalStore;
 import network.assay.coordinator.client.service.internal.Definition;
 import network.assay.coordinator.client.service.internal.ServiceFolder;
+import network.assay.coordinator.client.wallet.internal.WalletOrders;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
 
 /** Commands in a folder that has none of the wallet's purchases. */
 @Timeout(120)
@@ -98,8 +101,60 @@ class OtherFolderTest {
     assertThat(run(0, "rent stop " + rental.name)).contains("Billing has stopped");
     assertThat(rental.endedByWallet).isTrue();
     assertThat(service.endedByWallet).isFalse();
-    assertThat(run(0, "job get " + rental.order)).contains("stopped by its consumer");
+    assertThat(run(0, "job get " + rental.order))
+        .contains("CLOSING", "stopped by its consumer")
+        .doesNotContainIgnoringCase("running");
     assertThat(run(3, "rent stop assay-00000000")).contains("NO_RENTAL");
+  }
+
+  @Test
+  void aPaidRentalHasEndedInEveryCommand() {
+    Machine rental = coordinator.rent(Map.of());
+    rental.paidOut = true;
+    assertThat(run(0, "job get " + rental.order))
+        .containsSubsequence("rental", rental.name, "ENDED", "$0.36/h", "$0.006", "org/tools")
+        .doesNotContain("REFUNDED", "funded until", "\u001b");
+    assertThat(run(0, "job logs " + rental.order)).isEqualToIgnoringNewLines("[state] ENDED");
+    assertThat(run(0, "rent list --all")).containsSubsequence(rental.name, "ENDED", "org/tools");
+  }
+
+  @Test
+  void aTerminalsListDescribesEachOrder() {
+    Machine rental = coordinator.rent(Map.of());
+    rental.paidOut = true;
+    try (var wallet = new WalletOrders(new CoordinatorApi(coordinator.url()), options().signer())) {
+      Supplier<String> text = () -> wallet.list(WalletOrders.Scope.ALL, _ -> {}).getFirst().text();
+      assertThat(text.get().lines())
+          .containsExactly(
+              "rental "
+                  + rental.name
+                  + "  ENDED        $0.36/h  spent $0.006  example.org/tools?[2J",
+              "  " + rental.order + "  1970-01-01T00:00:00Z");
+      coordinator.isOld = true;
+      assertThat(text.get()).startsWith("order  ENDED        spent $0.006\n");
+    }
+  }
+
+  @Test
+  void scriptsStillReadTheReleasedStateOfAPaidRental() {
+    Machine rental = coordinator.rent(Map.of());
+    rental.paidOut = true;
+    assertThat(run(0, "job ls")).isEqualToIgnoringNewLines(rental.order + "  REFUNDED");
+    assertThat(run(0, "job logs --json " + rental.order)).contains("REFUNDED");
+    JsonNode job = CoordinatorApi.JSON.readTree(run(0, "job get --json " + rental.order));
+    assertThat(job.path("state").asString()).isEqualTo("REFUNDED");
+    assertThat(job.at("/purchase/state").asString("")).isEqualTo("ENDED");
+  }
+
+  @Test
+  void aPaidRentalHasEndedAtACoordinatorThatDescribesNoPurchase() throws IOException {
+    coordinator.isOld = true;
+    Machine rental = coordinator.rent(Map.of());
+    rental.paidOut = true;
+    assertThat(run(0, "job get " + rental.order)).contains("ENDED").doesNotContain("REFUNDED");
+    assertThat(run(0, "job logs " + rental.order)).contains("[state] REFUNDED");
+    new RentalStore(folder.resolve(orders)).save(coordinator.file(rental.name, rental));
+    assertThat(run(0, "rent list")).containsSubsequence(rental.name, "ENDED", "org/tools");
   }
 
   @Test

@@ -29,6 +29,7 @@ import network.assay.coordinator.client.cli.options.Output;
 import network.assay.coordinator.client.cli.order.JobProgress;
 import network.assay.coordinator.client.cli.order.PaymentOptions;
 import network.assay.coordinator.client.cli.request.RequestOptions;
+import network.assay.coordinator.client.wallet.internal.PurchaseLine;
 import network.assay.coordinator.client.wallet.internal.WalletOrders;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
 
 /** {@code assay job …}. */
 @Command(
@@ -136,19 +138,26 @@ public final class JobCommands implements Runnable {
   int get(
       @Mixin ClientOptions options,
       @Parameters(paramLabel = "ORDER", description = "The order hash or job id.") String id) {
-    try (ConsumerClient client = options.openFor(id)) {
+    try (ConsumerClient client = options.openFor(id);
+        WalletOrders wallet = options.walletOrders()) {
       JobStatus status = client.status(id);
+      Optional<JsonNode> purchase = wallet.describe(status.orderHash());
+      Map<String, Object> out = new LinkedHashMap<>();
+      out.put("orderHash", status.orderHash());
+      out.put("state", status.state());
+      out.put("attempts", status.attempts());
+      purchase.ifPresent(description -> out.put("purchase", description));
+      String text =
+          purchase
+              .map(PurchaseLine::read)
+              .map(line -> line.text() + "\n  " + JobProgress.step(status, line.state()))
+              .orElse(JobProgress.line(status));
       if (client.isMoved(status.orderHash())) {
         WorkAccount account = client.account(status.orderHash());
-        Map<String, Object> out = new LinkedHashMap<>();
-        out.put("orderHash", status.orderHash());
-        out.put("state", status.state());
-        out.put("attempts", status.attempts());
         account.putInto(out, true);
-        print(options.json(), out, JobProgress.line(status) + "\n" + account.text());
-      } else {
-        print(options.json(), status, JobProgress.line(status));
+        text += "\n" + account.text();
       }
+      print(options.json(), out, text);
       return 0;
     }
   }
@@ -185,10 +194,26 @@ public final class JobCommands implements Runnable {
               names = {"-f", "--follow"},
               description = "Follow the log until the job ends.")
           boolean follow) {
-    try (ConsumerClient client = options.openFor(id)) {
+    try (ConsumerClient client = options.openFor(id);
+        WalletOrders wallet = options.walletOrders()) {
       client.live(
-          id, follow, line -> print(options.json(), line, "[" + line.kind() + "] " + line.text()));
+          id,
+          follow,
+          line -> {
+            boolean isState = line.kind().equals("state") && !options.json();
+            String text = isState ? purchaseState(wallet, id).orElse(line.text()) : line.text();
+            print(options.json(), line, "[" + line.kind() + "] " + text);
+          });
       return 0;
+    }
+  }
+
+  /** A failed request must not end the log, which then shows the state on chain. */
+  private static Optional<String> purchaseState(WalletOrders wallet, String id) {
+    try {
+      return wallet.describe(id).map(purchase -> PurchaseLine.read(purchase).state());
+    } catch (ConsumerException _) {
+      return Optional.empty();
     }
   }
 
@@ -213,7 +238,7 @@ public final class JobCommands implements Runnable {
       List<String> lines = new ArrayList<>();
       for (WalletOrders.Line line : walletOrders(options)) {
         states.put(line.orderHash().hex(), line.state());
-        lines.add("%s  %-9s  %s".formatted(line.orderHash().hex(), line.state(), line.details()));
+        lines.add(line.text());
       }
       for (OrderFile order : client.orders()) {
         String hash = order.orderHash();

@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.internal.PurchaseLabel;
 import network.assay.contracts.service.network.OnChainOption;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
@@ -104,7 +105,7 @@ final class StopCommand implements Callable<Integer> {
 
   private static String replacementNotice(WalletOrders wallet, Bytes32 order) {
     return RemoteRental.read(wallet.api(), order)
-        .filter(rental -> rental.kind() != RemoteRental.Kind.RENTAL)
+        .filter(rental -> rental.kind() != PurchaseLabel.Kind.RENTAL)
         .map(rental ->
             "\nThis machine may be replaced. To end all billing, run: assay %s stop %s"
                 .formatted(rental.service().isEmpty() ? "rent" : "serve", rental.group()))

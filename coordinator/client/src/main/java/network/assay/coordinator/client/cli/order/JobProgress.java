@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.internal.PurchaseState;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.JobStatus;
 import network.assay.coordinator.client.cli.order.NoOfferText.Billing;
@@ -57,30 +58,49 @@ public final class JobProgress implements Consumer<JobStatus> {
     // A top-up is a step, but a meter that advances is not.
     String step = sentence + attempt.metered().map(JobStatus.Metered::funded).orElse("");
     if (!step.equals(lastByJob.put(attempt.jobId(), step))) {
-      out.println(
-          "job "
-              + attempt.jobId()
-              + (attempt.attempt() > 1 ? ", attempt " + attempt.attempt() : "")
-              + ": "
-              + withMeter(sentence, attempt));
+      out.println(prefix(attempt) + withMeter(sentence, attempt));
     }
+  }
+
+  /** What the newest attempt is doing. The chain shows a stopped one as running until it closes. */
+  public static String step(JobStatus status, String purchaseState) {
+    JobStatus.Attempt attempt = status.newest();
+    return prefix(attempt)
+        + (purchaseState.equals(PurchaseState.CLOSING.name())
+            ? "the rest of its escrow is refunded when it closes on chain" + detail(attempt)
+            : withMeter(sentence(status.state(), attempt), attempt));
+  }
+
+  private static String prefix(JobStatus.Attempt attempt) {
+    String number = attempt.attempt() > 1 ? ", attempt " + attempt.attempt() : "";
+    return "job " + attempt.jobId() + number + ": ";
   }
 
   /** An order's state in one line, such as {@code 42 attempt 1 FINAL OK paid $0.80}. */
   public static String line(JobStatus status) {
     JobStatus.Attempt attempt = status.newest();
-    String state = (status.state() + " " + attempt.verdict()).strip();
+    String state =
+        isPaidOut(attempt)
+            ? PurchaseState.ENDED.name()
+            : (status.state() + " " + attempt.verdict()).strip();
     String sentence =
         attempt.isPaid() ? "paid " + dollars(attempt.paid()) : sentence(status.state(), attempt);
     return "%s  attempt %d  %s  %s"
         .formatted(attempt.jobId(), attempt.attempt(), state, withMeter(sentence, attempt));
   }
 
+  /** Whether it ended without a verdict, after its provider was paid for its time. */
+  private static boolean isPaidOut(JobStatus.Attempt attempt) {
+    return attempt.verdict().isEmpty()
+        && PurchaseState.of(attempt.state(), "", new BigInteger(attempt.paid()))
+            == PurchaseState.ENDED;
+  }
+
   /** The meter is an upper bound, which the verdict's amount replaces. */
   private static String withMeter(String sentence, JobStatus.Attempt attempt) {
     return attempt
         .metered()
-        .filter(_ -> attempt.verdict().isEmpty())
+        .filter(_ -> attempt.verdict().isEmpty() && !isPaidOut(attempt))
         .map(metered -> sentence.replaceFirst("\\.$", "") + meter(metered))
         .orElse(sentence);
   }
@@ -105,7 +125,11 @@ public final class JobProgress implements Consumer<JobStatus> {
               + (attempt.isPaid() ? "" : detail(attempt));
       case "DISPUTED" -> "the verdict is disputed";
       case "UNPLACED" -> "no device took it, and nothing was paid" + detail(attempt);
-      default -> state.toLowerCase(Locale.ROOT) + detail(attempt);
+      default ->
+          (isPaidOut(attempt)
+                  ? "ended; paid " + dollars(attempt.paid())
+                  : state.toLowerCase(Locale.ROOT))
+              + detail(attempt);
     };
   }
 

@@ -13,13 +13,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.internal.PurchaseLabel;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Output;
 import network.assay.coordinator.client.rental.internal.RemoteRental;
-import network.assay.coordinator.client.rental.internal.RentalFile;
 import network.assay.coordinator.client.rental.internal.RentalState;
 import network.assay.coordinator.client.rental.internal.RentalStore;
 import network.assay.coordinator.client.rental.internal.Warnings;
@@ -53,7 +53,7 @@ public final class RemoteRentals {
     return wallet.list(scope, this::say).stream()
         .filter(line -> line.mayBeRental() && line.service().stream().allMatch(service))
         .map(WalletOrders.Line::orderHash)
-        .filter(order -> isRemote(RentalStore.pathOf(RentalFile.nameOf(order.hex()))))
+        .filter(order -> isRemote(RentalStore.pathOf(PurchaseLabel.machineName(order.hex()))))
         .flatMap(order -> tryRead(wallet.api(), order).stream())
         .filter(rental -> service.test(rental.service()))
         .filter(rental -> scope == Scope.ALL || rental.state() != RentalState.ENDED);
@@ -151,7 +151,7 @@ public final class RemoteRentals {
       throws InterruptedException {
     endBilling(machines);
     RemoteRental first = machines.getFirst();
-    if (first.kind() != RemoteRental.Kind.RENTAL) {
+    if (first.kind() != PurchaseLabel.Kind.RENTAL) {
       // Its keeper may have ordered another machine since they were listed.
       endBilling(
           find(Scope.OPEN, first.service()::equals).stream()

@@ -6,9 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
-import network.assay.contracts.service.Amounts;
+import network.assay.contracts.protocol.internal.PurchaseLabel;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.rental.internal.RemoteRental;
+import network.assay.coordinator.client.wallet.internal.PurchaseLine;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -24,7 +25,7 @@ public record RemoteReport(List<RemoteRental> machines, Optional<Path> folder) {
     fields.put("state", state()).put("spent", spent().toString());
     for (RemoteRental machine : machines) {
       switch (newest.kind()) {
-        case RENTAL -> describe(machine, fields);
+        case JOB, RENTAL -> describe(machine, fields);
         case SERVICE -> describe(machine, fields.withArrayProperty("machines").addObject());
         case CLUSTER -> {
           String node = ClusterTerms.name(ClusterTerms.of(machine.container().env()).rank());
@@ -46,23 +47,25 @@ public record RemoteReport(List<RemoteRental> machines, Optional<Path> folder) {
         .put("state", machine.state().name())
         .put("pricePerHour", machine.pricePerHour().toString())
         .put("spent", machine.spent().toString())
-        .put("billing", machine.isBilling());
+        .put("billing", machine.isBilling())
+        .put("runs", machine.label().runs());
   }
 
   public String text() {
     RemoteRental newest = machines.getFirst();
     List<String> lines = new ArrayList<>();
-    if (newest.kind() != RemoteRental.Kind.RENTAL) {
+    if (newest.kind() != PurchaseLabel.Kind.RENTAL) {
       lines.add(newest.group() + "  " + state());
     }
     for (RemoteRental machine : machines) {
       lines.add(
-          "%s  %-11s  %s/h  spent %s"
-              .formatted(
+          PurchaseLine.hourly(
                   machine.name(),
-                  machine.state(),
-                  Amounts.dollars(machine.pricePerHour()),
-                  Amounts.dollars(machine.spent())));
+                  machine.state().name(),
+                  machine.pricePerHour(),
+                  machine.spent(),
+                  machine.label().runs())
+              .text());
     }
     lines.add(location());
     return String.join("\n  ", lines);

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import network.assay.contracts.protocol.internal.PurchaseLabel;
 import network.assay.contracts.protocol.internal.RentalTerms;
-import network.assay.contracts.service.Amounts;
 import network.assay.contracts.support.ShellWords;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
@@ -32,6 +32,7 @@ import network.assay.coordinator.client.rental.internal.RentalStart;
 import network.assay.coordinator.client.rental.internal.RentalState;
 import network.assay.coordinator.client.rental.internal.RentalStore;
 import network.assay.coordinator.client.spec.RunnableSpec;
+import network.assay.coordinator.client.wallet.internal.PurchaseLine;
 import network.assay.coordinator.client.wallet.internal.WalletOrders.Scope;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -106,12 +107,16 @@ public final class RentalCommands {
 
   static String line(RentalClient.Status status) {
     boolean runs = status.endsAtS() > 0 && !status.isStopped();
-    return "%s  %-11s  %s/h  spent %s%s%s%s%s"
-        .formatted(
+    PurchaseLine line =
+        PurchaseLine.hourly(
             status.name(),
-            status.state(),
-            Amounts.dollars(new BigInteger(status.pricePerHour())),
-            Amounts.dollars(new BigInteger(status.spent())),
+            status.state().name(),
+            new BigInteger(status.pricePerHour()),
+            new BigInteger(status.spent()),
+            status.runs());
+    return "%s%s%s%s%s"
+        .formatted(
+            line.text(),
             runs ? "  until " + Instant.ofEpochSecond(status.endsAtS()) : "",
             status.volume().isEmpty() ? "" : "  volume " + status.volume(),
             status.interruptible() ? "  interruptible" : "",
@@ -203,7 +208,7 @@ public final class RentalCommands {
               String::isEmpty,
               report -> {
                 boolean isCluster =
-                    report.machines().getFirst().kind() == RemoteRental.Kind.CLUSTER;
+                    report.machines().getFirst().kind() == PurchaseLabel.Kind.CLUSTER;
                 (isCluster ? clusters : rentals).add(report.fields());
                 lines.add(report.text());
               });

@@ -2,18 +2,14 @@ package network.assay.coordinator.client.rental.internal;
 
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.JobSpec;
-import network.assay.contracts.protocol.Keccak;
-import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
-import network.assay.contracts.protocol.service.internal.ServiceTerms;
+import network.assay.contracts.protocol.internal.PurchaseLabel;
+import network.assay.contracts.protocol.internal.PurchaseLabel.Kind;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.JobStatus;
 import tools.jackson.databind.JsonNode;
@@ -24,29 +20,26 @@ import tools.jackson.databind.JsonNode;
  * @param metered the meter of its newest attempt
  */
 public record RemoteRental(
-    Bytes32 orderHash, String jobId, ContainerJob container, RentalState state, JsonNode metered) {
-  private static final Pattern CLUSTER_NAME = Pattern.compile("cluster-[0-9a-f]{8}");
-
-  /** What a rental is part of. */
-  public enum Kind {
-    RENTAL,
-    SERVICE,
-    CLUSTER
-  }
-
+    Bytes32 orderHash,
+    String jobId,
+    ContainerJob container,
+    PurchaseLabel label,
+    RentalState state,
+    JsonNode metered) {
   /** Empty for another kind of job, and once the order's specification is deleted. */
   public static Optional<RemoteRental> read(CoordinatorApi api, Bytes32 order) {
     JsonNode job = api.get("/v1/jobs/" + order.hex());
     JsonNode attempt = job.path("attempts").path(job.path("attempts").size() - 1);
     return Optional.of(job.path("spec").asString(""))
         .filter(spec -> !spec.isEmpty())
-        .flatMap(spec -> JobSpec.parse(spec.getBytes(StandardCharsets.UTF_8)).container())
-        .filter(container -> container.has(ContainerFeature.RENTAL))
-        .map(container ->
+        .map(spec -> JobSpec.parse(spec.getBytes(StandardCharsets.UTF_8)))
+        .filter(spec -> spec.has(ContainerFeature.RENTAL))
+        .map(spec ->
             new RemoteRental(
                 order,
                 attempt.path("jobId").asString(""),
-                container,
+                spec.container().orElseThrow(),
+                PurchaseLabel.of(order, spec),
                 readState(api, order, attempt),
                 attempt.path("metered")));
   }
@@ -69,40 +62,23 @@ public record RemoteRental(
   }
 
   public String name() {
-    return RentalFile.nameOf(orderHash.hex());
+    return PurchaseLabel.machineName(orderHash.hex());
   }
 
   public Kind kind() {
-    if (container.has(ContainerFeature.HTTP_SERVICE)) {
-      return Kind.SERVICE;
-    }
-    return container.has(ContainerFeature.CLUSTER) ? Kind.CLUSTER : Kind.RENTAL;
+    return label.kind();
   }
 
   /** The name of its service or cluster, or else its own. */
   public String group() {
-    return switch (kind()) {
-      case RENTAL -> name();
-      case SERVICE -> ServiceTerms.of(container.env()).name();
-      case CLUSTER -> clusterName(ClusterTerms.of(container.env()).authority());
-    };
-  }
-
-  /** A cluster's certificate authority is named after it, unless another client created it. */
-  private static String clusterName(String authority) {
-    Matcher name =
-        CLUSTER_NAME.matcher(
-            new String(Base64.getDecoder().decode(authority), StandardCharsets.ISO_8859_1));
-    return name.find()
-        ? name.group()
-        : "cluster-" + Keccak.hashUtf8(authority).hex().substring(2, 10);
+    return label.name();
   }
 
   /** Its file, relative to the orders folder from which it was rented. */
   public String file() {
     String parent =
         switch (kind()) {
-          case RENTAL -> "";
+          case JOB, RENTAL -> "";
           case SERVICE -> "services/" + group() + "/";
           case CLUSTER -> "clusters/" + group() + "/";
         };

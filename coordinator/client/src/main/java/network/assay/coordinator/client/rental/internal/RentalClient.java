@@ -3,6 +3,7 @@ package network.assay.coordinator.client.rental.internal;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.admission.ContainerRules;
 import network.assay.contracts.protocol.content.InputKey;
+import network.assay.contracts.protocol.internal.PurchaseLabel;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerClient;
@@ -82,6 +84,7 @@ public final class RentalClient implements AutoCloseable {
    * @param endsAtS the end of the signed time, as far as it is covered; 0 before its start
    * @param note the newest entry of its timeline
    * @param warnings what may end it early, or lose its work
+   * @param runs its image
    */
   public record Status(
       String name,
@@ -96,7 +99,8 @@ public final class RentalClient implements AutoCloseable {
       long endsAtS,
       String note,
       List<String> warnings,
-      boolean interruptible) {
+      boolean interruptible,
+      String runs) {
     public boolean isOver() {
       return state == RentalState.ENDED;
     }
@@ -115,7 +119,8 @@ public final class RentalClient implements AutoCloseable {
           endsAtS,
           note,
           List.of(),
-          interruptible);
+          interruptible,
+          runs);
     }
 
     /** Whether its device has said why it ended. */
@@ -243,7 +248,7 @@ public final class RentalClient implements AutoCloseable {
     String hash = purchase.orderHash().hex();
     RentalFile rental =
         new RentalFile(
-            RentalFile.nameOf(hash),
+            PurchaseLabel.machineName(hash),
             hash,
             coordinator,
             token,
@@ -352,8 +357,9 @@ public final class RentalClient implements AutoCloseable {
     Optional<JobStatus.Metered> metered = job.newest().metered();
     JsonNode view =
         metered.isPresent() ? api.get(rental.route()) : CoordinatorApi.JSON.createObjectNode();
-    Optional<String> ended = endNote(rental);
-    RentalReport report = new RentalReport(rental, job, view, ended);
+    JsonNode order = api.get("/v1/jobs/" + rental.orderHash());
+    byte[] spec = order.path("spec").asString("").getBytes(StandardCharsets.UTF_8);
+    RentalReport report = new RentalReport(rental, job, view, endNote(order));
     Status status =
         new Status(
             rental.name(),
@@ -368,7 +374,8 @@ public final class RentalClient implements AutoCloseable {
             metered.isPresent() ? report.endsAtS() : 0,
             report.note(),
             report.warnings(),
-            rental.yields());
+            rental.yields(),
+            PurchaseLabel.of(Bytes32.fromHex(rental.orderHash()), spec).runs());
     if (status.state() == RentalState.RUNNING) {
       trust(rental, view);
     } else if (status.isOver() && metered.isPresent()) {
@@ -378,8 +385,8 @@ public final class RentalClient implements AutoCloseable {
   }
 
   /** Why its device ended it, if it has. */
-  private Optional<String> endNote(RentalFile rental) {
-    return api.get("/v1/jobs/" + rental.orderHash())
+  private static Optional<String> endNote(JsonNode order) {
+    return order
         .at("/attempts/0/timeline")
         .valueStream()
         .filter(line -> line.path("what").asString("").equals(ENDED_BY_DEVICE))

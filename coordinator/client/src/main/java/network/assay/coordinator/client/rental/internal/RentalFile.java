@@ -79,10 +79,6 @@ public record RentalFile(
     return unseen == null ? seconds : Math.min(seconds, RentalTerms.UNSEEN_S);
   }
 
-  public static String nameOf(String orderHash) {
-    return "assay-" + orderHash.substring(2, 10);
-  }
-
   String route() {
     return route(orderHash);
   }

@@ -12,7 +12,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.PersonalMessage;
 import network.assay.contracts.protocol.StopRequest;
-import network.assay.contracts.service.Amounts;
+import network.assay.contracts.protocol.internal.PurchaseState;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import tools.jackson.databind.JsonNode;
@@ -32,14 +32,14 @@ public record WalletOrders(CoordinatorApi api, EcdsaSigner signer) implements Au
    * An order in a list.
    *
    * @param service its service's name, or "" for none; release 0.5.0 does not state it
-   * @param details its time, kind and cost, for a person
+   * @param text its description, hash and time, for a person
    */
   public record Line(
       Bytes32 orderHash,
       String state,
       boolean mayBeRental,
       Optional<String> service,
-      String details) {}
+      String text) {}
 
   /**
    * The result of a stop.
@@ -83,20 +83,35 @@ public record WalletOrders(CoordinatorApi api, EcdsaSigner signer) implements Au
         job.path("state").asString(""),
         isMetered(job) && !job.path("kind").asString("").equals("JOB"),
         job.optional("service").map(JsonNode::asString),
-        details(job));
+        text(job));
   }
 
-  private static String details(JsonNode job) {
-    String cost = job.at("/metered/spent").asString(job.path("paid").asString("0"));
-    boolean isStopped =
-        job.path("state").asString("").equals("RUNNING")
-            && !job.at("/metered/billing").asBoolean(true);
-    return "%s  %-7s  %s%s"
+  private static String text(JsonNode job) {
+    PurchaseLine line =
+        job.optional("purchase").map(PurchaseLine::read).orElseGet(() -> undescribed(job));
+    return "%s\n  %s  %s"
         .formatted(
-            Instant.ofEpochSecond(job.path("createdAtMs").asLong(0) / 1_000),
-            job.path("kind").asString("").toLowerCase(Locale.ROOT),
-            Amounts.dollars(new BigInteger(cost)),
-            isStopped ? "  stopped" : "");
+            line.text(),
+            job.path("orderHash").asString(""),
+            Instant.ofEpochSecond(job.path("createdAtMs").asLong(0) / 1_000));
+  }
+
+  /** Released coordinators do not send {@code purchase}. */
+  private static PurchaseLine undescribed(JsonNode job) {
+    BigInteger spent =
+        new BigInteger(job.at("/metered/spent").asString(job.path("paid").asString("0")));
+    PurchaseState state =
+        PurchaseState.of(job.path("state").asString(""), job.path("verdict").asString(""), spent);
+    boolean isStopped =
+        state == PurchaseState.RUNNING && !job.at("/metered/billing").asBoolean(true);
+    String kind = job.path("kind").asString("order").toLowerCase(Locale.ROOT);
+    return new PurchaseLine(
+        kind, (isStopped ? PurchaseState.CLOSING : state).name(), "", spent, "");
+  }
+
+  /** The coordinator's description of an order, for {@link PurchaseLine#read}, if it has one. */
+  public Optional<JsonNode> describe(String orderOrJobId) {
+    return api.get("/v1/jobs/" + orderOrJobId).optional("purchase");
   }
 
   private static boolean isMetered(JsonNode job) {

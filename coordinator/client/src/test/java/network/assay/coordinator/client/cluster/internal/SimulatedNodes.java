@@ -116,7 +116,8 @@ final class SimulatedNodes implements Nodes {
             machine.opens ? machine.startedAtS + machine.signedS : 0,
             "FAILED " + machine.end,
             List.of(),
-            false);
+            false,
+            "");
     return Optional.of(
         new Observation(
             status, machine.startedAtS, machine.signedS, timeMaxS, machine.billedS > 0));

@@ -16,7 +16,7 @@ class RentalStateTest {
 
   private static String inJson(RentalState state) {
     RentalClient.Status status =
-        new RentalClient.Status("", "", "", state, "", "", "", "", 0, 0, "", List.of(), false);
+        new RentalClient.Status("", "", "", state, "", "", "", "", 0, 0, "", List.of(), false, "");
     return CoordinatorApi.JSON.valueToTree(status).path("state").stringValue();
   }
 }
