@@ -6,7 +6,7 @@ from urllib.parse import urljoin, urlparse
 
 from openrouter import OpenRouter, errors
 
-BASE = os.environ["OPENAI_BASE_URL"]
+BASE, KEY = os.environ["OPENAI_BASE_URL"], os.environ["OPENAI_API_KEY"]
 MODEL, EMBEDDER = os.environ["CHAT_MODEL"], os.environ["EMBEDDING_MODEL"]
 QUESTION = "What is the capital of France?"
 
@@ -26,7 +26,7 @@ def refusal(client):
 
 def main():
     assert urlparse(BASE).hostname == "127.0.0.1"
-    with OpenRouter(server_url=urljoin(BASE, "/api/v1"), api_key=os.environ["OPENAI_API_KEY"], retry_config=None) as client:
+    with OpenRouter(server_url=urljoin(BASE, "/api/v1"), api_key=KEY, retry_config=None) as client:
         whole = chat(client, MODEL, provider={"sort": "latency"})
         with chat(client, MODEL + ":nitro", stream=True) as chunks:
             streamed = "".join(choice.delta.content or "" for chunk in chunks for choice in chunk.choices)

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.app.json.Decimal;
 import network.assay.coordinator.client.keys.internal.NamedKey;
 import network.assay.oracle.inference.workload.RequestRefused;
@@ -23,6 +24,7 @@ public record KeySettings(
     @Schema(allowableValues = {"day", "month"}) String per,
     @Schema(description = "Names or ids; empty for all") List<String> models,
     @Schema(description = "Whether it also buys the reduced tier") boolean reduced) {
+  private static final int NAME_CHARS_MAX = 40;
   private static final int MODELS_MAX = 32;
 
   /**
@@ -45,7 +47,9 @@ public record KeySettings(
 
   /** Refuses a setting that is not valid. */
   NamedKey checked(Predicate<String> isListed) {
-    if (!name.matches("[^\\p{C}\\p{Zl}\\p{Zp}]{1,40}") || name.isBlank()) {
+    if (name.isBlank()
+        || name.length() > NAME_CHARS_MAX
+        || !PrintableText.of(name, "").equals(name)) {
       throw RequestRefused.invalid("name", "A key's name has 1 to 40 printable characters.");
     }
     if (!per.matches("day|month")) {

@@ -26,7 +26,6 @@ import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.RequestRelay;
 import network.assay.coordinator.app.inference.RequestRelay.Mode;
 import network.assay.coordinator.app.json.ApiJson;
-import network.assay.coordinator.client.cli.ask.Route;
 import network.assay.coordinator.client.hosting.internal.Market;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.JsonNode;
