@@ -22,7 +22,7 @@ final class ClassParser {
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .build();
   private static final List<String> KINDS =
-      List.of("range", "step", "flat", "counter", "linear", "speed", "copy");
+      List.of("range", "step", "flat", "counter", "linear", "speed", "sun", "copy");
   private static final List<String> QUANTITIES =
       List.of("uptime", "latency", "download", "upload", "files");
   private static final String NAME = "[a-z][a-z0-9-]{0,31}";
@@ -150,6 +150,7 @@ final class ClassParser {
         switch (kind) {
           case "linear" -> List.of(index(in, "field"), index(in, "by"));
           case "speed" -> List.of(index(in, "latitude"), index(in, "longitude"));
+          case "sun" -> List.of(index(in, "field"), index(in, "latitude"), index(in, "longitude"));
           case "flat", "copy" -> in.has("fields") ? indexes(in) : List.of(index(in, "field"));
           default -> List.of(index(in, "field"));
         };
@@ -171,6 +172,7 @@ final class ClassParser {
       case "speed" ->
           new Rule.Speed(
               in.integer("metres", 0, 100_000), in.integer("metresPerSecond", 0, 10_000));
+      case "sun" -> new Rule.Sun(amount(in, "max", field));
       default -> new Rule.Copy(in.integer("distinct", 4, 64));
     };
   }

@@ -73,6 +73,11 @@ public record Rule(List<Integer> fields, Check check, Condition condition) {
   /** The position in two fields moves at most {@code metres} plus {@code metresPerSecond}. */
   public record Speed(long metres, long metresPerSecond) implements Check {}
 
+  /**
+   * The first field is at most {@code max} in the dark, at the position that the other two state.
+   */
+  public record Sun(long max) implements Check {}
+
   /** No stretch with {@code distinct} different values repeats an earlier one. */
   public record Copy(int distinct) implements Check {}
 

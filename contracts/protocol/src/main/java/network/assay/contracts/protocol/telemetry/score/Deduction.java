@@ -55,6 +55,7 @@ public record Deduction(
       case "step" -> "changed by %s, limit %s";
       case "counter" -> "counted %s since the last reading or a restart, limit %s";
       case "speed" -> "moved %s m, limit %s m";
+      case "sun" -> "value %s in the dark, limit %s";
       case "flat" -> "constant for %s readings, limit %s";
       case "copy" -> "%s different values repeat %3$s, limit %2$s";
       case "offline" -> "answered %s %% of the oracles' echoes";

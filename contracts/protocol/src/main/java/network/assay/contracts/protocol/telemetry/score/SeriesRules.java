@@ -38,6 +38,7 @@ final class SeriesRules {
     switch (rule.check()) {
       case Rule.Range range -> range(rule, range);
       case Rule.Linear linear -> linear(rule, linear);
+      case Rule.Sun sun -> sun(rule, sun);
       case Rule.Flat flat ->
           new Plateaus(schedule, series, rule, flat).flagInto(findings, field(rule), unreliable);
       default -> {}
@@ -77,6 +78,32 @@ final class SeriesRules {
         }
       }
     }
+  }
+
+  private void sun(Rule rule, Rule.Sun sun) {
+    double[] latitudes = stated(rule.fields().get(1));
+    double[] longitudes = stated(rule.fields().get(2));
+    for (int row = 0; row < series.size(); row++) {
+      long value = series.value(rule.field(), row);
+      if (rule.appliesTo(series, row)
+          && value > sun.max()
+          && Sunlight.isDark(series.timeMs(row), latitudes[row], longitudes[row])) {
+        findings.flag(row, row, new Findings.Breach("sun", field(rule), value, sun.max()));
+      }
+    }
+  }
+
+  /** A device that does not move may state its position rarely. NaN until it first does. */
+  private double[] stated(int field) {
+    double[] values = new double[series.size()];
+    double last = Double.NaN;
+    for (int row = 0; row < values.length; row++) {
+      if (series.has(field, row)) {
+        last = deviceClass.fields().get(field).decimal(series.value(field, row)).doubleValue();
+      }
+      values[row] = last;
+    }
+    return values;
   }
 
   private Field field(Rule rule) {

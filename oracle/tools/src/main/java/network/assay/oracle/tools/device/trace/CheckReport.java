@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.telemetry.Field;
 import network.assay.contracts.protocol.telemetry.Series;
 import network.assay.contracts.protocol.telemetry.score.Deduction;
 import network.assay.contracts.protocol.telemetry.score.TraceScore;
+import network.assay.contracts.protocol.telemetry.Rule;
 
 /** The result of {@code assay device check}. Its components are the members of the JSON output. */
 record CheckReport(
@@ -67,6 +68,10 @@ record CheckReport(
               + type.periodS()
               + " s. Sparser readings lower the quality without being flagged.");
     }
+    if (trace.scored().values().stream().anyMatch(series -> lacksPosition(series, type))) {
+      notes.add(
+          "Without a latitude and a longitude, output in the dark is not detected. Add both columns to check the rule \"sun\".");
+    }
     return new CheckReport(
         type.name(),
         type.fileHash().hex(),
@@ -78,6 +83,12 @@ record CheckReport(
         notes,
         trace.allDoubts(),
         devices);
+  }
+
+  private static boolean lacksPosition(Series series, DeviceClass type) {
+    return type.rules().stream()
+        .filter(rule -> rule.check() instanceof Rule.Sun && series.has(rule.field()))
+        .anyMatch(rule -> !rule.fields().stream().allMatch(series::has));
   }
 
   private static boolean isSparse(Series series, DeviceClass type) {

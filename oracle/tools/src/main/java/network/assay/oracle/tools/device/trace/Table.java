@@ -44,12 +44,22 @@ record Table(char delimiter, List<Row> rows) {
         return new Table(delimiter, rows(text, delimiter));
       }
     }
+    if (hasOneColumn(sample)) {
+      return new Table(' ', rows(text, '\t'));
+    }
     String first =
         OTHER_TABLE
             .matcher(AlignedHeader.join(text))
             .replaceAll(found -> found.group().replaceAll("\\V", ""));
     String joined = INNER_SPACE.matcher(first.replaceAll("(?m)^[# ]+", "")).replaceAll("\u00a0");
     return new Table(' ', rows(joined.replaceAll(" +", "\t"), '\t'));
+  }
+
+  /** A heading such as "power [kW]" is not split if every row has a single value. */
+  private static boolean hasOneColumn(List<String> sample) {
+    return sample.size() > 1
+        && !sample.getFirst().startsWith("#")
+        && sample.stream().skip(1).map(String::strip).allMatch(Numbers::isNumber);
   }
 
   private static List<Row> rows(String text, char delimiter) {
