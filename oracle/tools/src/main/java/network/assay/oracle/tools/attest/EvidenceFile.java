@@ -47,6 +47,9 @@ record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
           Family.EAR,
           Family.EVENTLOG);
 
+  private static final String DSTACK_MESSAGE_PACK = "\u0083\u00a7version\u0001\u00a8platform";
+  private static final int DSTACK_PLATFORMS = 5;
+
   /**
    * Finds the evidence in a file's bytes.
    *
@@ -75,6 +78,12 @@ record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
       }
       layer = next;
     }
+    if (layer.stream().anyMatch(EvidenceFile::isDstacksOwn)) {
+      throw new AttestException(
+          "UNKNOWN_EVIDENCE",
+          "dstack's own format, as its call Attest returns it",
+          "the JSON of dstack's call GetQuote, which has the quote and the event log");
+    }
     if (JSON_START
         .matcher(new String(bytes, 0, Math.min(bytes.length, SHORT_BYTES), ISO_8859_1))
         .lookingAt()) {
@@ -85,6 +94,20 @@ record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
         "UNKNOWN_EVIDENCE",
         bytes.length + " bytes of no family",
         "a quote, report, document or result, raw or in hex, base64 or JSON");
+  }
+
+  /** Version 0 is in SCALE: its number, a platform and a length. Version 1 is in MessagePack. */
+  private static boolean isDstacksOwn(byte[] bytes) {
+    String start = new String(bytes, 0, Math.min(bytes.length, SHORT_BYTES), ISO_8859_1);
+    if (start.startsWith(DSTACK_MESSAGE_PACK)) {
+      return true;
+    }
+    if (bytes.length < 4 || bytes[0] != 0 || bytes[1] < 0 || bytes[1] >= DSTACK_PLATFORMS) {
+      return false;
+    }
+    // The two lowest bits of a compact length say that it has two bytes.
+    int compact = (bytes[2] & 0xff) | (bytes[3] & 0xff) << 8;
+    return (compact & 3) == 1 && compact >> 2 > SHORT_BYTES && compact >> 2 < bytes.length;
   }
 
   /** Signed objects of the same JSON, which are no leaves of it. */
