@@ -24,7 +24,7 @@ case ${1:-} in
   "") usage >&2 && exit 2 ;;
   bench | test | package | manual) say "\"$1\" needs the source code. Run ./assay $1 in a checkout." && exit 2 ;;
 esac
-select_command "$1" || { say "\"$1\" is not a command. Run assay --help for the list." && exit 2; }
+select_command "$1" || { say_unknown assay "$1" && exit 2; }
 case $home in
   *:*) say "Java cannot run from a path with a colon. Move $home to another folder." && exit 3 ;;
 esac

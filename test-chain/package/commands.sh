@@ -14,6 +14,7 @@ Try Assay:
   $1 devnet        start or stop a development network with a funded wallet
 
 Buy:
+  $1 chat          buy an answer from a model, or hold a conversation
   $1 proxy         serve a local OpenAI endpoint that pays per token from your wallet
   $1 finetune      fine-tune a model, verified by the oracles
   $1 programs      list, add and run other verified programs, such as rendering
@@ -89,7 +90,7 @@ select_command() {
     agent) module=node-agent/app main=network.assay.agent.app.AgentCommand archive=agent heap=$server ;;
     proxy) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -Xmx2g -XX:TieredStopAtLevel=4" ;;
     # Only the optimising compiler uses the CPU's instructions to hash and encrypt large files.
-    job | run | ask | rent | serve | mcp | usage | models | finetune | programs) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
+    job | run | ask | chat | rent | serve | mcp | usage | models | finetune | programs) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
     verify | attest | rewards) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap=$short ;;
     # Recomputing checks millions of signatures, and measured devices hash and encrypt at the speed of their link.
     stats | device | storage) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap="$short -XX:TieredStopAtLevel=4" ;;
@@ -98,6 +99,16 @@ select_command() {
   if [ "$1" = bench ] && grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then
     heap="$heap -XX:+UseTransparentHugePages"
   fi
+}
+
+# Says that $2 is no command of the launcher $1.
+say_unknown() {
+  case $2 in
+    ssh | logs | stop | volume) hint="For a rental, write: $1 rent $2 NAME" ;;
+    ps | ls | list) hint="$1 job ls lists your orders, and $1 rent list your rentals." ;;
+    *) hint="Run $1 --help for the list." ;;
+  esac
+  say "\"$2\" is not a command. $hint"
 }
 
 asks_for_help() {

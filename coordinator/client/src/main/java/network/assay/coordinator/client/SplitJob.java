@@ -111,6 +111,11 @@ public final class SplitJob {
     }
   }
 
+  /** Where its progress is kept, relative to the orders folder. */
+  public String folderName() {
+    return String.valueOf(folder.getFileName());
+  }
+
   /** The receipt of a delivered part. */
   public byte[] receipt(int part) {
     return files.get(part + ".receipt").orElseThrow();

@@ -19,6 +19,7 @@ import network.assay.contracts.protocol.admission.Resources;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.protocol.program.ProgramJob;
 import network.assay.contracts.protocol.work.Passages;
+import network.assay.contracts.protocol.ContainerFeature;
 
 /** What this agent can run: what its offers declare, and what it checks each order against. */
 public record Capabilities(WorkloadRuntime runtime, Optional<Containers> containers, Tee tee) {
@@ -77,16 +78,23 @@ public record Capabilities(WorkloadRuntime runtime, Optional<Containers> contain
         .with(Resource.RESULT, EvidenceBundle.CIPHERTEXT_BYTES_MAX);
   }
 
+  private static Resources rentalFeatures(Containers here) {
+    Resources features =
+        here.offeredFeatures().contains(ContainerFeature.LOCAL_FOLDERS)
+            ? Resources.NONE.with(Resource.LOCAL_EDITS, 1)
+            : Resources.NONE;
+    return here.payment().outageS() >= RentalTerms.FUNDED_AHEAD_S
+        ? features.with(Resource.LONG_OUTAGE, 1)
+        : features;
+  }
+
   private static Resources limits(Containers here) {
     ContainerLimits most = here.most();
-    Resources outages =
-        here.payment().outageS() >= RentalTerms.FUNDED_AHEAD_S
-            ? Resources.NONE.with(Resource.LONG_OUTAGE, 1)
-            : Resources.NONE;
+    Resources rentals = rentalFeatures(here);
     return here.programs()
         .filter(sold -> sold.unitsPerJob() < ProgramJob.UNITS_MAX)
-        .map(sold -> outages.with(Resource.UNITS, sold.unitsPerJob()))
-        .orElse(outages)
+        .map(sold -> rentals.with(Resource.UNITS, sold.unitsPerJob()))
+        .orElse(rentals)
         .with(here.offeredFeatures())
         .with(Resource.CPU, most.cpuMillis())
         .with(Resource.MEMORY, most.memoryBytes())

@@ -100,6 +100,27 @@ class HelpTest {
     assertThat(commonOptions(command)).contains(common).doesNotContain(own);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "assay wallet, new faucet balance withdraw",
+    "assay job, quote submit get result doubt",
+    "assay agent, init check enroll up demand",
+    "assay oracle, init check up status bond",
+    "assay rent, list ssh logs stop extend"
+  })
+  void aGroupListsItsFirstStepsFirst(String command, String steps) {
+    String list = help(command).substring(help(command).indexOf("Commands:"));
+
+    assertThat(Markdown.matches("(?m)^  ([a-z-]+)  ", list)).containsSubsequence(steps.split(" "));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"assay rent", "assay serve", "assay run", "assay job submit"})
+  void aLongListOfOptionsHasHeadings(String command) {
+    assertThat(help(command))
+        .containsSubsequence("\nContainer:\n", "--image", "\nHardware and providers:\n", "--gpus", COMMON_HEADING);
+  }
+
   private static String help(String command) {
     return commands.get(command).getUsageMessage(Ansi.OFF);
   }

@@ -38,7 +38,15 @@ public final class ContainerRules {
   /** The variable of a rental whose escrow stays two hours ahead. */
   public static final String FUND_AHEAD = "ASSAY_FUND_AHEAD";
 
+  /** The variable of a rental whose local edits replace what a machine wrote to the same files. */
+  public static final String OVERWRITE = "ASSAY_OVERWRITE";
+
   private ContainerRules() {}
+
+  /** Whether it is a rental that needs {@link Resource#LOCAL_EDITS}. */
+  static boolean overwrites(ContainerJob job) {
+    return job.has(ContainerFeature.RENTAL) && job.env().containsKey(OVERWRITE);
+  }
 
   /** Whether it is a rental that needs {@link Resource#LONG_OUTAGE}. */
   public static boolean fundsAhead(ContainerJob job) {

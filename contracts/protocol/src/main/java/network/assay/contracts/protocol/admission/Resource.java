@@ -43,7 +43,8 @@ public enum Resource {
   CLUSTER_OPTIONS(
       "clusterOptions",
       "a cluster's sealed variables with several lines or dotted names (or use --input or --public-env)"),
-  LONG_OUTAGE("longOutage", "rentals that outlast an outage of the coordinator (--fund-ahead)");
+  LONG_OUTAGE("longOutage", "rentals that outlast an outage of the coordinator (--fund-ahead)"),
+  LOCAL_EDITS("localEdits", "copying edited files into a volume (--overwrite)");
 
   private static final List<String> BYTE_UNITS = List.of("bytes", "KiB", "MiB", "GiB", "TiB");
 
@@ -96,7 +97,8 @@ public enum Resource {
           CLUSTER,
           LOCAL_FOLDERS,
           CLUSTER_OPTIONS,
-          LONG_OUTAGE ->
+          LONG_OUTAGE,
+          LOCAL_EDITS ->
           amount > 0 ? "yes" : "no";
     };
   }

@@ -37,6 +37,9 @@ public record Resources(Map<Resource, Long> amounts) {
   /** What a job needs, as far as its specification says. */
   public static Resources of(JobSpec spec) {
     Resources needs = withoutUnits(spec);
+    if (spec.container().filter(ContainerRules::overwrites).isPresent()) {
+      needs = needs.with(Resource.LOCAL_EDITS, 1);
+    }
     if (spec.container().filter(ContainerRules::fundsAhead).isPresent()) {
       return needs.with(Resource.LONG_OUTAGE, 1);
     }

@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /** Shows a command's own options first, and those that many commands take under a heading. */
 final class OwnOptionsFirstHelp extends Help {
@@ -38,6 +42,15 @@ final class OwnOptionsFirstHelp extends Help {
           "--state",
           "--cache");
 
+  /** A group lists those that it has first, in the order in which a newcomer needs them. */
+  private static final List<String> FIRST_STEPS =
+      List.of(
+          "init", "new", "faucet", "fund", "balance", "check", "enroll", "up", "status", "create",
+          "quote", "submit", "get", "result", "ls", "list", "add", "ssh", "logs", "stop");
+
+  /** A longer list of a command's own options gets headings. */
+  private static final int PLAIN_OPTIONS_MAX = 16;
+
   OwnOptionsFirstHelp(CommandSpec command, ColorScheme colors) {
     super(command, colors);
   }
@@ -52,10 +65,54 @@ final class OwnOptionsFirstHelp extends Help {
   public String optionList() {
     Map<Boolean, List<OptionSpec>> byIsCommon =
         commandSpec().options().stream().collect(partitioningBy(this::isCommon));
-    String own = optionListExcludingGroups(byIsCommon.getOrDefault(false, List.of()));
+    String own = ownOptions(byIsCommon.getOrDefault(false, List.of()));
     String common = optionListExcludingGroups(byIsCommon.getOrDefault(true, List.of()));
     String heading = common.isEmpty() ? "" : createHeading("Common options:%n");
     return own + optionListGroupSections() + heading + common;
+  }
+
+  private String ownOptions(List<OptionSpec> options) {
+    if (options.size() <= PLAIN_OPTIONS_MAX) {
+      return optionListExcludingGroups(options);
+    }
+    Map<String, List<OptionSpec>> byHeading = new TreeMap<>();
+    for (OptionSpec option : options) {
+      String heading = heading(commandSpec(), option).orElse("");
+      byHeading.computeIfAbsent(heading, _ -> new ArrayList<>()).add(option);
+    }
+    StringBuilder text = new StringBuilder();
+    byHeading.forEach((heading, section) ->
+        text.append(heading.isEmpty() ? "" : createHeading(heading + ":%n"))
+            .append(optionListExcludingGroups(section)));
+    return text.toString();
+  }
+
+  /** That of the innermost mixin with a heading. A command may replace an option, so names count. */
+  private static Optional<String> heading(CommandSpec holder, OptionSpec option) {
+    return holder.mixins().values().stream()
+        .filter(mixin -> mixin.findOption(option.longestName()) != null)
+        .findFirst()
+        .flatMap(mixin -> heading(mixin, option).or(() -> headingOf(mixin)));
+  }
+
+  private static Optional<String> headingOf(CommandSpec mixin) {
+    return Optional.ofNullable(mixin.userObject())
+        .map(object -> object.getClass().getAnnotation(OptionHeading.class))
+        .map(OptionHeading::value);
+  }
+
+  @Override
+  public String commandList() {
+    Map<String, Help> sorted = new LinkedHashMap<>();
+    subcommands().entrySet().stream()
+        .sorted(Comparator.comparingInt(each -> step(each.getValue())))
+        .forEach(each -> sorted.put(each.getKey(), each.getValue()));
+    return commandList(sorted);
+  }
+
+  private static int step(Help command) {
+    int index = FIRST_STEPS.indexOf(command.commandSpec().name());
+    return index < 0 ? FIRST_STEPS.size() : index;
   }
 
   /** The order is null for a command that keeps its options in the order of their declaration. */

@@ -17,8 +17,8 @@ import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.NewFiles;
 
 /**
- * The value of {@code --network}: a file, a coordinator's URL or the URL of a description, followed
- * by {@code #ID}. The id is required for any host but loopback, because whoever serves a
+ * The value of {@code --network}: a file, any page of a coordinator or the URL of a description,
+ * followed by {@code #ID}. The id is required for any host but loopback, because whoever serves a
  * description could otherwise name contracts of their own.
  */
 public record NetworkAddress(String location, Optional<String> id) {
@@ -28,14 +28,29 @@ public record NetworkAddress(String location, Optional<String> id) {
 
   private static final Pattern WITH_ID =
       Pattern.compile("(.+)#([0-9a-fA-F]{" + NetworkDescription.ID_DIGITS + "})");
+  private static final Pattern WITHOUT_SCHEME =
+      Pattern.compile("(localhost|[a-zA-Z0-9-]+(?:\\.[a-zA-Z0-9-]+){1,20})(:[0-9]{1,5})?(/[!-~]*)?");
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Path CACHE = Path.of(".assay", "networks");
 
   public static NetworkAddress parse(String text) {
     Matcher parts = WITH_ID.matcher(text.strip());
     return parts.matches()
-        ? new NetworkAddress(parts.group(1), Optional.of(parts.group(2).toLowerCase(Locale.ROOT)))
-        : new NetworkAddress(text.strip(), Optional.empty());
+        ? withScheme(parts.group(1), Optional.of(parts.group(2).toLowerCase(Locale.ROOT)))
+        : withScheme(text.strip(), Optional.empty());
+  }
+
+  /** Browsers hide the scheme. A mistyped file's name must not be looked up as a host. */
+  private static NetworkAddress withScheme(String location, Optional<String> id) {
+    Matcher address = WITHOUT_SCHEME.matcher(location);
+    if (!address.matches() || Files.exists(Path.of(location))) {
+      return new NetworkAddress(location, id);
+    }
+    if (HostPort.isLoopback(address.group(1))) {
+      return new NetworkAddress("http://" + location, id);
+    }
+    boolean isHost = id.isPresent() && !location.endsWith(".json");
+    return new NetworkAddress(isHost ? "https://" + location : location, id);
   }
 
   /**
@@ -44,7 +59,16 @@ public record NetworkAddress(String location, Optional<String> id) {
    * @throws ConfigProblem if it is unreachable, invalid or not the one that the id names
    */
   public NetworkDescription load() {
-    return trusted(NetworkDescription.parse(isUrl() ? download() : read(file()), location));
+    byte[] content = isUrl() ? download() : read(file());
+    if (isUrl() && !isCoordinator() && isPage(content)) {
+      return new NetworkAddress(url().resolve("/").toString(), id).load();
+    }
+    return trusted(NetworkDescription.parse(content, location));
+  }
+
+  /** One of a coordinator's pages, such as /chat, stands for that coordinator. */
+  private static boolean isPage(byte[] content) {
+    return content.length > 0 && content[0] == '<';
   }
 
   /** Like {@link #load}, but downloads a URL with an id only once. For short commands. */

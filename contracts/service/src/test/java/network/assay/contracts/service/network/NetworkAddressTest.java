@@ -53,6 +53,14 @@ class NetworkAddressTest {
             exchange.getResponseBody().write(served.getBytes(UTF_8));
           }
         });
+    server.createContext(
+        "/chat",
+        exchange -> {
+          exchange.sendResponseHeaders(200, 0);
+          try (exchange) {
+            exchange.getResponseBody().write("<!doctype html>".getBytes(UTF_8));
+          }
+        });
     server.start();
   }
 
@@ -63,6 +71,20 @@ class NetworkAddressTest {
 
   private NetworkAddress withId() {
     return NetworkAddress.parse(url + "#" + REAL.id());
+  }
+
+  @Test
+  void aPageAndAnAddressWithoutASchemeNameTheCoordinator() {
+    String bare = url.replace("http://", "");
+    for (String typed : List.of(url + "/chat?model=x", bare, bare + "/chat#" + REAL.id())) {
+      assertThat(NetworkAddress.parse(typed).load().coordinator()).contains(URI.create(url + "/"));
+    }
+    assertThatThrownBy(() -> NetworkAddress.parse(url + "/chat#" + "0".repeat(REAL.id().length())).load())
+        .hasMessageContaining("Do not use it");
+    assertThat(NetworkAddress.parse("assay.example#" + REAL.id()).location())
+        .isEqualTo("https://assay.example");
+    assertThat(NetworkAddress.parse("network.jsn").isUrl()).isFalse();
+    assertThat(NetworkAddress.parse("network.json#" + REAL.id()).isUrl()).isFalse();
   }
 
   @Test

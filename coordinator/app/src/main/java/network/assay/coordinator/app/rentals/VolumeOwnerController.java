@@ -18,6 +18,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
+import network.assay.coordinator.app.objects.StoredObjects;
 
 /** What a volume's owner can do beyond restic's own commands. */
 @RestController
@@ -49,6 +50,7 @@ public class VolumeOwnerController {
 
   record VolumeView(
       @Schema(description = "The bytes that the wallet can still store") long freeBytes,
+      @Schema(description = "The bytes of its stored snapshots") long storedBytes,
       @Schema(description = "The last snapshots of finished rentals, the oldest first")
           List<String> snapshots,
       @Schema(description = "Whether it has no snapshot, and no rental that could still save one")
@@ -64,6 +66,7 @@ public class VolumeOwnerController {
     Optional<Rental> writer = volumes.writer(login.volume());
     return new VolumeView(
         Math.max(0, room.ofWallet()),
+        database.transaction(tx -> VolumeSpace.usedBytes(tx, login.volume())),
         ids.subList(Math.max(0, ids.size() - RentalTerms.BATCH_MAX), ids.size()),
         ids.isEmpty() && writer.isEmpty(),
         writer
@@ -114,6 +117,25 @@ public class VolumeOwnerController {
   @PostMapping("/v1/volumes/prune")
   VolumeView pruneVolume(@JsonBody(bytesMax = 1_024) VolumeLogin login) {
     database.run(tx -> VolumeHistory.forget(tx, login.volume()));
+    return volumeState(login);
+  }
+
+  @Operation(summary = "Deletes a volume that no rental has, with the backup of its secrets")
+  @PostMapping("/v1/volumes/delete")
+  VolumeView deleteVolume(@JsonBody(bytesMax = 1_024) VolumeLogin login) {
+    Bytes32 volume = login.volume();
+    boolean isWritten = volumes.writer(volume).isPresent();
+    database.run(tx -> {
+      // An order that has not started yet shows only as a reservation, which takes this lock.
+      StoredObjects.lock(tx);
+      if (isWritten || VolumeReservations.isAwaited(tx, volume)) {
+        throw RefusedException.conflict(
+            "VOLUME_IN_USE", "A rental has this volume, or is still saving it. See assay rent list.");
+      }
+      VolumeHistory.release(tx, volume, "writer >= ?", 0);
+      VolumeReservations.releaseAll(tx, volume);
+      Backups.deleteVolume(tx, volume);
+    });
     return volumeState(login);
   }
 

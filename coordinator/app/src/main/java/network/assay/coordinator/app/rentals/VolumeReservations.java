@@ -158,6 +158,23 @@ public final class VolumeReservations implements OrderIntake.Storage {
         .single();
   }
 
+  /** Whether an order that has not started yet has reserved space for the volume. */
+  static boolean isAwaited(Transaction tx, Bytes32 volume) {
+    return tx.sql(
+            """
+            SELECT count(*) > 0 FROM reserved_space JOIN volume_reservations r USING (volume)
+            WHERE volume=? AND until_at > now()
+              AND NOT EXISTS (SELECT 1 FROM rentals WHERE job_id=r.job_id AND volume IS NOT NULL)
+            """,
+            volume)
+        .query(Boolean.class)
+        .single();
+  }
+
+  static void releaseAll(Transaction tx, Bytes32 volume) {
+    tx.sql("DELETE FROM volume_reservations WHERE volume=?", volume).update();
+  }
+
   /** Present while a rental's files exceed its reserved size. */
   Optional<String> warning(Rental rental) {
     long bytes = rental.row().volumeBytes().orElse(0L);

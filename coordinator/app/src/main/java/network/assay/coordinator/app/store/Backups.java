@@ -105,6 +105,10 @@ public final class Backups {
         .list();
   }
 
+  public static void deleteVolume(Transaction tx, Bytes32 volume) {
+    tx.sql("DELETE FROM volume_backups WHERE volume=?", volume).update();
+  }
+
   /**
    * Deletes the secrets of volumes that have expired, or whose rental ended without creating them.
    */

@@ -32,6 +32,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
+import network.assay.coordinator.client.cli.chat.ChatCommand;
 
 /**
  * The consumer's command line. The first argument is the word that the launcher was called with:
@@ -49,6 +50,7 @@ import picocli.CommandLine.Spec;
       RentCommand.class,
       ServeCommand.class,
       ModelCommands.class,
+      ChatCommand.class,
       ProxyCommand.class,
       McpCommand.class,
       UsageCommand.class,

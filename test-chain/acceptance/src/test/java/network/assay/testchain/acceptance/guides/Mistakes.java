@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import org.assertj.core.api.SoftAssertions;
+import tools.jackson.databind.JsonNode;
 
 /** Makes the mistakes of {@code mistakes.txt} on a development network, and checks each message. */
 record Mistakes(Terminal user) {
@@ -31,7 +32,7 @@ record Mistakes(Terminal user) {
           .contains(lines.get(at + 1).strip().split(" \\| "))
           .doesNotContain(UNREADABLE);
     }
-    all.assertThat(lines).hasSize(2 * 73);
+    all.assertThat(lines).hasSize(2 * 99);
     all.assertAll();
   }
 
@@ -57,7 +58,9 @@ record Mistakes(Terminal user) {
     user.set("TAKEN", port).set("EMPTY_PROXY", "http://127.0.0.1:" + port);
     user.start("./assay proxy --key empty.key --data empty --port $TAKEN", ":" + port);
     user.set("ORDER", orderHash("run --text a.txt --max-price 2"));
-    user.set("RENTAL", orderHash("rent --max-price 0.50/h --time 1h"));
+    JsonNode rental = user.json("rent $ASSAY_IMAGE --max-price 0.50/h --time 1h");
+    user.set("RENTAL", rental.required("orderHash").asString());
+    user.set("NAME", rental.required("name").asString());
   }
 
   private String orderHash(String command) throws Exception {

@@ -126,7 +126,10 @@ record SixthFormat(ReleasedData data, AssayContracts contracts, URI coordinator)
     try (VolumeKeyring keyring =
         new VolumeKeyring(
             coordinator, consumer().address(), cipher, emptyOrders(), List.of(), BACKUP)) {
-      assertThat(keyring.list()).containsExactly(new VolumeKeyring.Listed("work", true));
+      assertThat(keyring.list())
+          .singleElement()
+          .returns("work", VolumeKeyring.Listed::name)
+          .returns(true, VolumeKeyring.Listed::recoverable);
       JsonNode access = data.json("volume.json");
       var keys = keyring.find("work").orElseThrow().keys();
       assertThat(keys.password()).isEqualTo(access.required("password").asString());

@@ -55,6 +55,48 @@ final class LastingDataStories {
     market.stop(second);
   }
 
+  /** Each of four rentals finds another mix of local edits and files that a machine wrote. */
+  static void ofLocalEdits() throws IOException {
+    Path project = folder.resolve("edits");
+    Shell.run("cp", "-r", Path.of(STATE).getParent().toString(), project.toString());
+    String[] words =
+        options(image("busybox", "/bin/sh"), project + "/compose.yaml", "--volume=ev", "--time=10m");
+    ContainerMarket.Machine first = market.rent(words);
+    first.ssh("echo trained >/srv/data/model");
+    assertThat(market.assay("rent volume delete ev").notes()).contains("VOLUME_IN_USE");
+    market.stop(first);
+
+    Files.writeString(project.resolve("data/seed"), "edited\n");
+    ContainerMarket.Machine second = market.rent(words);
+    assertThat(second.ssh("cd /srv/data; cat seed model; echo theirs >seed")).isEqualTo("edited\ntrained\n");
+    market.stop(second);
+
+    Files.writeString(project.resolve("data/seed"), "mine\n");
+    Files.writeString(project.resolve("data/added"), "added\n");
+    ContainerMarket.Ran third = market.assay("rent --json --max-price=1/h", words).succeeded();
+    assertThat(third.json().path("warnings").toString()).contains("not copied to /srv/data", "--overwrite");
+    assertThat(ContainerMarket.machine(third.json()).ssh("cd /srv/data; cat seed; ls added 2>&1 || true"))
+        .startsWith("theirs\n")
+        .contains("No such file");
+    market.stop(ContainerMarket.machine(third.json()));
+
+    ContainerMarket.Machine fourth =
+        ContainerMarket.machine(market.assay("rent --json --max-price=1/h --overwrite", words).succeeded().json());
+    assertThat(fourth.ssh("cd /srv/data; cat seed added model")).isEqualTo("mine\nadded\ntrained\n");
+    market.stop(fourth);
+
+    assertThat(storedBytes("ev")).singleElement().matches(bytes -> bytes > 0);
+    market.assay("rent volume delete ev").succeeded();
+    assertThat(storedBytes("ev")).isEmpty();
+  }
+
+  private static List<Long> storedBytes(String volume) {
+    return market.assay("rent volume --json").succeeded().json().path("volumes").valueStream()
+        .filter(each -> each.path("name").asString().equals(volume))
+        .map(each -> each.path("storedBytes").asLong())
+        .toList();
+  }
+
   static void ofAService() {
     String image = image("busybox", "/bin/sh");
     assertThat(market.assay("rent --max-price=1/h --volume=cs@service --image=" + image).notes())
@@ -74,7 +116,7 @@ final class LastingDataStories {
         .contains("QUOTA_EXCEEDED");
     assertThat(market.assay("serve update cs --env=VERSION=2").succeeded().notes())
         .contains("down until its next machine is healthy")
-        .doesNotContain("no longer see", "changed files are not used");
+        .doesNotContain("no longer see", "not copied");
 
     for (String place : List.of("named", "data", "state")) {
       assertThat(curl(address + "/" + place + "/starts").output()).as(place).hasLineCount(2);
@@ -97,7 +139,6 @@ final class LastingDataStories {
     JsonNode service =
         serve("ed", options(image("busybox", "/bin/sh"), file.toString(), "--public"));
     String address = service.path("address").asString();
-    String seed = curl(address + "/data/seed").output();
 
     Files.writeString(file, Files.readString(file).replace("/state", "/fresh"));
     Files.writeString(project.resolve("data/seed"), "edited");
@@ -106,11 +147,11 @@ final class LastingDataStories {
                 .assay("serve update ed --health=/fresh/starts", file.toString())
                 .succeeded()
                 .notes())
-        .contains("Warning: the volume already has /srv/data, so your changed files are not used")
+        .doesNotContain("not copied", "cannot copy edits")
         .contains("Warning: the program will no longer see its files in /srv/state")
         .contains("Warning: The running machine fails the new health check");
 
-    assertThat(curl(address + "/data/seed").output()).isEqualTo(seed);
+    assertThat(curl(address + "/data/seed").output()).isEqualTo("edited");
     market.assay("serve stop ed").succeeded();
     assertThat(market.restic("ed@service", "ls latest")).containsPattern("state.*/starts");
   }

@@ -151,6 +151,11 @@ class ServeTest extends ServiceNetwork {
   }
 
   @Test
+  void localEditsArriveUnlessAFileChangedOnBothSides() throws Exception {
+    LastingDataStories.ofLocalEdits();
+  }
+
+  @Test
   void anUpdateWarnsOfEditsThatWouldSurpriseItsOwner() throws Exception {
     LastingDataStories.ofAnEditedFile();
   }

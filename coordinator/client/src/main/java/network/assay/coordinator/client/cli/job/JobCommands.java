@@ -51,6 +51,7 @@ import tools.jackson.databind.JsonNode;
     subcommands = {
       ValidateCommand.class,
       ResultCommand.class,
+      LogsCommand.class,
       ContractCommands.Prepare.class,
       ContractCommands.HandIn.class,
       ContractCommands.Deliver.class,
@@ -137,7 +138,8 @@ public final class JobCommands implements Runnable {
   @Command(name = "get", mixinStandardHelpOptions = true, description = "Show an order's state.")
   int get(
       @Mixin ClientOptions options,
-      @Parameters(paramLabel = "ORDER", description = "The order hash or job id.") String id) {
+      @Parameters(paramLabel = "ORDER", description = ClientOptions.ORDER_HELP) String order) {
+    String id = options.orderOf(order);
     try (ConsumerClient client = options.openFor(id);
         WalletOrders wallet = options.walletOrders()) {
       JobStatus status = client.status(id);
@@ -168,7 +170,8 @@ public final class JobCommands implements Runnable {
       description = "Wait for a job to end. Signs a container's vouchers and accepts its result.")
   int waitFor(
       @Mixin ClientOptions options,
-      @Parameters(paramLabel = "ORDER", description = "The order hash or job id.") String id) {
+      @Parameters(paramLabel = "ORDER", description = ClientOptions.ORDER_HELP) String order) {
+    String id = options.orderOf(order);
     PrintWriter err = spec.commandLine().getErr();
     try (ConsumerClient client = options.openFor(id)) {
       // Every job has a deadline on chain, which ends the wait long before this limit.
@@ -180,40 +183,6 @@ public final class JobCommands implements Runnable {
                   .isEmpty()
           ? 0
           : 1;
-    }
-  }
-
-  @Command(
-      name = "logs",
-      mixinStandardHelpOptions = true,
-      description = "Print an order's events and its container's log.")
-  int logs(
-      @Mixin ClientOptions options,
-      @Parameters(paramLabel = "ORDER", description = "The order hash or job id.") String id,
-      @Option(
-              names = {"-f", "--follow"},
-              description = "Follow the log until the job ends.")
-          boolean follow) {
-    try (ConsumerClient client = options.openFor(id);
-        WalletOrders wallet = options.walletOrders()) {
-      client.live(
-          id,
-          follow,
-          line -> {
-            boolean isState = line.kind().equals("state") && !options.json();
-            String text = isState ? purchaseState(wallet, id).orElse(line.text()) : line.text();
-            print(options.json(), line, "[" + line.kind() + "] " + text);
-          });
-      return 0;
-    }
-  }
-
-  /** A failed request must not end the log, which then shows the state on chain. */
-  private static Optional<String> purchaseState(WalletOrders wallet, String id) {
-    try {
-      return wallet.describe(id).map(purchase -> PurchaseLine.read(purchase).state());
-    } catch (ConsumerException _) {
-      return Optional.empty();
     }
   }
 
@@ -281,9 +250,10 @@ public final class JobCommands implements Runnable {
       description = "Add funds to a running job that is paid by the second.")
   int topUp(
       @Mixin ClientOptions options,
-      @Parameters(paramLabel = "ORDER", description = "The order hash or job id.") String id,
+      @Parameters(paramLabel = "ORDER", description = ClientOptions.ORDER_HELP) String order,
       @Parameters(paramLabel = "AMOUNT", description = "The amount in dollars, such as 0.50.")
           String amount) {
+    String id = options.orderOf(order);
     try (ConsumerClient client = options.openFor(id)) {
       BigInteger funded = client.topUp(id, Dollars.toBaseUnits(amount));
       print(
@@ -300,7 +270,8 @@ public final class JobCommands implements Runnable {
       description = "Decrypt and check a container's result, then sign for its payment.")
   int accept(
       @Mixin ClientOptions options,
-      @Parameters(paramLabel = "ORDER", description = "The order hash.") String id) {
+      @Parameters(paramLabel = "ORDER", description = "The order's name or hash.") String order) {
+    String id = options.orderOf(order);
     try (ConsumerClient client = options.openFor(id)) {
       String jobId = client.status(id).newest().jobId();
       DecryptedResult result = client.accept(id, jobId);
@@ -319,7 +290,7 @@ public final class JobCommands implements Runnable {
       description = "Download the receipt and check it offline.")
   int receipt(
       @Mixin ClientOptions options,
-      @Parameters(paramLabel = "ORDER", description = "The order hash or job id.") String id,
+      @Parameters(paramLabel = "ORDER", description = ClientOptions.ORDER_HELP) String order,
       @Option(
               names = {"-o", "--out"},
               required = true,
@@ -327,6 +298,7 @@ public final class JobCommands implements Runnable {
               description = "Output file.")
           Path file)
       throws IOException {
+    String id = options.orderOf(order);
     try (ConsumerClient client = options.openFor(id)) {
       Optional<Receipt> receipt = client.receipt(id);
       if (receipt.isEmpty()) {

@@ -33,7 +33,7 @@ final class ResultCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
 
-  @Parameters(paramLabel = "ORDER", description = "The order hash.")
+  @Parameters(paramLabel = "ORDER", description = "The order's name or hash.")
   private String id = "";
 
   @Option(
@@ -54,6 +54,7 @@ final class ResultCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    id = options.orderOf(id);
     try (ConsumerClient client = options.openFor(id)) {
       DecryptedResult result =
           Delivery.await(client, id, spec.commandLine().getErr())

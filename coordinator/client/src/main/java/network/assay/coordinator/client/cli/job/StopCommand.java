@@ -43,7 +43,7 @@ final class StopCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
 
-  @Parameters(paramLabel = "ORDER", description = "The order hash, or the number of a session.")
+  @Parameters(paramLabel = "ORDER", description = "The order's name or hash, or the number of a session.")
   private String id = "";
 
   @Mixin private OnChainOption onChain = new OnChainOption();
@@ -57,6 +57,7 @@ final class StopCommand implements Callable<Integer> {
     if (id.matches("[0-9]{1,20}")) {
       return stopSession();
     }
+    id = options.orderOf(id);
     Bytes32 order = Bytes32.fromHex(id);
     try (ConsumerClient client = options.openFor(id);
         WalletOrders wallet = options.walletOrders()) {

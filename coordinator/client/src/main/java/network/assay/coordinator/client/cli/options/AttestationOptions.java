@@ -17,8 +17,10 @@ import network.assay.oracle.verify.attest.wire.SavedFile;
 import network.assay.oracle.verify.attest.x509.Cert;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import network.assay.contracts.service.cli.OptionHeading;
 
 /** Which TEEs the consumer accepts, as options. */
+@OptionHeading("Secrecy")
 public final class AttestationOptions {
   @Option(
       names = "--attestation-policy",

@@ -37,12 +37,16 @@ import network.assay.coordinator.client.wallet.internal.WalletOrders;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import network.assay.coordinator.client.wallet.internal.OrderNames;
 
 /**
  * Options that every consumer command shares. Defaults come from the environment, so that a script
  * says them once.
  */
 public final class ClientOptions {
+  /** The help of a parameter for {@link #orderOf}. */
+  public static final String ORDER_HELP = "The order's name, its hash or a job id.";
+
   /** For keys and address books. */
   private static final int FILE_BYTES_MAX = 1 << 20;
 
@@ -198,6 +202,16 @@ public final class ClientOptions {
       orders = index().holding(file).stream().findFirst().orElse(orders);
     }
     return Files.exists(orders.resolve(file));
+  }
+
+  /** The hash of the order with this name. A hash or a job id is returned as it is. */
+  public String orderOf(String word) {
+    if (!OrderNames.isName(word)) {
+      return word;
+    }
+    try (WalletOrders wallet = walletOrders()) {
+      return new OrderNames(wallet, System.err::println).hashOf(word);
+    }
   }
 
   /** A client in the folder of this order, which is given by its hash or a job id. */

@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import network.assay.contracts.support.ShellWords;
 
 /**
  * Orders, waits, and brings receipt and result home: what several commands do. Interrupted, it
@@ -155,7 +156,9 @@ public final class OrderAndWait {
         tellMoves(client, status.orderHash(), summary, options.json(), err);
       }
       print(spec, options, summary);
-      if (failedOffline(work.single(), status, summary)) {
+      if (status.newest().lastNote().contains("was not found in the image")) {
+        err.println("Choose an image that has the program with --image, such as python:3.12.");
+      } else if (failedOffline(work.single(), status, summary)) {
         err.println("The container had no network. If it needs one, add --network open.");
       }
       return status.newest().isPaid() && !summary.containsKey("exitCode") ? 0 : 1;
@@ -207,6 +210,7 @@ public final class OrderAndWait {
               options.orders(),
               payer,
               work.map(this::within).jobs());
+      warnOfRepeat(options, job.folderName() + "/0.order", err);
       List<SplitJob.Part> parts =
           job.run(
               new SplitJob.Steps(
@@ -220,6 +224,20 @@ public final class OrderAndWait {
       }
       print(spec, options, SplitRun.save(job, parts, work.text().orElseThrow(), format, out));
       return delivered ? 0 : 1;
+    }
+  }
+
+  /** Only the folder of a split job's first run knows which parts are paid. */
+  private static void warnOfRepeat(ClientOptions options, String firstOrder, PrintWriter err) {
+    List<Path> others = options.index().holding(firstOrder);
+    if (others.isEmpty() || Files.exists(options.orders().resolve(firstOrder))) {
+      return;
+    }
+    err.println(
+            "Warning: this text was already ordered from another folder. To use what is paid, add --orders "
+                + ShellWords.quote(others.getFirst()));
+    if (Output.isTerminal() && !options.json() && !options.agrees("Pay again?")) {
+      throw new ConsumerException("STILL_OPEN", "Nothing was paid.");
     }
   }
 

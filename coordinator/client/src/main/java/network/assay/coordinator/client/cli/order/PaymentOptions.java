@@ -22,8 +22,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import network.assay.contracts.service.cli.OptionHeading;
 
 /** How an order is paid, and whether it is insured. */
+@OptionHeading("Payment")
 public final class PaymentOptions {
   @Spec private CommandSpec spec = CommandSpec.create();
 

@@ -185,10 +185,19 @@ public final class ProxyCommand implements Callable<Integer> {
       description = "Size of the bodies of all open requests. Default: ${DEFAULT-VALUE}.")
   private int bufferedMb = 64;
 
+  /** Other servers take a model, so its absence here needs an explanation. */
+  @Option(names = "--model", hidden = true)
+  private Optional<String> model = Optional.empty();
+
   private @Nullable TunedModels tunedModels;
 
   @Override
   public Integer call() {
+    if (model.isPresent()) {
+      throw new CommandLine.ParameterException(
+          spec.commandLine(),
+          "The proxy serves every model. Name one in each request's \"model\", or use assay chat --model.");
+    }
     var stopRequested = new CountDownLatch(1);
     var stopped = new CountDownLatch(1);
     Optional<String> apiKey = apiKey();

@@ -13,8 +13,10 @@ import network.assay.coordinator.client.cluster.internal.ClusterPlan.Program;
 import network.assay.coordinator.client.spec.RunnableSpec;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import network.assay.contracts.service.cli.OptionHeading;
 
 /** The options with which {@code rent} orders a cluster. */
+@OptionHeading("Clusters")
 final class ClusterOptions {
   private static final long START_TIMEOUT_MIN_S = 30;
 

@@ -14,6 +14,8 @@ import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
 import network.assay.contracts.protocol.internal.ContainerSetup.Source;
 import network.assay.coordinator.client.cli.request.ServiceFiles;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * What a machine's file declares as lasting: its named volumes and its writable local folders.
@@ -78,10 +80,19 @@ record LastingData(ServiceFiles files, Map<String, String> localPaths) {
     for (String name : files.inputs().keySet()) {
       say.accept(
           kept.contains(name)
-              ? "Your files in %s are copied only if the volume lacks that folder. To send them at each start, mount it with :ro."
+              ? "Your edits in %s are copied into the volume, unless a file has changed on both sides."
                   .formatted(shown(name))
               : readOnly(name));
     }
+  }
+
+  /** The writable folders that have local files, by their name for a person. */
+  Map<String, Path> seededFolders() {
+    Map<String, Path> seeded = new TreeMap<>();
+    for (String name : folders()) {
+      Optional.ofNullable(files.inputs().get(name)).ifPresent(path -> seeded.put(shown(name), path));
+    }
+    return seeded;
   }
 
   /** Says what a machine without a volume loses. */

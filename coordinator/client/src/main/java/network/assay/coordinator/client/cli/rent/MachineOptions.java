@@ -21,9 +21,14 @@ import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import network.assay.contracts.service.cli.OptionHeading;
 
 /** The options that describe a rented machine, for {@code rent} and {@code serve}. */
+@OptionHeading("Price and volume")
 public final class MachineOptions {
+  /** An option that a service does not remember. */
+  public static final String OVERWRITE = "--overwrite";
+
   static final long HOUR_S = 3_600;
 
   @Mixin private ContainerOptions container = new ContainerOptions();
@@ -55,6 +60,12 @@ public final class MachineOptions {
       description =
           "Reserve space for a volume of this size, or fail before payment. Default: the disk's size, or half of what fits.")
   private @Nullable String volumeSize;
+
+  @Option(
+      names = OVERWRITE,
+      description =
+          "Copy your edits into the volume's folders this once, also over files that a machine has changed.")
+  private boolean overwrites;
 
   @Option(
       names = "--snapshot-every",
@@ -119,6 +130,12 @@ public final class MachineOptions {
 
   /** Reads the file or resolves the image. */
   public MachineRequest request(ClientOptions client, Target target, Consumer<String> say) {
+    if (volume.contains(":") || volume.contains("/")) {
+      throw new ConsumerException(
+          "MISSING_OPTION",
+          "--volume takes a name, such as work, and keeps /workspace under it. To send a folder, use"
+              + " --input FOLDER, or mount it in a Compose file.");
+    }
     mentionVolumeElsewhere(client, say);
     return new MachineRequest(this, client, target, say);
   }
@@ -186,6 +203,10 @@ public final class MachineOptions {
 
   boolean isInterruptible() {
     return interruptible;
+  }
+
+  boolean overwrites() {
+    return overwrites;
   }
 
   boolean fundsAhead() {

@@ -253,6 +253,10 @@ public final class MachineRequest {
       requireLongOutages();
       hashes.put(ContainerRules.FUND_AHEAD, "1");
     }
+    if (given.overwrites()) {
+      requireEditCopying();
+      hashes.put(ContainerRules.OVERWRITE, "1");
+    }
     String volumeKey = "";
     Optional<Long> size = given.volumeSizeBytes();
     if (size.isPresent() && volume.isEmpty()) {
@@ -294,7 +298,7 @@ public final class MachineRequest {
   }
 
   /** The first call says what will be saved, and what will not. */
-  private ServiceFiles services() {
+  private ServiceFiles services() throws IOException {
     if (services == null) {
       LastingData data = machine.data();
       if (volume.isEmpty()) {
@@ -303,6 +307,11 @@ public final class MachineRequest {
       } else {
         boolean canSeed = requiresLocalFolders || !data.needsSeeding() || !hasOnlyEarlierAgents();
         data.describe(volume, canSeed, say);
+        if (canSeed && data.needsSeeding() && !given.overwrites()) {
+          Path record = new RentalStore(options.orders()).uploadsFile(volume);
+          boolean hasEarlier = fitting().stream().anyMatch(MachineRequest::ignoresEdits);
+          new EditNotice(record, data.seededFolders()).say(hasEarlier, say);
+        }
         services = data.inVolume(canSeed);
       }
     }
@@ -329,17 +338,37 @@ public final class MachineRequest {
     }
   }
 
+  private void requireEditCopying() {
+    if (volume.isEmpty() || !machine.data().needsSeeding()) {
+      throw new ConsumerException(
+          "MISSING_OPTION",
+          "--overwrite needs a volume, and a Compose file that mounts a writable local folder.");
+    }
+    if (isLackedByAll(Resource.LOCAL_EDITS)) {
+      throw new ConsumerException(
+          "NO_OFFER",
+          "--overwrite needs a coordinator and an agent newer than 0.6.0. Nothing was paid.");
+    }
+  }
+
+  private static boolean ignoresEdits(JsonNode offer) {
+    return amount(offer, Resource.LOCAL_FOLDERS) > 0 && amount(offer, Resource.LOCAL_EDITS) == 0;
+  }
+
   /** False if no rental is on offer. */
   private boolean isLackedByAll(Resource feature) {
+    List<JsonNode> fitting = fitting();
+    return !fitting.isEmpty() && fitting.stream().allMatch(offer -> amount(offer, feature) == 0);
+  }
+
+  private List<JsonNode> fitting() {
     try (CoordinatorApi api = new CoordinatorApi(options.coordinator())) {
-      List<JsonNode> fitting =
-          api.get("/v1/network")
-              .path("offers")
-              .valueStream()
-              .filter(offer -> amount(offer, Resource.RENTAL) > 0)
-              .filter(offer -> amount(offer, Resource.GPUS) >= machine.hardware().cards())
-              .toList();
-      return !fitting.isEmpty() && fitting.stream().allMatch(offer -> amount(offer, feature) == 0);
+      return api.get("/v1/network")
+          .path("offers")
+          .valueStream()
+          .filter(offer -> amount(offer, Resource.RENTAL) > 0)
+          .filter(offer -> amount(offer, Resource.GPUS) >= machine.hardware().cards())
+          .toList();
     }
   }
 

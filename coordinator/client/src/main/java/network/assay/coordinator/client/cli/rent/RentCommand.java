@@ -24,6 +24,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
+import network.assay.coordinator.client.cli.job.LogsCommand;
+import picocli.CommandLine.Option;
+import java.util.regex.Pattern;
+import network.assay.coordinator.client.rental.internal.RentalState;
 
 /** {@code assay rent}. */
 @Command(
@@ -32,9 +36,11 @@ import picocli.CommandLine.Spec;
     modelTransformer = MachineOptions.WithoutJobOptions.class,
     subcommands = {
       RentalCommands.ListRentals.class,
-      RentalCommands.Resume.class,
-      RentalCommands.Extend.class,
+      SshCommand.class,
+      LogsCommand.class,
       RentalCommands.Stop.class,
+      RentalCommands.Extend.class,
+      RentalCommands.Resume.class,
       VolumeCommand.class
     },
     description = {
@@ -43,30 +49,64 @@ import picocli.CommandLine.Spec;
           + "has 4 cores, 16GiB of memory and 40GiB of disk for each."
     })
 public final class RentCommand implements Callable<Integer> {
+  /** A reference to an image, unless it ends as the name of a specification does. */
+  private static final Pattern IMAGE =
+      Pattern.compile("(?!.*\\.(ya?ml|json|sdl)$)[a-z0-9][\\w.:/@-]*");
+
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
   @Mixin private MachineOptions machine = new MachineOptions();
   @Mixin private ClusterOptions cluster = new ClusterOptions();
 
   @Parameters(
-      paramLabel = "FILE or -- COMMAND",
+      paramLabel = "IMAGE, FILE or -- COMMAND",
       arity = "0..*",
       description =
-          "A Compose file or Akash SDL instead of --image. After --, a command with which the rental "
+          "An image, a Compose file or an Akash SDL. After --, a command with which the rental "
               + "starts and ends. Default: the machine waits for you.")
   private List<String> words = new ArrayList<>();
 
+  @Option(
+      names = {"-p", "--port"},
+      paramLabel = "[LOCAL:]PORT",
+      description = PortForward.HELP)
+  private List<String> ports = new ArrayList<>();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
+    ParseResult given = spec.commandLine().getParseResult();
+    if (startsWithImage(given)) {
+      machine.container().useImage(words.removeFirst());
+    }
     MachineOptions.Target target = machine.target(words, spec, RentalTerms.IDLE);
     target.file().ifPresent(RentCommand::requireFile);
-    ParseResult given = spec.commandLine().getParseResult();
     if (words.size() > 1
         && given.matchedOptions().isEmpty()
         && !given.originalArgs().contains("--")) {
       requireFile(words.getFirst());
     }
+    if (cluster.isGiven() && !ports.isEmpty()) {
+      throw new ConsumerException(
+          "MISSING_OPTION", "--port takes a single machine. For a cluster's node, use ssh -L.");
+    }
     return cluster.isGiven() ? rentCluster(target) : rentMachine(target);
+  }
+
+  /**
+   * Whether one word stands before the command, and is no file. A plain word without any option is
+   * more likely a mistyped subcommand.
+   */
+  private boolean startsWithImage(ParseResult given) {
+    List<String> all = given.originalArgs();
+    int commandWords = all.contains("--") ? all.size() - all.indexOf("--") - 1 : 0;
+    if (words.size() != commandWords + 1 || machine.container().image().isPresent()) {
+      return false;
+    }
+    String word = words.getFirst();
+    boolean isPlain = word.matches("[\\w-]+");
+    return IMAGE.matcher(word).matches()
+        && !Files.isRegularFile(Path.of(word))
+        && !(isPlain && given.matchedOptions().isEmpty());
   }
 
   /** A mistyped subcommand must not be answered with advice on how to order. */
@@ -75,8 +115,8 @@ public final class RentCommand implements Callable<Integer> {
       throw new ConsumerException(
           "NO_SUCH_FILE",
           word
-              + " is not a readable file, and not a command of assay rent: list, resume, extend, stop or volume."
-              + " assay rent resume NAME prints how to connect.");
+              + " is not a readable file, and not a command of assay rent: list, ssh, logs, stop, extend, resume or volume."
++ " To rent an image, write: assay rent IMAGE --max-price 0.50/h");
     }
   }
 
@@ -93,6 +133,7 @@ public final class RentCommand implements Callable<Integer> {
   }
 
   private int rentMachine(MachineOptions.Target target) throws IOException, InterruptedException {
+    List<PortForward> forwards = ports.stream().map(PortForward::free).toList();
     MachineRequest wanted = machine.request(options, target, this::say);
     String volume = machine.volume();
     try (RentalClient client = RentalCommands.open(options)) {
@@ -109,7 +150,10 @@ public final class RentCommand implements Callable<Integer> {
       RentalFile rental =
           client.order(
               forms, token, volume, RentalTerms.TRANCHE_S, this::say, sent -> announce(sent, job));
-      return RentalCommands.start(spec, options, client, rental);
+      int exitCode = RentalCommands.start(spec, options, client, rental);
+      return !forwards.isEmpty() && client.status(rental).state() == RentalState.RUNNING
+          ? SshCommand.forward(client.store(), rental.name(), forwards, this::say)
+          : exitCode;
     }
   }
 

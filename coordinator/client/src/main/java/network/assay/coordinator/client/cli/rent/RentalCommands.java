@@ -61,7 +61,7 @@ public final class RentalCommands {
   }
 
   /** Continues in the folder of this rental or cluster, and returns whether there is one. */
-  private static boolean locate(ClientOptions options, String name) throws IOException {
+  static boolean locate(ClientOptions options, String name) throws IOException {
     if (options.useFolderWith(RentalStore.pathOf(name))
         || options.useFolderWith("clusters/" + name)) {
       return true;

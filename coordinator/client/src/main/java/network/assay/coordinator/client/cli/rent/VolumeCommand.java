@@ -24,17 +24,29 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import java.util.ArrayList;
+import network.assay.coordinator.client.cli.request.Inputs;
+import java.util.Set;
 
 /** {@code assay rent volume}. */
 @Command(
     name = "volume",
     mixinStandardHelpOptions = true,
-    description = "List your volumes, or print the secret variables with which restic reads one.")
+    description = "List your volumes, delete one, or print the secret variables with which restic reads one.")
 final class VolumeCommand implements Callable<Integer> {
+  private static final Set<String> DELETE = Set.of("delete", "rm", "remove");
+  private static final Set<String> LIST = Set.of("list", "ls");
+
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
 
-  @Parameters(paramLabel = "NAME", arity = "0..1", description = "The volume. Default: list all.")
+  @Parameters(
+      paramLabel = "[delete] NAME",
+      arity = "0..2",
+      hideParamSyntax = true,
+      description = "The volume. With delete, its files are deleted for good. Default: list all.")
+  private List<String> words = new ArrayList<>();
+
   private String name = "";
 
   @Option(
@@ -58,11 +70,21 @@ final class VolumeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     boolean changes = prunes || undone.isPresent() || size.isPresent();
+    // Not a subcommand, because a volume may be called delete.
+    boolean deletes = words.size() == 2;
+    if (deletes && (changes || !DELETE.contains(words.getFirst()))) {
+      throw new CommandLine.ParameterException(
+          spec.commandLine(),
+          "Write assay rent volume NAME, or assay rent volume delete NAME. The first rental with --volume NAME creates it.");
+    }
+    name = words.isEmpty() ? "" : words.getLast();
     if (name.isEmpty() && changes) {
       throw new CommandLine.ParameterException(spec.commandLine(), "Give the volume's NAME.");
     }
     try (VolumeKeyring keyring = keyring(options)) {
-      if (name.isEmpty()) {
+      if (deletes) {
+        delete(keyring);
+      } else if (name.isEmpty() || (!changes && LIST.contains(name) && keyring.find(name).isEmpty())) {
         printList(keyring.list());
       } else if (changes) {
         change(find(keyring));
@@ -100,11 +122,19 @@ final class VolumeCommand implements Callable<Integer> {
                     .formatted(name, options.orders())));
   }
 
+  private void delete(VolumeKeyring keyring) throws IOException {
+    VolumeClient volume = find(keyring);
+    VolumeChecks.requireNoService(options.orders(), name, "");
+    keyring.delete(name, volume);
+    Output.print(spec, options.json(), Map.of("deleted", name), "Deleted the volume " + name + ".");
+  }
+
   private void printList(List<VolumeKeyring.Listed> volumes) {
     String lines =
         volumes.stream()
             .map(volume ->
                 volume.name()
+                    + volume.storedBytes().map(bytes -> "  " + Inputs.size(bytes)).orElse("")
                     + (volume.recoverable()
                         ? "  opens with the wallet's key"
                         : "  needs its orders folder"))

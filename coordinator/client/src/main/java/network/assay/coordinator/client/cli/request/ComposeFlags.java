@@ -10,8 +10,10 @@ import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.spec.ComposeOptions;
 import network.assay.coordinator.client.spec.JobFile;
 import picocli.CommandLine.Option;
+import network.assay.contracts.service.cli.OptionHeading;
 
 /** The options of commands that read a Compose file. */
+@OptionHeading("Compose files")
 public final class ComposeFlags {
   @Option(
       names = "--override",

@@ -17,8 +17,10 @@ import network.assay.coordinator.client.cli.options.Traffic;
 import network.assay.coordinator.client.spec.RunnableSpec;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import network.assay.contracts.service.cli.OptionHeading;
 
 /** A container as options. They take precedence over a file that describes the job. */
+@OptionHeading("Container")
 public final class ContainerOptions {
   private static final int OUTPUT_FILES_MAX = 500;
   private static final ContainerJob.Limits DEFAULT_LIMITS =
@@ -158,6 +160,11 @@ public final class ContainerOptions {
 
   public Optional<String> image() {
     return Optional.ofNullable(image);
+  }
+
+  /** Takes an image that was named without {@code --image}. */
+  public void useImage(String name) {
+    image = name;
   }
 
   boolean uploads() {
@@ -334,9 +341,9 @@ public final class ContainerOptions {
   private ContainerJob.Limits limits(ContainerJob.Limits given) {
     return new ContainerJob.Limits(
         cpu == null ? given.cpuMillis() : cpu.movePointRight(3).intValue(),
-        memory == null ? given.memoryBytes() : memoryBytes(memory),
+        memory == null ? given.memoryBytes() : bytes("--memory", memory),
         processes == null ? given.pidsMax() : processes,
-        disk == null ? given.diskBytes() : RunnableSpec.size(disk),
+        disk == null ? given.diskBytes() : bytes("--disk", disk),
         files == null ? given.filesMax() : files,
         time == null ? given.timeMs() : RunnableSpec.timeMs(time),
         log == null
@@ -345,12 +352,12 @@ public final class ContainerOptions {
   }
 
   /** A number without a unit is bytes, as with Docker. No container starts in so few. */
-  private static long memoryBytes(String size) {
+  private static long bytes(String option, String size) {
     if (size.matches("[0-9]{1,5}")) {
       throw new ConsumerException(
           "MALFORMED_SIZE",
-          "--memory %1$s means %1$s bytes. Add a unit, such as %1$sGiB or %1$sMiB."
-              .formatted(size));
+          "%2$s %1$s means %1$s bytes. Add a unit, such as %1$sGiB or %1$sMiB."
+              .formatted(size, option));
     }
     return RunnableSpec.size(size);
   }

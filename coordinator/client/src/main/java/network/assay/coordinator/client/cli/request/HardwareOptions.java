@@ -15,8 +15,10 @@ import network.assay.coordinator.client.OwnerWish;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import network.assay.contracts.service.cli.OptionHeading;
 
 /** What the node must have, as options. */
+@OptionHeading("Hardware and providers")
 public final class HardwareOptions {
   private static final long GIB = 1L << 30;
 

@@ -17,7 +17,7 @@ import network.assay.contracts.protocol.FilePackage;
 import network.assay.coordinator.client.ConsumerException;
 
 /** Finds the files that a container's inputs stand for, and lists them for the user. */
-final class Inputs {
+public final class Inputs {
   private final SortedMap<String, Path> files = new TreeMap<>();
   private final Predicate<Path> isPrivate;
   private final Consumer<String> say;
@@ -61,7 +61,7 @@ final class Inputs {
   }
 
   /** Such as {@code 8 B} or {@code 1.5 GiB}. */
-  static String size(long bytes) {
+  public static String size(long bytes) {
     int power = Math.min(4, (63 - Long.numberOfLeadingZeros(Math.max(1, bytes))) / 10);
     return power == 0
         ? bytes + " B"

@@ -9,8 +9,10 @@ import java.util.regex.Pattern;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.LinkRequirements;
 import picocli.CommandLine.Option;
+import network.assay.contracts.service.cli.OptionHeading;
 
 /** The least uptime and bandwidth of a device, as options. */
+@OptionHeading("Hardware and providers")
 final class LinkOptions {
   private static final String NUMBER = "([0-9]{1,7}(?:\\.[0-9]{1,6})?) ?";
   private static final Pattern PERCENT = Pattern.compile(NUMBER + "%?");

@@ -7,8 +7,10 @@ import network.assay.coordinator.client.cli.options.AttestationOptions;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import network.assay.contracts.service.cli.OptionHeading;
 
 /** For whom a container's input is sealed, as options. */
+@OptionHeading("Secrecy")
 final class SealOptions {
   private static final String DEVICE = "device";
   private static final String ATTESTED = "attested";

@@ -10,8 +10,10 @@ import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.text.TextInput;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import network.assay.contracts.service.cli.OptionHeading;
 
 /** A text to embed, as options. */
+@OptionHeading("Embeddings")
 final class TextOptions {
   @Option(
       names = "--text",

@@ -9,8 +9,10 @@ import network.assay.coordinator.client.audit.AuditedJobs;
 import network.assay.coordinator.client.audit.OwnerCheck;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import picocli.CommandLine.Option;
+import network.assay.contracts.service.cli.OptionHeading;
 
 /** Whether owners are tested, as options. */
+@OptionHeading("Audits")
 final class AuditOptions {
   @Option(
       names = "--audit",

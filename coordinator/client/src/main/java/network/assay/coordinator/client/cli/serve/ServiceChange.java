@@ -69,9 +69,7 @@ final class ServiceChange {
       view.requireRoom();
       check(revision, settings);
       if (folder.exists()) {
-        UpdateChecks checks = new UpdateChecks(session, folder.target(), revision);
-        checks.describeFolders();
-        checks.run(view);
+        new UpdateChecks(session, folder.target(), revision).run(view);
       }
       revision = revision.renewed();
       folder.save(revision);

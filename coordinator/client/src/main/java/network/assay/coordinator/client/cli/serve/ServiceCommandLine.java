@@ -122,6 +122,7 @@ record ServiceCommandLine(Map<String, List<String>> options, MachineOptions.Targ
   Revision.Arguments toArguments() {
     Map<String, List<String>> others = new TreeMap<>(options);
     others.keySet().removeAll(ServeOptions.SETTINGS);
+    others.remove(MachineOptions.OVERWRITE);
     return new Revision.Arguments(currentFolder(), others, target.file(), target.command());
   }
 }

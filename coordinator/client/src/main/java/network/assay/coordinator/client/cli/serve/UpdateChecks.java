@@ -49,17 +49,6 @@ record UpdateChecks(ServiceSession session, Revision current, Revision next) {
         || !next.terms().health().equals(current.terms().health());
   }
 
-  /** Says which local changes have no effect. It also applies to a service that starts again. */
-  void describeFolders() {
-    if (!next.volume().isEmpty() && next.volume().equals(current.volume())) {
-      next.changedFolders(current)
-          .forEach(path ->
-              session.say(
-                  "Warning: the volume already has %s, so your changed files are not used. Mount the folder with :ro, or copy them with scp."
-                      .formatted(path)));
-    }
-  }
-
   /** A mistyped name would give the program a new folder, in which a database starts empty. */
   private List<String> unmountedData() {
     Map<String, String> gone = current.savedMounts();

@@ -81,6 +81,11 @@ public final class RentalStore {
     return folder.resolve(name + ".volume");
   }
 
+  /** What this folder has sent into the volume. */
+  public Path uploadsFile(String name) {
+    return folder.resolve(volumeFile(name).getFileName() + ".uploads");
+  }
+
   /** The volume's keys, which are created at its first use. */
   public VolumeKeys volume(String name) throws IOException {
     if (!Files.exists(volumeFile(name))) {

@@ -16,6 +16,8 @@ import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import tools.jackson.databind.JsonNode;
+import java.util.Optional;
+import network.assay.coordinator.client.backup.internal.WalletCipher;
 
 /** The owner's side of one volume. */
 public record VolumeClient(
@@ -33,6 +35,30 @@ public record VolumeClient(
       return OptionalLong.of(post("state").path("freeBytes").asLong(0));
     } catch (ConsumerException _) {
       return OptionalLong.empty();
+    }
+  }
+
+  /** What its snapshots take; empty if the coordinator does not say. */
+  Optional<Long> storedBytes() {
+    try {
+      return post("state").optional("storedBytes").map(JsonNode::asLong);
+    } catch (ConsumerException _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Deletes all its snapshots, and the coordinator's backup of its secrets. */
+  void delete() {
+    try {
+      JsonNode _ = post("delete");
+    } catch (ConsumerException e) {
+      if (WalletCipher.isUnsupported(e.reason())) {
+        throw new ConsumerException(
+            "CANNOT_PRUNE",
+            "This coordinator cannot delete volumes. Remove the snapshots with restic forget, and then use --prune.",
+            e);
+      }
+      throw e;
     }
   }
 

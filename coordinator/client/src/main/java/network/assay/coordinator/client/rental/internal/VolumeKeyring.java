@@ -23,6 +23,7 @@ import network.assay.coordinator.client.SecretBackup;
 import network.assay.coordinator.client.backup.internal.WalletCipher;
 import network.assay.coordinator.client.rental.internal.RentalStore.VolumeKeys;
 import tools.jackson.databind.JsonNode;
+import com.fasterxml.jackson.annotation.JsonInclude;
 
 /** Finds a volume's secrets: in the orders folder, the wallet's other folders, or its backups. */
 public final class VolumeKeyring implements AutoCloseable {
@@ -48,8 +49,14 @@ public final class VolumeKeyring implements AutoCloseable {
     }
   }
 
-  /** A volume, and whether the wallet's key alone opens it. */
-  public record Listed(String name, boolean recoverable) {}
+  /**
+   * A volume in a list.
+   *
+   * @param recoverable whether the wallet's key alone opens it
+   * @param storedBytes of all its snapshots; released coordinators do not state it
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record Listed(String name, boolean recoverable, Optional<Long> storedBytes) {}
 
   public VolumeKeyring(
       URI coordinator,
@@ -80,7 +87,7 @@ public final class VolumeKeyring implements AutoCloseable {
     }
     inFolder(orders).forEach(local -> names.put(local.keys(), local.name()));
     return names.entrySet().stream()
-        .map(each -> new Listed(each.getValue(), recoverable.contains(each.getKey())))
+        .map(each -> new Listed(each.getValue(), recoverable.contains(each.getKey()), client(each.getKey()).storedBytes()))
         .sorted(Comparator.comparing(Listed::name))
         .toList();
   }
@@ -97,6 +104,16 @@ public final class VolumeKeyring implements AutoCloseable {
               .formatted(name, found.stream().map(Content::uniqueName).toList()));
     }
     return found.stream().findFirst().map(volume -> client(volume.keys()));
+  }
+
+  /** Deletes a volume's data, and then its secrets in the orders folder. */
+  public void delete(String name, VolumeClient volume) throws IOException {
+    volume.delete();
+    if (cipher.isPresent()) {
+      Files.deleteIfExists(backupFile(cipher.get(), volume.keys()));
+    }
+    Files.deleteIfExists(store.uploadsFile(name));
+    Files.deleteIfExists(store.volumeFile(name));
   }
 
   /** The secrets for a volume's next rental. They are created if the wallet has no such volume. */

@@ -155,31 +155,15 @@ public record Revision(
     return targets;
   }
 
-  /** The paths of its writable local folders that have other files than in an earlier revision. */
-  public List<String> changedFolders(Revision earlier) {
-    return mounts()
-        .filter(mount -> mount.source() == Source.FOLDER)
-        .filter(mount -> earlier.savedMounts().containsKey(mount.name()))
-        .filter(mount -> !contentsOf(mount).equals(earlier.contentsOf(mount)))
-        .map(ContainerSetup.Mount::target)
-        .distinct()
-        .toList();
-  }
-
   private Stream<ContainerSetup.Mount> mounts() {
     return ContainerSetup.of(FilePackage.readInput(input)).allMounts();
-  }
-
-  private Map<String, Bytes32> contentsOf(ContainerSetup.Mount mount) {
-    Map<String, Bytes32> hashes = contents();
-    hashes.keySet().removeIf(path -> !path.startsWith(mount.name() + "/"));
-    return hashes;
   }
 
   private Map<String, String> variables() {
     Map<String, String> env = new HashMap<>(job().env());
     env.remove(RentalTerms.VOLUME_SIZE);
     env.remove(ContainerRules.FUND_AHEAD);
+    env.remove(ContainerRules.OVERWRITE);
     return env;
   }
 

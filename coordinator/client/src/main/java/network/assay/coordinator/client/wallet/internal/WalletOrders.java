@@ -17,6 +17,7 @@ import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
+import network.assay.contracts.protocol.internal.PurchaseLabel;
 
 /** Lists and stops a wallet's orders at the coordinator, without any local file. */
 public record WalletOrders(CoordinatorApi api, EcdsaSigner signer) implements AutoCloseable {
@@ -32,6 +33,7 @@ public record WalletOrders(CoordinatorApi api, EcdsaSigner signer) implements Au
    * An order in a list.
    *
    * @param service its service's name, or "" for none; release 0.5.0 does not state it
+   * @param name as lists show it; empty with a released coordinator
    * @param text its description, hash and time, for a person
    */
   public record Line(
@@ -39,7 +41,12 @@ public record WalletOrders(CoordinatorApi api, EcdsaSigner signer) implements Au
       String state,
       boolean mayBeRental,
       Optional<String> service,
-      String text) {}
+      String name,
+      String text) {
+    boolean isNamed(String word) {
+      return word.equals(name) || word.equals(PurchaseLabel.machineName(orderHash.hex()));
+    }
+  }
 
   /**
    * The result of a stop.
@@ -83,6 +90,7 @@ public record WalletOrders(CoordinatorApi api, EcdsaSigner signer) implements Au
         job.path("state").asString(""),
         isMetered(job) && !job.path("kind").asString("").equals("JOB"),
         job.optional("service").map(JsonNode::asString),
+        job.at("/purchase/name").asString(""),
         text(job));
   }
 

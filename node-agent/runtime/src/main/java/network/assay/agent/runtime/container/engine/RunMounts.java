@@ -22,6 +22,11 @@ import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
 import network.assay.contracts.protocol.internal.ServiceOptions;
+import network.assay.contracts.protocol.admission.ContainerRules;
+import network.assay.contracts.support.AtomicWriter;
+import java.util.HashSet;
+import java.util.Set;
+import network.assay.agent.runtime.files.StateFiles;
 
 /** The volumes and the files in {@code /etc} of a run with a writable root or an open network. */
 public final class RunMounts {
@@ -63,21 +68,25 @@ public final class RunMounts {
         optIns.network().filter(_ -> online).map(OpenNetwork::resolvConf).orElse(""));
     write(folder, "hostname", hostname(spec) + "\n");
     write(folder, ".containerenv", "");
+    Set<String> filled = new HashSet<>();
     for (Mount mount : spec.options().setup().allMounts().toList()) {
       Path source = source(folder, mount);
-      if (mount.source() != ContainerSetup.Source.INPUT
-          && !Files.exists(source, LinkOption.NOFOLLOW_LINKS)) {
+      boolean isNew =
+          mount.source() != ContainerSetup.Source.INPUT
+              && !Files.exists(source, LinkOption.NOFOLLOW_LINKS);
+      if (isNew) {
         Disk.share(source, ContainerUser.OWNER);
-        if (mount.source() == ContainerSetup.Source.FOLDER
-            && !seed(folder, mount, userOf(mount, spec.options().setup()))) {
-          return Optional.of(
-              "the local files for %s do not fit the disk; raise --disk or --files"
-                  .formatted(mount.target()));
-        }
       }
       // A restored snapshot could hold a link to any of the host's files.
       if (Files.isSymbolicLink(source) || !Files.exists(source)) {
         return Optional.of("the mount " + mount.name() + " is missing or a symbolic link");
+      }
+      if (mount.source() == ContainerSetup.Source.FOLDER
+          && filled.add(mount.name())
+          && !fill(spec, folder, mount, isNew)) {
+        return Optional.of(
+            "the local files for %s do not fit the disk; raise --disk or --files"
+                .formatted(mount.target()));
       }
     }
     return Optional.empty();
@@ -99,18 +108,40 @@ public final class RunMounts {
         .orElse(DESKTOP_USER);
   }
 
-  /** Copies a local folder's files. MySQL, for example, ignores a file that anybody may change. */
-  private static boolean seed(RunFolder folder, Mount mount, int user) {
-    Path given = folder.inputs().resolve(mount.name());
-    try (Stream<Path> all = Files.isDirectory(given) ? Files.walk(given).skip(1) : Stream.empty()) {
-      for (Path each : all.toList()) {
-        Path copy = Files.copy(each, source(folder, mount).resolve(given.relativize(each)));
-        Disk.own(
-            copy, ContainerUser.OWNER + user, Files.isDirectory(copy) ? "rwxrwxrwx" : "rwxr-xr-x");
+  /** Copies a local folder's files or edits, and returns whether the disk had room. */
+  private static boolean fill(ContainerSpec spec, RunFolder folder, Mount mount, boolean isNew) {
+    LocalFolder local =
+        new LocalFolder(
+            folder.inputs().resolve(mount.name()),
+            source(folder, mount),
+            ContainerUser.OWNER + userOf(mount, spec.options().setup()),
+            spec.limits().diskBytes());
+    try {
+      if (isNew) {
+        local.seed();
+      } else {
+        report(folder, mount, local.update(spec.env().containsKey(ContainerRules.OVERWRITE)));
       }
       return true;
     } catch (IOException _) {
       return false;
+    }
+  }
+
+  /** The coordinator reads this note, so it names no file. */
+  private static void report(RunFolder folder, Mount mount, LocalFolder.Outcome outcome)
+      throws IOException {
+    String why =
+        switch (outcome) {
+          case COPIED -> "";
+          case CONFLICT -> "a file changed on both sides. --overwrite copies them.";
+          case NO_RECORD -> "its last upload is unknown. --overwrite copies each file that differs.";
+          case BLOCKED -> "a link, file or folder there is in the way. Rename it.";
+        };
+    if (!why.isEmpty()) {
+      String earlier = StateFiles.read(folder.restored()).orElse("");
+      String note = "Your edits were not copied to %s: %s".formatted(mount.target(), why);
+      AtomicWriter.STATE.write(folder.restored(), (earlier + " " + note).strip());
     }
   }
 

@@ -43,7 +43,7 @@ public final class ComplainCommand implements Callable<Integer> {
   @Mixin private ClientOptions options = new ClientOptions();
   @Mixin private RpcOptions endpoint = new RpcOptions();
 
-  @Parameters(paramLabel = "ORDER", description = "The order hash.")
+  @Parameters(paramLabel = "ORDER", description = "The order's name or hash.")
   private String id = "";
 
   @Option(
@@ -58,6 +58,7 @@ public final class ComplainCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     ResultService.Revealed revealed;
+    id = options.orderOf(id);
     try (ConsumerClient client = options.openFor(id)) {
       revealed =
           client

@@ -52,7 +52,7 @@ public final class DoubtCommand implements Callable<Integer> {
   @Mixin private ClientOptions options = new ClientOptions();
   @Mixin private RpcOptions endpoint = new RpcOptions();
 
-  @Parameters(paramLabel = "ORDER", description = "The order hash.")
+  @Parameters(paramLabel = "ORDER", description = "The order's name or hash.")
   private String id = "";
 
   @Option(
@@ -78,6 +78,7 @@ public final class DoubtCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    id = options.orderOf(id);
     try (ConsumerClient client = options.openFor(id)) {
       Receipt receipt =
           client

@@ -1,0 +1,84 @@
+package network.assay.contracts.protocol.internal;
+
+import java.util.Properties;
+import java.util.SortedMap;
+import java.nio.file.LinkOption;
+import java.nio.file.StandardOpenOption;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.content.ContentHasher;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.Optional;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.TreeMap;
+/** The size and content root of a file that a consumer has sent into a volume. */
+public record UploadedFile(long bytes, Bytes32 root) {
+  private static final Pattern TEXT = Pattern.compile("([0-9]{1,15}) (0x[0-9a-f]{64})");
+  private static final long RECORD_BYTES_MAX = 32 << 20;
+
+  public static UploadedFile of(Path file) throws IOException {
+    ContentHasher hasher = new ContentHasher();
+    long bytes = Files.copy(file, hasher);
+    return new UploadedFile(bytes, hasher.root());
+  }
+
+  /** The files below a folder, by their relative paths. Hidden files are never sent. */
+  public static SortedMap<String, UploadedFile> allIn(Path folder) throws IOException {
+    SortedMap<String, UploadedFile> files = new TreeMap<>();
+    try (Stream<Path> all = Files.walk(folder.resolve("."))) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        String path = folder.relativize(file).toString();
+        if (!("/" + path).contains("/.")) {
+          files.put(path, of(file));
+        }
+      }
+    }
+    return files;
+  }
+
+  /** Whether the path is a regular file with this content. It reads none of another size. */
+  public boolean isAt(Path path) throws IOException {
+    return Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
+        && Files.size(path) == bytes
+        && equals(of(path));
+  }
+
+  /** Reads a record of uploads. Empty if it is missing, damaged or no regular file. */
+  public static Optional<Map<String, UploadedFile>> read(Path record) throws IOException {
+    if (!Files.isRegularFile(record, LinkOption.NOFOLLOW_LINKS)
+        || Files.size(record) > RECORD_BYTES_MAX) {
+      return Optional.empty();
+    }
+    Properties lines = new Properties();
+    try (InputStream in = Files.newInputStream(record)) {
+      lines.load(in);
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+    Map<String, UploadedFile> files = new TreeMap<>();
+    for (String path : lines.stringPropertyNames()) {
+      Matcher parts = TEXT.matcher(lines.getProperty(path));
+      if (!parts.matches()) {
+        return Optional.empty();
+      }
+      files.put(path, new UploadedFile(Long.parseLong(parts.group(1)), Bytes32.fromHex(parts.group(2))));
+    }
+    return Optional.of(files);
+  }
+
+  /** Replaces a record of uploads, and follows no link to do so. */
+  public static void write(Path record, Map<String, UploadedFile> files) throws IOException {
+    Properties lines = new Properties();
+    files.forEach((path, file) -> lines.setProperty(path, file.bytes() + " " + file.root().hex()));
+    Files.deleteIfExists(record);
+    try (OutputStream out = Files.newOutputStream(record, StandardOpenOption.CREATE_NEW)) {
+      lines.store(out, "The size and hash of each file at its last upload");
+    }
+  }
+}

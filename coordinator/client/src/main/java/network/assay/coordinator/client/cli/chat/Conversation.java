@@ -1,0 +1,68 @@
+package network.assay.coordinator.client.cli.chat;
+
+import network.assay.coordinator.client.cli.options.Output;
+import network.assay.coordinator.client.inference.Completion;
+import network.assay.contracts.service.Amounts;
+import network.assay.coordinator.client.inference.ApiRequest;
+import tools.jackson.databind.node.ArrayNode;
+import java.math.BigInteger;
+import picocli.CommandLine.Model.CommandSpec;
+import network.assay.coordinator.client.inference.InferenceClient;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import tools.jackson.databind.node.ObjectNode;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.io.PrintWriter;
+import network.assay.contracts.support.ShellWords;
+/**
+ * Buys and prints the answers of one conversation.
+ *
+ * @param request the next request without its last message; each answered turn is added to it
+ */
+record Conversation(
+    InferenceClient client, ObjectNode request, boolean audits, CommandSpec spec, boolean json) {
+  /** A model's text must not control the terminal. */
+  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
+
+  /** A message that is refused does not become part of the conversation. */
+  void answer(String message) {
+    ObjectNode next = request.deepCopy();
+    next.withArrayProperty("messages").addObject().put("role", "user").put("content", message);
+    ApiRequest plain = ApiRequest.of("/v1/chat/completions", next.toString());
+    BigInteger before = client.spent();
+    Completion done = client.complete(audits ? plain.audited() : plain, this::show);
+    String text = done.response().at("/choices/0/message/content").asString("");
+    ArrayNode messages = next.withArrayProperty("messages");
+    messages.addObject().put("role", "assistant").put("content", text);
+    request.set("messages", messages);
+    report(done, text, client.spent().subtract(before));
+  }
+
+  private void show(ObjectNode event) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.print(CONTROL.matcher(event.at("/choices/0/delta/content").asString("")).replaceAll(""));
+    out.flush();
+  }
+
+  private void report(Completion done, String text, BigInteger cost) {
+    Path receipt = client.receiptFolder().resolve(done.receipt().id().hex() + ".json");
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("answer", text);
+    fields.put("cost", cost.toString());
+    fields.put("receipt", receipt.toString());
+    fields.put("response", done.response());
+    Output.print(spec, json, fields, "");
+    if (!json) {
+      boolean isCut = done.response().at("/choices/0/finish_reason").asString("").equals("length");
+      spec.commandLine()
+          .getErr()
+          .printf(
+              "%sCost: %s. Check it with: assay verify %s%n",
+              isCut ? "The answer was cut at its limit of tokens. " : "",
+              Amounts.dollars(cost),
+              ShellWords.quote(receipt))
+          .flush();
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package network.assay.agent.runtime.container.engine;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import java.util.Collection;
+import network.assay.agent.runtime.container.host.Disk;
+import java.util.ArrayList;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeMap;
+import network.assay.contracts.protocol.internal.UploadedFile;
+/**
+ * Copies a consumer's edits into a folder of its volume, before any program runs. A restored
+ * snapshot may be hostile, so no link in it is followed.
+ *
+ * @param given the files that came with the order
+ * @param saved the folder in the volume
+ * @param owner of the files that it creates
+ */
+record LocalFolder(Path given, Path saved, int owner, long diskBytes) {
+  /** What became of the edits. */
+  enum Outcome {
+    COPIED,
+    /** Nothing was copied, because a file has changed on both sides. */
+    CONFLICT,
+    /** Nothing was copied, because files differ and it is unknown which side changed them. */
+    NO_RECORD,
+    /** Nothing was copied, because a link or a folder is where a file belongs, or the reverse. */
+    BLOCKED
+  }
+
+  /** Fills a folder that the volume did not have. */
+  void seed() throws IOException {
+    Map<String, UploadedFile> local = local();
+    copy(local.keySet(), local);
+  }
+
+  /**
+   * Copies all edits or none, because the folder may hold a database.
+   *
+   * @param overwrites whether an edit also replaces what a machine wrote to that file
+   */
+  Outcome update(boolean overwrites) throws IOException {
+    Map<String, UploadedFile> local = local();
+    Optional<Map<String, UploadedFile>> record = record(local.keySet());
+    Map<String, UploadedFile> uploaded = new TreeMap<>(record.orElse(Map.of()));
+    List<String> edited = new ArrayList<>();
+    for (var file : local.entrySet()) {
+      String path = file.getKey();
+      if (file.getValue().equals(uploaded.get(path))) {
+        continue;
+      }
+      if (isBlocked(path)) {
+        return Outcome.BLOCKED;
+      }
+      if (!file.getValue().isAt(saved.resolve(path))) {
+        edited.add(path);
+      }
+    }
+    if (!overwrites && !edited.isEmpty() && record.isEmpty()) {
+      return Outcome.NO_RECORD;
+    }
+    if (!overwrites && hasMachineChanged(edited, uploaded)) {
+      return Outcome.CONFLICT;
+    }
+    uploaded.putAll(local);
+    copy(edited, uploaded);
+    return Outcome.COPIED;
+  }
+
+  private Map<String, UploadedFile> local() throws IOException {
+    return Files.isDirectory(given) ? UploadedFile.allIn(given) : Map.of();
+  }
+
+  /** A mount's name never starts with a dot, so no program sees this file. */
+  private Path recordFile() {
+    return saved.resolveSibling(".uploads." + saved.getFileName());
+  }
+
+  /** A forged record could have this host hash terabytes of sparse files. */
+  private Optional<Map<String, UploadedFile>> record(Set<String> compared) throws IOException {
+    return UploadedFile.read(recordFile())
+        .filter(files ->
+            compared.stream().filter(files::containsKey).mapToDouble(path -> files.get(path).bytes()).sum()
+                <= diskBytes);
+  }
+
+  private boolean hasMachineChanged(List<String> paths, Map<String, UploadedFile> uploaded)
+      throws IOException {
+    for (String path : paths) {
+      UploadedFile last = uploaded.get(path);
+      Path file = saved.resolve(path);
+      if (last == null ? Files.exists(file, NOFOLLOW_LINKS) : !last.isAt(file)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isBlocked(String path) {
+    Path file = saved.resolve(path);
+    Path step = saved;
+    for (Path name : Path.of(path)) {
+      if (!Files.isDirectory(step, NOFOLLOW_LINKS)) {
+        return Files.exists(step, NOFOLLOW_LINKS);
+      }
+      step = step.resolve(name);
+    }
+    return Files.exists(file, NOFOLLOW_LINKS) && !Files.isRegularFile(file, NOFOLLOW_LINKS);
+  }
+
+  private void copy(Collection<String> paths, Map<String, UploadedFile> record) throws IOException {
+    for (String path : paths) {
+      copyFile(path);
+    }
+    if (!Files.isDirectory(recordFile(), NOFOLLOW_LINKS)) {
+      UploadedFile.write(recordFile(), record);
+      Disk.own(recordFile(), owner, "rw-r--r--");
+    }
+  }
+
+  /** A replaced file keeps its owner and mode. MySQL ignores a file that anybody may change. */
+  private void copyFile(String path) throws IOException {
+    Path file = saved.resolve(path);
+    createFolder(Objects.requireNonNull(file.getParent()));
+    boolean isNew = Files.notExists(file, NOFOLLOW_LINKS);
+    try (OutputStream out = Files.newOutputStream(file)) {
+      long _ = Files.copy(given.resolve(path), out);
+    }
+    if (isNew) {
+      Disk.own(file, owner, "rwxr-xr-x");
+    }
+  }
+
+  private void createFolder(Path folder) throws IOException {
+    if (Files.notExists(folder, NOFOLLOW_LINKS)) {
+      createFolder(Objects.requireNonNull(folder.getParent()));
+      Disk.share(folder, owner);
+    }
+  }
+}

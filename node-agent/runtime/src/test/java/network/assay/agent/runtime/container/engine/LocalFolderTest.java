@@ -1,0 +1,116 @@
+package network.assay.agent.runtime.container.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.nio.file.attribute.PosixFilePermissions;
+import network.assay.agent.runtime.container.engine.LocalFolder.Outcome;
+import org.junit.jupiter.api.BeforeEach;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+class LocalFolderTest {
+  @TempDir Path root;
+  private Path given;
+  private Path saved;
+  private LocalFolder folder;
+
+  @BeforeEach
+  void seed() throws IOException {
+    given = Files.createDirectories(root.resolve("in"));
+    saved = Files.createDirectories(root.resolve("volume/folder.src"));
+    folder = new LocalFolder(given, saved, (int) Files.getAttribute(root, "unix:uid"), 1 << 20);
+    write(given, "train.sh", "first");
+    write(given, "lib/état = 1.db", "empty");
+    folder.seed();
+  }
+
+  private static void write(Path side, String path, String text) throws IOException {
+    Files.createDirectories(side.resolve(path).getParent());
+    Files.writeString(side.resolve(path), text);
+  }
+
+  @Test
+  void editsArriveAndWhatTheMachineWroteStays() throws IOException {
+    write(saved, "lib/état = 1.db", "rows");
+    write(saved, "model.bin", "weights");
+    Files.setPosixFilePermissions(saved.resolve("train.sh"), PosixFilePermissions.fromString("rwx------"));
+    write(given, "train.sh", "other");
+    write(given, "new/deep/tool.py", "tool");
+
+    assertThat(folder.update(false)).isEqualTo(Outcome.COPIED);
+
+    assertThat(saved.resolve("train.sh")).hasContent("other");
+    assertThat(Files.getPosixFilePermissions(saved.resolve("train.sh"))).hasSize(3);
+    assertThat(saved.resolve("new/deep/tool.py")).hasContent("tool");
+    assertThat(saved.resolve("lib/état = 1.db")).hasContent("rows");
+    assertThat(saved.resolve("model.bin")).hasContent("weights");
+  }
+
+  @Test
+  void nothingIsDeletedAndWhatTheMachineDeletedStaysAway() throws IOException {
+    Files.delete(given.resolve("train.sh"));
+    Files.delete(saved.resolve("lib/état = 1.db"));
+
+    assertThat(folder.update(false)).isEqualTo(Outcome.COPIED);
+
+    assertThat(saved.resolve("train.sh")).hasContent("first");
+    assertThat(saved.resolve("lib")).isEmptyDirectory();
+  }
+
+  @Test
+  void oneConflictKeepsTheWholeFolderUntilItIsOverwrittenOnce() throws IOException {
+    write(saved, "lib/état = 1.db", "rows");
+    write(given, "lib/état = 1.db", "mine");
+    write(given, "train.sh", "other");
+
+    assertThat(folder.update(false)).isEqualTo(Outcome.CONFLICT);
+    assertThat(saved.resolve("train.sh")).hasContent("first");
+    assertThat(folder.update(true)).isEqualTo(Outcome.COPIED);
+    assertThat(saved.resolve("lib/état = 1.db")).hasContent("mine");
+
+    // A service's next machine repeats the same order.
+    write(saved, "lib/état = 1.db", "more rows");
+    assertThat(folder.update(true)).isEqualTo(Outcome.COPIED);
+    assertThat(saved.resolve("lib/état = 1.db")).hasContent("more rows");
+  }
+
+  @Test
+  void aReleasedVolumeGetsARecordOnlyOnceBothSidesAgree() throws IOException {
+    Path record = saved.resolveSibling(".uploads.folder.src");
+    Files.delete(record);
+    write(given, "added", "new");
+    assertThat(folder.update(false)).isEqualTo(Outcome.NO_RECORD);
+    assertThat(record).doesNotExist();
+
+    Files.delete(given.resolve("added"));
+    assertThat(folder.update(false)).isEqualTo(Outcome.COPIED);
+    assertThat(record).exists();
+  }
+
+  @Test
+  void noLinkOfASnapshotLeadsToTheHostsFiles() throws IOException {
+    write(root, "host/file", "secret");
+    Files.createSymbolicLink(saved.resolve("out"), root.resolve("host"));
+    write(given, "out/file", "attack");
+    assertThat(folder.update(true)).isEqualTo(Outcome.BLOCKED);
+
+    Files.move(given.resolve("out/file"), given.resolve("link"));
+    Files.createSymbolicLink(saved.resolve("link"), root.resolve("host/file"));
+    assertThat(folder.update(true)).isEqualTo(Outcome.BLOCKED);
+
+    Files.delete(given.resolve("link"));
+    Files.delete(saved.resolveSibling(".uploads.folder.src"));
+    Files.createSymbolicLink(saved.resolveSibling(".uploads.folder.src"), root.resolve("host/file"));
+    assertThat(folder.update(true)).isEqualTo(Outcome.COPIED);
+    assertThat(root.resolve("host/file")).hasContent("secret");
+  }
+
+  @Test
+  void aRecordOfMoreThanTheDiskHoldsIsNotBelieved() throws IOException {
+    Files.writeString(saved.resolveSibling(".uploads.folder.src"), "train.sh=999999999999 0x" + "00".repeat(32));
+    write(given, "train.sh", "other");
+
+    assertThat(folder.update(false)).isEqualTo(Outcome.NO_RECORD);
+  }
+}
