@@ -63,7 +63,8 @@ async function pay(link: Link, wallet: Wallet): Promise<void> {
     if (refusal !== null) throw new Error(refusal);
   } catch (e) {
     if (e instanceof ApiError && e.code === "TRANSFER_WOULD_REVERT") {
-      throw new WalletProblem("Nothing was sent.", `A link pays only once, so check your terminal. ${e.message}`);
+      const wasUsed = e.message.includes("AuthorizationAlreadyUsed");
+      throw new WalletProblem("Nothing was sent.", `A link pays only once, so check your terminal.${wasUsed ? "" : ` ${e.message}`}`);
     }
     if (!needsGas(e)) throw e;
     say(where, "bad", "The coordinator does not pay for this transfer.", (e as Error).message);

@@ -16,6 +16,7 @@ export interface Holding {
 export interface Balance {
   wallet: string;
   gasWei: string;
+  closingSessions: string[];
   withdrawable: string;
   pending: string;
   staked: string;

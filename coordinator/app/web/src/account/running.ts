@@ -18,7 +18,7 @@ const JOB_KINDS = ["JOB", "METERED_JOB"];
 const ACTIVE = ["STARTING", "RUNNING", "CHECKING"];
 const CLOSING = "CLOSING";
 
-/** The sessions that this page has asked to end. */
+/** The sessions that this page has asked to end, or that the coordinator knows as ended. */
 const closing = new Set<string>();
 
 export const isRunning = (holding: Holding): boolean => holding.kind === "SESSION" || JOB_KINDS.includes(holding.kind);
@@ -98,6 +98,7 @@ export function showRunning(balance: Balance | null, orders: Order[]): void {
   const holdings = balance?.holdings ?? [];
   const where = one("#running-say");
   const sessions = holdings.filter((each) => each.kind === "SESSION");
+  for (const id of balance?.closingSessions ?? []) closing.add(id);
   const open = sessions.filter((session) => !closing.has(session.id));
   const jobs = new Map(holdings.filter((each) => JOB_KINDS.includes(each.kind)).map((each) => [each.id, each]));
   const active = orders.filter((order) => ACTIVE.includes(order.purchase.state));

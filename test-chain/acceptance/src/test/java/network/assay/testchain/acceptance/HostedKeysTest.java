@@ -134,6 +134,8 @@ class HostedKeysTest {
         CHAT,
         401,
         "missing or wrong");
+    isRefused('"' + secret + '"', "/v1/batches/", "{}", 404, "assay proxy");
+    isRefused("sk-or-v1-0123", "/v1/chat/completions", CHAT, 402, "or an API key from");
     isRefused("assay-0x12", "/v1/chat/completions", CHAT, 401, "WRONG_API_KEY");
     isRefused("", "/api/v1/chat/completions", CHAT, 401, "\"code\":401");
     assertThat(tokens(key.account())).isEqualTo(DOLLAR);

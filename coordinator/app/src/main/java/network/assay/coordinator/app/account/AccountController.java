@@ -74,7 +74,8 @@ public class AccountController {
     return BalanceResponse.of(
         balance,
         balance.notSearched().isEmpty() ? List.of() : indexedSessions(account),
-        this::modelName);
+        this::modelName,
+        session -> database.transaction(tx -> SessionLine.hasEnded(tx, session)));
   }
 
   private Optional<String> modelName(Bytes32 session) {

@@ -16,6 +16,7 @@ import network.assay.contracts.service.holdings.Balance;
 import network.assay.contracts.service.holdings.Holding;
 import network.assay.coordinator.app.explorer.SessionLine;
 import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /** The amounts of {@code wallet balance}. */
 record BalanceResponse(
@@ -27,6 +28,7 @@ record BalanceResponse(
     @Schema(description = "The wallet's tokens and all holdings") BigInteger total,
     List<HoldingResponse> holdings,
     @Schema(description = "What the total may lack") List<String> notSearched,
+    @Schema(description = "The sessions that have ended, and wait for their refund") List<String> closingSessions,
     long chainTimeS) {
   record HoldingResponse(
       String kind,
@@ -35,7 +37,11 @@ record BalanceResponse(
       @Nullable Long returnsAtS,
       @Schema(description = "The call that releases it from returnsAtS")
           @Nullable ReleaseCall release,
-      @Schema(description = "The name of a session's model") @Nullable String model) {}
+      @Schema(description = "The name of a session's model") @Nullable String model) {
+    boolean isSession() {
+      return kind.equals(Holding.Kind.SESSION.name());
+    }
+  }
 
   record ReleaseCall(Address to, String data) {}
 
@@ -45,7 +51,7 @@ record BalanceResponse(
    * @param models gives the name of a session's model
    */
   static BalanceResponse of(
-      Balance balance, List<SessionLine> indexed, Function<Bytes32, Optional<String>> models) {
+      Balance balance, List<SessionLine> indexed, Function<Bytes32, Optional<String>> models, Predicate<Bytes32> hasEnded) {
     AccountBalance account = balance.account();
     List<HoldingResponse> holdings =
         new ArrayList<>(balance.holdings().stream().map(held -> holding(held, models)).toList());
@@ -70,6 +76,10 @@ record BalanceResponse(
         holdings.stream().map(HoldingResponse::amount).reduce(account.wallet(), BigInteger::add),
         holdings,
         balance.notSearched().stream().map(BalanceResponse::withoutCause).toList(),
+        holdings.stream()
+            .filter(held -> held.isSession() && hasEnded.test(Bytes32.fromHex(held.id())))
+            .map(HoldingResponse::id)
+            .toList(),
         balance.chainTimeS());
   }
 

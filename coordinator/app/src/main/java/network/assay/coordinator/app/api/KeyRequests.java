@@ -4,10 +4,12 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.util.Optional;
 import java.util.stream.Stream;
 import network.assay.coordinator.client.hosting.internal.ApiPaths;
+import java.util.regex.Pattern;
+import java.util.regex.MatchResult;
 
 /** Recognises the requests of hosted keys by their headers and path. */
 public final class KeyRequests {
-  private static final String PREFIX = "sk-assay_";
+  private static final Pattern KEY = Pattern.compile("sk-assay_\\w*");
 
   private KeyRequests() {}
 
@@ -17,12 +19,15 @@ public final class KeyRequests {
         || (secretOf(request).isPresent() && ApiPaths.takesKey(path));
   }
 
-  /** Whatever begins like a hosted key. Anthropic's clients send it in a header of their own. */
+  /**
+   * Whatever looks like a hosted key, also within quotes that a settings file has left. Anthropic's
+   * clients send it in a header of their own.
+   */
   public static Optional<String> secretOf(HttpServletRequest request) {
     return Stream.of("Authorization", "X-Api-Key")
         .flatMap(name -> Stream.ofNullable(request.getHeader(name)))
-        .map(value -> value.replaceFirst("(?i)^Bearer +", ""))
-        .filter(secret -> secret.startsWith(PREFIX))
+        .flatMap(value -> KEY.matcher(value).results())
+        .map(MatchResult::group)
         .findFirst();
   }
 }

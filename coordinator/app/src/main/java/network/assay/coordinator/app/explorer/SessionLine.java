@@ -66,6 +66,15 @@ public record SessionLine(
         .optional();
   }
 
+  /** Whether its consumer or this coordinator has ended it. The chain may not show that yet. */
+  public static boolean hasEnded(Transaction tx, Bytes32 session) {
+    return tx.sql(
+            "SELECT count(*) > 0 FROM inference_sessions WHERE id=? AND state IN ('ENDING', 'CLOSED')",
+            session)
+        .query(Boolean.class)
+        .single();
+  }
+
   private static SessionLine read(ResultSet row) throws SQLException {
     return new SessionLine(
         Bytes32.of(row.getBytes("session")),

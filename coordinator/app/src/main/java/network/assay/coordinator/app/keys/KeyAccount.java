@@ -16,6 +16,7 @@ import network.assay.coordinator.client.hosting.internal.HostedLedger;
 import network.assay.coordinator.client.hosting.internal.Market;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.workload.RequestRefused;
+import network.assay.contracts.service.Amounts;
 
 /** One key's account, as the proxy's client uses it. */
 final class KeyAccount implements HostedAccount, LocalMarket.Payer {
@@ -111,8 +112,8 @@ final class KeyAccount implements HostedAccount, LocalMarket.Payer {
             402,
             "insufficient_quota",
             "",
-            "The balance of the API key \"%s\" is too small for this request. Refill it on the coordinator's page /account, or ask for fewer tokens."
-                .formatted(key.limits().name()))
+            "The balance of the API key \"%s\", %s, is too small for the most that this request can cost. Refill it on the coordinator's page /account, or set a lower max_tokens."
+                .formatted(key.limits().name(), Amounts.dollars(balance())))
         : refused;
   }
 }

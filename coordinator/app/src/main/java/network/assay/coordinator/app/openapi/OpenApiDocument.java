@@ -66,6 +66,7 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
+import network.assay.coordinator.app.keys.KeysController;
 
 /** Builds the OpenAPI 3.1 document from Spring's mappings and Swagger's annotations. */
 public final class OpenApiDocument {
@@ -99,6 +100,7 @@ public final class OpenApiDocument {
           InvitationController.class,
           WithdrawalController.class,
           GasController.class,
+          KeysController.class,
           ModelsController.class,
           EmbeddingsController.class,
           ChatController.class,

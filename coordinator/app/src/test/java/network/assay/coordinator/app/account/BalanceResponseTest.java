@@ -41,11 +41,13 @@ class BalanceResponseTest {
         BalanceResponse.of(
             balance,
             List.of(),
-            id -> database.transaction(tx -> SessionLine.modelOf(tx, id)).map(Bytes32::hex));
+            id -> database.transaction(tx -> SessionLine.modelOf(tx, id)).map(Bytes32::hex),
+ id -> database.transaction(tx -> SessionLine.hasEnded(tx, id)));
 
     assertThat(response.holdings())
         .extracting(HoldingResponse::model)
         .containsExactly(MODEL.hex(), null, null);
+    assertThat(response.closingSessions()).isEmpty();
   }
 
   private static Holding holding(Holding.Kind kind, String id) {

@@ -62,6 +62,12 @@ class OpenApiDocumentTest {
   }
 
   @Test
+  void theRoutesOfHostedKeysHaveTheirFields() {
+    assertThat(present("POST /v1/keys request".split(" ", -1)))
+        .contains("key.secretHash", "key.limit", "authorization.nonce");
+  }
+
+  @Test
   void recordsAreClosedAndTheirComponentsRequiredUnlessNullable() {
     JsonNode step = DOCUMENT.at("/components/schemas/NodeFigures");
 

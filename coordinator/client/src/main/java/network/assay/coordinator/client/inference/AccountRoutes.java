@@ -57,6 +57,14 @@ record AccountRoutes(InferenceClient client, String key) {
     return allowance.left().min(client.spendable());
   }
 
+  /** The proxy's released figure includes holds. A hosted key's equals its bill. */
+  private BigInteger usage(Allowance allowance) {
+    return named()
+        .filter(_ -> client.isHosted())
+        .map(named -> client.spending().balance(named).spent())
+        .orElse(allowance.used());
+  }
+
   ObjectNode describeKey() {
     Allowance allowance = allowance();
     ObjectNode answer = MarketApi.JSON.createObjectNode();
@@ -65,7 +73,7 @@ record AccountRoutes(InferenceClient client, String key) {
             .putObject("data")
             .put("label", allowance.key())
             .put("limit", Units.inDollars(allowance.limit()))
-            .put("usage", Units.inDollars(allowance.used()))
+            .put("usage", Units.inDollars(usage(allowance)))
             .put("limit_remaining", Units.inDollars(spendable(allowance)))
             .putNull("limit_reset")
             .put("is_free_tier", false)
@@ -131,12 +139,12 @@ record AccountRoutes(InferenceClient client, String key) {
   ObjectNode credits() {
     Allowance allowance = allowance();
     // Clients show the difference between the two fields as the balance.
-    BigInteger credits = allowance.used().add(spendable(allowance)).min(allowance.limit());
+    BigInteger credits = usage(allowance).add(spendable(allowance)).min(allowance.limit());
     ObjectNode answer = MarketApi.JSON.createObjectNode();
     answer
         .putObject("data")
         .put("total_credits", Units.inDollars(credits))
-        .put("total_usage", Units.inDollars(allowance.used()));
+        .put("total_usage", Units.inDollars(usage(allowance)));
     client.balanceNote().ifPresent(note -> answer.withObjectProperty("data").put("note", note));
     return answer;
   }

@@ -389,7 +389,7 @@ final class OfferSelector {
                     Errors.modelNotFound(
                         "The model \""
                             + model
-                            + "\" is not listed. GET /v1/models lists the models.")));
+                            + "\" is not listed for sale by the token. With your API key, GET /v1/models lists those that are.")));
   }
 
   private Optional<ListedModel> inCatalog(String model) {

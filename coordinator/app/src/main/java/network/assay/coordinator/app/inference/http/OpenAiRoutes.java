@@ -39,6 +39,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Serves OpenAI's routes for manifest models, paid with x402; see docs/buy/x402.md. */
 final class OpenAiRoutes {
+  /** x402's clients send a made-up key and need the status 402, so this cannot be a 401. */
+  private static final String NO_PAYMENT =
+      X402.SIGNATURE
+          + " header is required, or an API key from this coordinator's page /account. The request has neither.";
+
   private static final String KEY_CANNOT_PAY =
       "This API key is closed, expired, used up or for another model. Create one at /account, or pay with x402.";
 
@@ -218,7 +223,7 @@ final class OpenAiRoutes {
               .map(session -> session.terms().consumer())
               .or(() -> PaidRequests.payerOf(request))
               .orElse(Address.ZERO);
-      String error = deposit.isPresent() ? KEY_CANNOT_PAY : X402.SIGNATURE + " header is required";
+      String error = deposit.isPresent() ? KEY_CANNOT_PAY : NO_PAYMENT;
       requirePayment(target, payer, error, request, response);
       return;
     }

@@ -23,6 +23,7 @@ public final class ApiPaths {
     return "/v1/"
         + rawPath
             .replaceFirst("^/*(api/(?=v1(/|$)))?(v1(/+|$)){0,2}(v2/(?=rerank))?", "")
+            .replaceFirst("/$", "")
             .replaceAll("(?i)%2F", "/");
   }
 
