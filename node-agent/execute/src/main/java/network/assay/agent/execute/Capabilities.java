@@ -7,6 +7,7 @@ import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.Containers;
 import network.assay.agent.execute.container.PublicPorts;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.ContainerNeeds;
 import network.assay.contracts.protocol.ContainerNeeds.Attested;
@@ -19,7 +20,6 @@ import network.assay.contracts.protocol.admission.Resources;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.protocol.program.ProgramJob;
 import network.assay.contracts.protocol.work.Passages;
-import network.assay.contracts.protocol.ContainerFeature;
 
 /** What this agent can run: what its offers declare, and what it checks each order against. */
 public record Capabilities(WorkloadRuntime runtime, Optional<Containers> containers, Tee tee) {

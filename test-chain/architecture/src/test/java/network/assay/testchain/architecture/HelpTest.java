@@ -118,7 +118,8 @@ class HelpTest {
   @CsvSource({"assay rent", "assay serve", "assay run", "assay job submit"})
   void aLongListOfOptionsHasHeadings(String command) {
     assertThat(help(command))
-        .containsSubsequence("\nContainer:\n", "--image", "\nHardware and providers:\n", "--gpus", COMMON_HEADING);
+        .containsSubsequence(
+            "\nContainer:\n", "--image", "\nHardware and providers:\n", "--gpus", COMMON_HEADING);
   }
 
   private static String help(String command) {

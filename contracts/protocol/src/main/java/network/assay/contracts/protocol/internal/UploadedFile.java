@@ -1,22 +1,23 @@
 package network.assay.contracts.protocol.internal;
 
-import java.util.Properties;
-import java.util.SortedMap;
-import java.nio.file.LinkOption;
-import java.nio.file.StandardOpenOption;
-import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.content.ContentHasher;
-import java.nio.file.Files;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.Optional;
 import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.TreeMap;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.content.ContentHasher;
+
 /** The size and content root of a file that a consumer has sent into a volume. */
 public record UploadedFile(long bytes, Bytes32 root) {
   private static final Pattern TEXT = Pattern.compile("([0-9]{1,15}) (0x[0-9a-f]{64})");
@@ -67,7 +68,8 @@ public record UploadedFile(long bytes, Bytes32 root) {
       if (!parts.matches()) {
         return Optional.empty();
       }
-      files.put(path, new UploadedFile(Long.parseLong(parts.group(1)), Bytes32.fromHex(parts.group(2))));
+      files.put(
+          path, new UploadedFile(Long.parseLong(parts.group(1)), Bytes32.fromHex(parts.group(2))));
     }
     return Optional.of(files);
   }

@@ -1,9 +1,10 @@
 package network.assay.contracts.service.cli;
 
+import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import java.lang.annotation.ElementType;
+
 /** The heading of a mixin's options in the help of a command that has many. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

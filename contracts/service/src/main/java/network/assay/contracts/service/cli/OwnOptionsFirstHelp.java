@@ -2,18 +2,18 @@ package network.assay.contracts.service.cli;
 
 import static java.util.stream.Collectors.partitioningBy;
 
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.Optional;
-import java.util.TreeMap;
 
 /** Shows a command's own options first, and those that many commands take under a heading. */
 final class OwnOptionsFirstHelp extends Help {
@@ -87,7 +87,9 @@ final class OwnOptionsFirstHelp extends Help {
     return text.toString();
   }
 
-  /** That of the innermost mixin with a heading. A command may replace an option, so names count. */
+  /**
+   * That of the innermost mixin with a heading. A command may replace an option, so names count.
+   */
   private static Optional<String> heading(CommandSpec holder, OptionSpec option) {
     return holder.mixins().values().stream()
         .filter(mixin -> mixin.findOption(option.longestName()) != null)

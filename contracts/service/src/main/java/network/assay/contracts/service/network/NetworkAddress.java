@@ -29,7 +29,8 @@ public record NetworkAddress(String location, Optional<String> id) {
   private static final Pattern WITH_ID =
       Pattern.compile("(.+)#([0-9a-fA-F]{" + NetworkDescription.ID_DIGITS + "})");
   private static final Pattern WITHOUT_SCHEME =
-      Pattern.compile("(localhost|[a-zA-Z0-9-]+(?:\\.[a-zA-Z0-9-]+){1,20})(:[0-9]{1,5})?(/[!-~]*)?");
+      Pattern.compile(
+          "(localhost|[a-zA-Z0-9-]+(?:\\.[a-zA-Z0-9-]+){1,20})(:[0-9]{1,5})?(/[!-~]*)?");
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Path CACHE = Path.of(".assay", "networks");
 

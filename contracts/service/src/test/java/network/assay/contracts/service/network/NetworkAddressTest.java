@@ -79,7 +79,8 @@ class NetworkAddressTest {
     for (String typed : List.of(url + "/chat?model=x", bare, bare + "/chat#" + REAL.id())) {
       assertThat(NetworkAddress.parse(typed).load().coordinator()).contains(URI.create(url + "/"));
     }
-    assertThatThrownBy(() -> NetworkAddress.parse(url + "/chat#" + "0".repeat(REAL.id().length())).load())
+    assertThatThrownBy(
+            () -> NetworkAddress.parse(url + "/chat#" + "0".repeat(REAL.id().length())).load())
         .hasMessageContaining("Do not use it");
     assertThat(NetworkAddress.parse("assay.example#" + REAL.id()).location())
         .isEqualTo("https://assay.example");

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.AccountBalance;
 import network.assay.contracts.client.send.TxIntent;
@@ -16,7 +17,6 @@ import network.assay.contracts.service.holdings.Balance;
 import network.assay.contracts.service.holdings.Holding;
 import network.assay.coordinator.app.explorer.SessionLine;
 import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
 
 /** The amounts of {@code wallet balance}. */
 record BalanceResponse(
@@ -28,7 +28,8 @@ record BalanceResponse(
     @Schema(description = "The wallet's tokens and all holdings") BigInteger total,
     List<HoldingResponse> holdings,
     @Schema(description = "What the total may lack") List<String> notSearched,
-    @Schema(description = "The sessions that have ended, and wait for their refund") List<String> closingSessions,
+    @Schema(description = "The sessions that have ended, and wait for their refund")
+        List<String> closingSessions,
     long chainTimeS) {
   record HoldingResponse(
       String kind,
@@ -51,7 +52,10 @@ record BalanceResponse(
    * @param models gives the name of a session's model
    */
   static BalanceResponse of(
-      Balance balance, List<SessionLine> indexed, Function<Bytes32, Optional<String>> models, Predicate<Bytes32> hasEnded) {
+      Balance balance,
+      List<SessionLine> indexed,
+      Function<Bytes32, Optional<String>> models,
+      Predicate<Bytes32> hasEnded) {
     AccountBalance account = balance.account();
     List<HoldingResponse> holdings =
         new ArrayList<>(balance.holdings().stream().map(held -> holding(held, models)).toList());

@@ -2,10 +2,10 @@ package network.assay.coordinator.app.api;
 
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.coordinator.client.hosting.internal.ApiPaths;
-import java.util.regex.Pattern;
-import java.util.regex.MatchResult;
 
 /** Recognises the requests of hosted keys by their headers and path. */
 public final class KeyRequests {

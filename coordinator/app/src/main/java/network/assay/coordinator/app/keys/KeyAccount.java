@@ -7,6 +7,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.client.sign.KeySigner;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.app.api.ProblemHandler;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.inference.http.InferenceController;
@@ -16,7 +17,6 @@ import network.assay.coordinator.client.hosting.internal.HostedLedger;
 import network.assay.coordinator.client.hosting.internal.Market;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.workload.RequestRefused;
-import network.assay.contracts.service.Amounts;
 
 /** One key's account, as the proxy's client uses it. */
 final class KeyAccount implements HostedAccount, LocalMarket.Payer {

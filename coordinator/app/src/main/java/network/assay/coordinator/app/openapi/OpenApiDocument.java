@@ -45,6 +45,7 @@ import network.assay.coordinator.app.faucet.InvitationController;
 import network.assay.coordinator.app.gas.GasController;
 import network.assay.coordinator.app.inference.http.InferenceController;
 import network.assay.coordinator.app.json.JsonBody;
+import network.assay.coordinator.app.keys.KeysController;
 import network.assay.coordinator.app.problem.ProblemJson;
 import network.assay.coordinator.app.rentals.RentalController;
 import network.assay.coordinator.app.rentals.VolumeController;
@@ -66,7 +67,6 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
-import network.assay.coordinator.app.keys.KeysController;
 
 /** Builds the OpenAPI 3.1 document from Spring's mappings and Swagger's annotations. */
 public final class OpenApiDocument {

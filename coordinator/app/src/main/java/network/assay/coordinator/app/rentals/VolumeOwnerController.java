@@ -9,6 +9,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.coordinator.app.json.JsonBody;
+import network.assay.coordinator.app.objects.StoredObjects;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Backups;
 import network.assay.coordinator.app.store.Database;
@@ -18,7 +19,6 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
-import network.assay.coordinator.app.objects.StoredObjects;
 
 /** What a volume's owner can do beyond restic's own commands. */
 @RestController
@@ -130,7 +130,8 @@ public class VolumeOwnerController {
       StoredObjects.lock(tx);
       if (isWritten || VolumeReservations.isAwaited(tx, volume)) {
         throw RefusedException.conflict(
-            "VOLUME_IN_USE", "A rental has this volume, or is still saving it. See assay rent list.");
+            "VOLUME_IN_USE",
+            "A rental has this volume, or is still saving it. See assay rent list.");
       }
       VolumeHistory.release(tx, volume, "writer >= ?", 0);
       VolumeReservations.releaseAll(tx, volume);

@@ -42,7 +42,7 @@ class BalanceResponseTest {
             balance,
             List.of(),
             id -> database.transaction(tx -> SessionLine.modelOf(tx, id)).map(Bytes32::hex),
- id -> database.transaction(tx -> SessionLine.hasEnded(tx, id)));
+            id -> database.transaction(tx -> SessionLine.hasEnded(tx, id)));
 
     assertThat(response.holdings())
         .extracting(HoldingResponse::model)

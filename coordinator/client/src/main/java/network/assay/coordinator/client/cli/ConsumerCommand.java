@@ -17,6 +17,7 @@ import network.assay.contracts.service.cli.CommandLines;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.cli.ask.AskCommand;
+import network.assay.coordinator.client.cli.chat.ChatCommand;
 import network.assay.coordinator.client.cli.finetune.FinetuneCommand;
 import network.assay.coordinator.client.cli.job.JobCommands;
 import network.assay.coordinator.client.cli.mcp.McpCommand;
@@ -32,7 +33,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
-import network.assay.coordinator.client.cli.chat.ChatCommand;
 
 /**
  * The consumer's command line. The first argument is the word that the launcher was called with:

@@ -1,15 +1,17 @@
 package network.assay.oracle.tools.attest;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Files;
+
 import java.io.IOException;
-import network.assay.oracle.tools.OracleToolsCommand;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import network.assay.oracle.tools.OracleToolsCommand;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 class DstackFormatTest {
   /** How a TDX attestation of each version begins. */
   @ParameterizedTest
@@ -20,7 +22,8 @@ class DstackFormatTest {
     StringWriter out = new StringWriter();
     PrintWriter to = new PrintWriter(out, true);
 
-    int code = OracleToolsCommand.execute(to, to, "attest", "verify", "--evidence", file.toString());
+    int code =
+        OracleToolsCommand.execute(to, to, "attest", "verify", "--evidence", file.toString());
 
     assertThat(out.toString()).contains("dstack's own format", "GetQuote");
     assertThat(code).isNotZero();

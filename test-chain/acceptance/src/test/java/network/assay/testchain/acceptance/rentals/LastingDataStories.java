@@ -60,7 +60,8 @@ final class LastingDataStories {
     Path project = folder.resolve("edits");
     Shell.run("cp", "-r", Path.of(STATE).getParent().toString(), project.toString());
     String[] words =
-        options(image("busybox", "/bin/sh"), project + "/compose.yaml", "--volume=ev", "--time=10m");
+        options(
+            image("busybox", "/bin/sh"), project + "/compose.yaml", "--volume=ev", "--time=10m");
     ContainerMarket.Machine first = market.rent(words);
     first.ssh("echo trained >/srv/data/model");
     assertThat(market.assay("rent volume delete ev").notes()).contains("VOLUME_IN_USE");
@@ -68,21 +69,27 @@ final class LastingDataStories {
 
     Files.writeString(project.resolve("data/seed"), "edited\n");
     ContainerMarket.Machine second = market.rent(words);
-    assertThat(second.ssh("cd /srv/data; cat seed model; echo theirs >seed")).isEqualTo("edited\ntrained\n");
+    assertThat(second.ssh("cd /srv/data; cat seed model; echo theirs >seed"))
+        .isEqualTo("edited\ntrained\n");
     market.stop(second);
 
     Files.writeString(project.resolve("data/seed"), "mine\n");
     Files.writeString(project.resolve("data/added"), "added\n");
     ContainerMarket.Ran third = market.assay("rent --json --max-price=1/h", words).succeeded();
-    assertThat(third.json().path("warnings").toString()).contains("not copied to /srv/data", "--overwrite");
-    assertThat(ContainerMarket.machine(third.json()).ssh("cd /srv/data; cat seed; ls added 2>&1 || true"))
+    assertThat(third.json().path("warnings").toString())
+        .contains("not copied to /srv/data", "--overwrite");
+    assertThat(
+            ContainerMarket.machine(third.json())
+                .ssh("cd /srv/data; cat seed; ls added 2>&1 || true"))
         .startsWith("theirs\n")
         .contains("No such file");
     market.stop(ContainerMarket.machine(third.json()));
 
     ContainerMarket.Machine fourth =
-        ContainerMarket.machine(market.assay("rent --json --max-price=1/h --overwrite", words).succeeded().json());
-    assertThat(fourth.ssh("cd /srv/data; cat seed added model")).isEqualTo("mine\nadded\ntrained\n");
+        ContainerMarket.machine(
+            market.assay("rent --json --max-price=1/h --overwrite", words).succeeded().json());
+    assertThat(fourth.ssh("cd /srv/data; cat seed added model"))
+        .isEqualTo("mine\nadded\ntrained\n");
     market.stop(fourth);
 
     assertThat(storedBytes("ev")).singleElement().matches(bytes -> bytes > 0);
@@ -91,7 +98,12 @@ final class LastingDataStories {
   }
 
   private static List<Long> storedBytes(String volume) {
-    return market.assay("rent volume --json").succeeded().json().path("volumes").valueStream()
+    return market
+        .assay("rent volume --json")
+        .succeeded()
+        .json()
+        .path("volumes")
+        .valueStream()
         .filter(each -> each.path("name").asString().equals(volume))
         .map(each -> each.path("storedBytes").asLong())
         .toList();

@@ -25,10 +25,12 @@ final class Sunlight {
     double anomaly = 357.529 + 0.98560028 * days;
     double ecliptic = 280.459 + 0.98564736 * days + 1.915 * sin(anomaly) + 0.020 * sin(2 * anomaly);
     double obliquity = 23.439 - 0.00000036 * days;
-    double ascension = StrictMath.toDegrees(StrictMath.atan2(cos(obliquity) * sin(ecliptic), cos(ecliptic)));
+    double ascension =
+        StrictMath.toDegrees(StrictMath.atan2(cos(obliquity) * sin(ecliptic), cos(ecliptic)));
     double declination = asin(sin(obliquity) * sin(ecliptic));
     double hourAngle = 280.46061837 + 360.98564736629 * days + longitude - ascension;
-    return asin(sin(latitude) * sin(declination) + cos(latitude) * cos(declination) * cos(hourAngle));
+    return asin(
+        sin(latitude) * sin(declination) + cos(latitude) * cos(declination) * cos(hourAngle));
   }
 
   private static double sin(double degrees) {

@@ -1,42 +1,44 @@
 package network.assay.coordinator.client.cli.chat;
 
-import java.io.Console;
-import picocli.CommandLine.ParameterException;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import network.assay.coordinator.client.cli.options.Dollars;
-import java.util.ArrayList;
-import tools.jackson.databind.node.ArrayNode;
-import network.assay.contracts.client.assay.AssayContracts;
-import java.util.concurrent.Callable;
-import network.assay.coordinator.client.cli.options.ClientOptions;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import network.assay.coordinator.client.ConsumerException;
-import network.assay.coordinator.client.CoordinatorApi;
-import network.assay.contracts.client.assay.Deployment;
+
+import java.io.Console;
 import java.io.IOException;
-import network.assay.contracts.client.assay.InferenceCalls;
-import network.assay.coordinator.client.inference.InferenceClient;
-import java.util.List;
-import picocli.CommandLine.Mixin;
-import network.assay.oracle.inference.manifest.ModelKind;
-import network.assay.coordinator.client.inference.ModelOffer;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.node.ObjectNode;
-import picocli.CommandLine.Option;
-import java.util.Optional;
-import picocli.CommandLine.Parameters;
-import java.nio.file.Path;
 import java.io.PrintWriter;
-import network.assay.contracts.support.PrintableText;
-import network.assay.oracle.inference.workload.RequestRefused;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.service.network.RpcOption;
-import network.assay.oracle.verify.attest.wire.SavedFile;
-import picocli.CommandLine.Spec;
-import java.net.URI;
+import network.assay.contracts.support.PrintableText;
+import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.CoordinatorApi;
+import network.assay.coordinator.client.cli.options.ClientOptions;
+import network.assay.coordinator.client.cli.options.Dollars;
+import network.assay.coordinator.client.inference.InferenceClient;
+import network.assay.coordinator.client.inference.ModelOffer;
 import network.assay.coordinator.client.wallet.internal.WalletIndex;
+import network.assay.oracle.inference.manifest.ModelKind;
+import network.assay.oracle.inference.workload.RequestRefused;
+import network.assay.oracle.verify.attest.wire.SavedFile;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
 /** {@code assay chat}. */
 @Command(
     name = "chat",

@@ -1,20 +1,21 @@
 package network.assay.coordinator.client.cli.chat;
 
-import network.assay.coordinator.client.cli.options.Output;
-import network.assay.coordinator.client.inference.Completion;
-import network.assay.contracts.service.Amounts;
-import network.assay.coordinator.client.inference.ApiRequest;
-import tools.jackson.databind.node.ArrayNode;
+import java.io.PrintWriter;
 import java.math.BigInteger;
-import picocli.CommandLine.Model.CommandSpec;
-import network.assay.coordinator.client.inference.InferenceClient;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import tools.jackson.databind.node.ObjectNode;
-import java.nio.file.Path;
 import java.util.regex.Pattern;
-import java.io.PrintWriter;
+import network.assay.contracts.service.Amounts;
 import network.assay.contracts.support.ShellWords;
+import network.assay.coordinator.client.cli.options.Output;
+import network.assay.coordinator.client.inference.ApiRequest;
+import network.assay.coordinator.client.inference.Completion;
+import network.assay.coordinator.client.inference.InferenceClient;
+import picocli.CommandLine.Model.CommandSpec;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
 /**
  * Buys and prints the answers of one conversation.
  *

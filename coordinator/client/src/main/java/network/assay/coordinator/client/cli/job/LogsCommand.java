@@ -1,19 +1,20 @@
 package network.assay.coordinator.client.cli.job;
 
-import network.assay.coordinator.client.cli.options.Output;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import network.assay.coordinator.client.cli.options.ClientOptions;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import java.util.Optional;
-import picocli.CommandLine.Parameters;
+import network.assay.coordinator.client.cli.options.ClientOptions;
+import network.assay.coordinator.client.cli.options.Output;
 import network.assay.coordinator.client.wallet.internal.PurchaseLine;
-import picocli.CommandLine.Spec;
 import network.assay.coordinator.client.wallet.internal.WalletOrders;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
 /** {@code assay job logs} and {@code assay rent logs}. */
 @Command(
     name = "logs",

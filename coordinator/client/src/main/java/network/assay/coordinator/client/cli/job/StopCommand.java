@@ -43,7 +43,9 @@ final class StopCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
 
-  @Parameters(paramLabel = "ORDER", description = "The order's name or hash, or the number of a session.")
+  @Parameters(
+      paramLabel = "ORDER",
+      description = "The order's name or hash, or the number of a session.")
   private String id = "";
 
   @Mixin private OnChainOption onChain = new OnChainOption();

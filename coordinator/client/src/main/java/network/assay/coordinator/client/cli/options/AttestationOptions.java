@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongFunction;
+import network.assay.contracts.service.cli.OptionHeading;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.TrustAnchors;
@@ -17,7 +18,6 @@ import network.assay.oracle.verify.attest.wire.SavedFile;
 import network.assay.oracle.verify.attest.x509.Cert;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import network.assay.contracts.service.cli.OptionHeading;
 
 /** Which TEEs the consumer accepts, as options. */
 @OptionHeading("Secrecy")

@@ -32,12 +32,12 @@ import network.assay.coordinator.client.OrderStore;
 import network.assay.coordinator.client.OwnTransaction;
 import network.assay.coordinator.client.SecretBackup;
 import network.assay.coordinator.client.program.ProgramMarket;
+import network.assay.coordinator.client.wallet.internal.OrderNames;
 import network.assay.coordinator.client.wallet.internal.WalletIndex;
 import network.assay.coordinator.client.wallet.internal.WalletOrders;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import network.assay.coordinator.client.wallet.internal.OrderNames;
 
 /**
  * Options that every consumer command shares. Defaults come from the environment, so that a script

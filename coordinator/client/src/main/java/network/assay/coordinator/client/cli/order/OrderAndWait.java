@@ -20,6 +20,7 @@ import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.service.Amounts;
+import network.assay.contracts.support.ShellWords;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
@@ -41,7 +42,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import network.assay.contracts.support.ShellWords;
 
 /**
  * Orders, waits, and brings receipt and result home: what several commands do. Interrupted, it
@@ -234,8 +234,8 @@ public final class OrderAndWait {
       return;
     }
     err.println(
-            "Warning: this text was already ordered from another folder. To use what is paid, add --orders "
-                + ShellWords.quote(others.getFirst()));
+        "Warning: this text was already ordered from another folder. To use what is paid, add --orders "
+            + ShellWords.quote(others.getFirst()));
     if (Output.isTerminal() && !options.json() && !options.agrees("Pay again?")) {
       throw new ConsumerException("STILL_OPEN", "Nothing was paid.");
     }

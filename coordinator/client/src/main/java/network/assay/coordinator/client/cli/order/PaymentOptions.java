@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.admission.AdmissionRules;
+import network.assay.contracts.service.cli.OptionHeading;
 import network.assay.contracts.service.network.RpcOption;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
@@ -22,7 +23,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import network.assay.contracts.service.cli.OptionHeading;
 
 /** How an order is paid, and whether it is insured. */
 @OptionHeading("Payment")

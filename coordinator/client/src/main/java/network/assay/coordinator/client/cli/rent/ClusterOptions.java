@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
 import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.contracts.service.cli.OptionHeading;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.Dollars;
 import network.assay.coordinator.client.cluster.internal.ClusterPlan;
@@ -13,7 +14,6 @@ import network.assay.coordinator.client.cluster.internal.ClusterPlan.Program;
 import network.assay.coordinator.client.spec.RunnableSpec;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import network.assay.contracts.service.cli.OptionHeading;
 
 /** The options with which {@code rent} orders a cluster. */
 @OptionHeading("Clusters")

@@ -1,15 +1,16 @@
 package network.assay.coordinator.client.cli.rent;
 
-import java.util.stream.Collectors;
-import java.util.function.Consumer;
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
-import network.assay.contracts.support.PrintableText;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import network.assay.contracts.protocol.internal.UploadedFile;
+import network.assay.contracts.support.PrintableText;
+
 /**
  * Says which edits an agent up to release 0.6.0 would not copy into a volume. Such an agent keeps
  * no record of uploads, so the orders folder has one for as long as such agents are on offer.
@@ -33,7 +34,11 @@ record EditNotice(Path record, Map<String, Path> folders) {
     Optional<Map<String, UploadedFile>> earlier = UploadedFile.read(record);
     if (earlier.isEmpty()) {
       UploadedFile.write(record, now);
-      say.accept(warning("no edit in " + String.join(", ", folders.keySet()) + " arrives, if the volume has that folder"));
+      say.accept(
+          warning(
+              "no edit in "
+                  + String.join(", ", folders.keySet())
+                  + " arrives, if the volume has that folder"));
       return;
     }
     now.entrySet().removeAll(earlier.get().entrySet());

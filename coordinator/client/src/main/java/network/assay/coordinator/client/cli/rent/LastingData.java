@@ -5,7 +5,9 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -14,8 +16,6 @@ import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
 import network.assay.contracts.protocol.internal.ContainerSetup.Source;
 import network.assay.coordinator.client.cli.request.ServiceFiles;
-import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * What a machine's file declares as lasting: its named volumes and its writable local folders.
@@ -90,7 +90,8 @@ record LastingData(ServiceFiles files, Map<String, String> localPaths) {
   Map<String, Path> seededFolders() {
     Map<String, Path> seeded = new TreeMap<>();
     for (String name : folders()) {
-      Optional.ofNullable(files.inputs().get(name)).ifPresent(path -> seeded.put(shown(name), path));
+      Optional.ofNullable(files.inputs().get(name))
+          .ifPresent(path -> seeded.put(shown(name), path));
     }
     return seeded;
   }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.contracts.service.cli.OptionHeading;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Dollars;
@@ -21,7 +22,6 @@ import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import network.assay.contracts.service.cli.OptionHeading;
 
 /** The options that describe a rented machine, for {@code rent} and {@code serve}. */
 @OptionHeading("Price and volume")

@@ -1,11 +1,12 @@
 package network.assay.coordinator.client.cli.rent;
 
-import java.net.ServerSocket;
-import java.net.InetAddress;
-import network.assay.coordinator.client.ConsumerException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import network.assay.coordinator.client.ConsumerException;
+
 /** A port of a rented machine that ssh makes available on this one. */
 record PortForward(int local, int remote) {
   static final String HELP =

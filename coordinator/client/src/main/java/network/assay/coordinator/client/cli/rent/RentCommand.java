@@ -7,27 +7,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.admission.Resource;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.JobRequest;
+import network.assay.coordinator.client.cli.job.LogsCommand;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.request.ContainerOptions;
 import network.assay.coordinator.client.cluster.internal.ClusterFolder;
 import network.assay.coordinator.client.rental.internal.RentalClient;
 import network.assay.coordinator.client.rental.internal.RentalFile;
+import network.assay.coordinator.client.rental.internal.RentalState;
 import network.assay.coordinator.client.rental.internal.RentalStore;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
-import network.assay.coordinator.client.cli.job.LogsCommand;
-import picocli.CommandLine.Option;
-import java.util.regex.Pattern;
-import network.assay.coordinator.client.rental.internal.RentalState;
 
 /** {@code assay rent}. */
 @Command(
@@ -116,7 +116,7 @@ public final class RentCommand implements Callable<Integer> {
           "NO_SUCH_FILE",
           word
               + " is not a readable file, and not a command of assay rent: list, ssh, logs, stop, extend, resume or volume."
-+ " To rent an image, write: assay rent IMAGE --max-price 0.50/h");
+              + " To rent an image, write: assay rent IMAGE --max-price 0.50/h");
     }
   }
 

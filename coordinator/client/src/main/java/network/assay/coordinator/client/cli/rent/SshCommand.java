@@ -1,24 +1,25 @@
 package network.assay.coordinator.client.cli.rent;
 
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cluster.internal.ClusterFolder;
-import java.util.stream.Collectors;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import java.util.function.Consumer;
-import network.assay.coordinator.client.ConsumerException;
-import java.io.IOException;
-import java.util.List;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import network.assay.coordinator.client.rental.internal.RentalClient;
 import network.assay.coordinator.client.rental.internal.RentalStart;
 import network.assay.coordinator.client.rental.internal.RentalState;
 import network.assay.coordinator.client.rental.internal.RentalStore;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+
 /** {@code assay rent ssh}. */
 @Command(
     name = "ssh",
@@ -76,7 +77,9 @@ final class SshCommand implements Callable<Integer> {
   }
 
   private static List<String> forwarding(List<PortForward> ports) {
-    return ports.stream().map(PortForward::sshOption).collect(Collectors.toCollection(ArrayList::new));
+    return ports.stream()
+        .map(PortForward::sshOption)
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 
   private static int ssh(RentalStore store, List<String> arguments)

@@ -2,9 +2,11 @@ package network.assay.coordinator.client.cli.rent;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Bytes32;
@@ -12,6 +14,7 @@ import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.backup.internal.WalletCipher;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Output;
+import network.assay.coordinator.client.cli.request.Inputs;
 import network.assay.coordinator.client.rental.internal.RentalStore;
 import network.assay.coordinator.client.rental.internal.VolumeClient;
 import network.assay.coordinator.client.rental.internal.VolumeKeyring;
@@ -24,15 +27,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import java.util.ArrayList;
-import network.assay.coordinator.client.cli.request.Inputs;
-import java.util.Set;
 
 /** {@code assay rent volume}. */
 @Command(
     name = "volume",
     mixinStandardHelpOptions = true,
-    description = "List your volumes, delete one, or print the secret variables with which restic reads one.")
+    description =
+        "List your volumes, delete one, or print the secret variables with which restic reads one.")
 final class VolumeCommand implements Callable<Integer> {
   private static final Set<String> DELETE = Set.of("delete", "rm", "remove");
   private static final Set<String> LIST = Set.of("list", "ls");
@@ -84,7 +85,8 @@ final class VolumeCommand implements Callable<Integer> {
     try (VolumeKeyring keyring = keyring(options)) {
       if (deletes) {
         delete(keyring);
-      } else if (name.isEmpty() || (!changes && LIST.contains(name) && keyring.find(name).isEmpty())) {
+      } else if (name.isEmpty()
+          || (!changes && LIST.contains(name) && keyring.find(name).isEmpty())) {
         printList(keyring.list());
       } else if (changes) {
         change(find(keyring));

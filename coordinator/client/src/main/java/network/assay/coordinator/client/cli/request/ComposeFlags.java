@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import network.assay.contracts.service.cli.OptionHeading;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.spec.ComposeOptions;
 import network.assay.coordinator.client.spec.JobFile;
 import picocli.CommandLine.Option;
-import network.assay.contracts.service.cli.OptionHeading;
 
 /** The options of commands that read a Compose file. */
 @OptionHeading("Compose files")

@@ -12,12 +12,12 @@ import java.util.TreeMap;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.ContainerSecrets;
+import network.assay.contracts.service.cli.OptionHeading;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.Traffic;
 import network.assay.coordinator.client.spec.RunnableSpec;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import network.assay.contracts.service.cli.OptionHeading;
 
 /** A container as options. They take precedence over a file that describes the job. */
 @OptionHeading("Container")

@@ -9,13 +9,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.cli.OptionHeading;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.HardwareWish;
 import network.assay.coordinator.client.OwnerWish;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import network.assay.contracts.service.cli.OptionHeading;
 
 /** What the node must have, as options. */
 @OptionHeading("Hardware and providers")

@@ -1,13 +1,13 @@
 package network.assay.coordinator.client.cli.request;
 
 import java.util.Optional;
+import network.assay.contracts.service.cli.OptionHeading;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.SealWish;
 import network.assay.coordinator.client.cli.options.AttestationOptions;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import network.assay.contracts.service.cli.OptionHeading;
 
 /** For whom a container's input is sealed, as options. */
 @OptionHeading("Secrecy")

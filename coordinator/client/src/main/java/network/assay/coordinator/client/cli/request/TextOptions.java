@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 import network.assay.contracts.protocol.work.Passages;
+import network.assay.contracts.service.cli.OptionHeading;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.text.TextInput;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import network.assay.contracts.service.cli.OptionHeading;
 
 /** A text to embed, as options. */
 @OptionHeading("Embeddings")

@@ -4,12 +4,12 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import network.assay.contracts.service.cli.OptionHeading;
 import network.assay.coordinator.client.audit.AuditRule;
 import network.assay.coordinator.client.audit.AuditedJobs;
 import network.assay.coordinator.client.audit.OwnerCheck;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import picocli.CommandLine.Option;
-import network.assay.contracts.service.cli.OptionHeading;
 
 /** Whether owners are tested, as options. */
 @OptionHeading("Audits")

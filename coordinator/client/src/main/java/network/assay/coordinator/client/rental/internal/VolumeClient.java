@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -15,9 +16,8 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
-import tools.jackson.databind.JsonNode;
-import java.util.Optional;
 import network.assay.coordinator.client.backup.internal.WalletCipher;
+import tools.jackson.databind.JsonNode;
 
 /** The owner's side of one volume. */
 public record VolumeClient(

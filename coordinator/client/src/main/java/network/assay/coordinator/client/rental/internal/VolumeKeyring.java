@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.rental.internal;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.DirectoryStream;
@@ -23,7 +24,6 @@ import network.assay.coordinator.client.SecretBackup;
 import network.assay.coordinator.client.backup.internal.WalletCipher;
 import network.assay.coordinator.client.rental.internal.RentalStore.VolumeKeys;
 import tools.jackson.databind.JsonNode;
-import com.fasterxml.jackson.annotation.JsonInclude;
 
 /** Finds a volume's secrets: in the orders folder, the wallet's other folders, or its backups. */
 public final class VolumeKeyring implements AutoCloseable {
@@ -87,7 +87,11 @@ public final class VolumeKeyring implements AutoCloseable {
     }
     inFolder(orders).forEach(local -> names.put(local.keys(), local.name()));
     return names.entrySet().stream()
-        .map(each -> new Listed(each.getValue(), recoverable.contains(each.getKey()), client(each.getKey()).storedBytes()))
+        .map(each ->
+            new Listed(
+                each.getValue(),
+                recoverable.contains(each.getKey()),
+                client(each.getKey()).storedBytes()))
         .sorted(Comparator.comparing(Listed::name))
         .toList();
   }

@@ -1,10 +1,11 @@
 package network.assay.coordinator.client.wallet.internal;
 
-import java.util.stream.Collectors;
-import java.util.function.Consumer;
-import network.assay.coordinator.client.ConsumerException;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import network.assay.coordinator.client.ConsumerException;
+
 /** Finds the order that a list shows under a name, such as a rental's or a service's. */
 public record OrderNames(WalletOrders wallet, Consumer<String> warn) {
   /** An order's hash, a job id or a session's number. */

@@ -12,12 +12,12 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.PersonalMessage;
 import network.assay.contracts.protocol.StopRequest;
+import network.assay.contracts.protocol.internal.PurchaseLabel;
 import network.assay.contracts.protocol.internal.PurchaseState;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
-import network.assay.contracts.protocol.internal.PurchaseLabel;
 
 /** Lists and stops a wallet's orders at the coordinator, without any local file. */
 public record WalletOrders(CoordinatorApi api, EcdsaSigner signer) implements AutoCloseable {

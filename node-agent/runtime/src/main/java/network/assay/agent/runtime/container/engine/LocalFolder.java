@@ -1,20 +1,22 @@
 package network.assay.agent.runtime.container.engine;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import java.util.Collection;
-import network.assay.agent.runtime.container.host.Disk;
-import java.util.ArrayList;
-import java.nio.file.Files;
+
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.io.OutputStream;
-import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeMap;
+import network.assay.agent.runtime.container.host.Disk;
 import network.assay.contracts.protocol.internal.UploadedFile;
+
 /**
  * Copies a consumer's edits into a folder of its volume, before any program runs. A restored
  * snapshot may be hostile, so no link in it is followed.
@@ -87,7 +89,10 @@ record LocalFolder(Path given, Path saved, int owner, long diskBytes) {
   private Optional<Map<String, UploadedFile>> record(Set<String> compared) throws IOException {
     return UploadedFile.read(recordFile())
         .filter(files ->
-            compared.stream().filter(files::containsKey).mapToDouble(path -> files.get(path).bytes()).sum()
+            compared.stream()
+                    .filter(files::containsKey)
+                    .mapToDouble(path -> files.get(path).bytes())
+                    .sum()
                 <= diskBytes);
   }
 

@@ -5,8 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.agent.execute.container.ContainerSpec;
@@ -16,17 +18,15 @@ import network.assay.agent.runtime.container.host.Disk;
 import network.assay.agent.runtime.container.host.OptIns;
 import network.assay.agent.runtime.container.host.RunFolder;
 import network.assay.agent.runtime.container.network.OpenNetwork;
+import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.proxy.EgressPlan;
 import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.admission.ContainerRules;
 import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
 import network.assay.contracts.protocol.internal.ServiceOptions;
-import network.assay.contracts.protocol.admission.ContainerRules;
 import network.assay.contracts.support.AtomicWriter;
-import java.util.HashSet;
-import java.util.Set;
-import network.assay.agent.runtime.files.StateFiles;
 
 /** The volumes and the files in {@code /etc} of a run with a writable root or an open network. */
 public final class RunMounts {
@@ -135,7 +135,8 @@ public final class RunMounts {
         switch (outcome) {
           case COPIED -> "";
           case CONFLICT -> "a file changed on both sides. --overwrite copies them.";
-          case NO_RECORD -> "its last upload is unknown. --overwrite copies each file that differs.";
+          case NO_RECORD ->
+              "its last upload is unknown. --overwrite copies each file that differs.";
           case BLOCKED -> "a link, file or folder there is in the way. Rename it.";
         };
     if (!why.isEmpty()) {

@@ -1,14 +1,16 @@
 package network.assay.agent.runtime.container.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import network.assay.agent.runtime.container.engine.LocalFolder.Outcome;
 import org.junit.jupiter.api.BeforeEach;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 class LocalFolderTest {
   @TempDir Path root;
   private Path given;
@@ -34,7 +36,8 @@ class LocalFolderTest {
   void editsArriveAndWhatTheMachineWroteStays() throws IOException {
     write(saved, "lib/état = 1.db", "rows");
     write(saved, "model.bin", "weights");
-    Files.setPosixFilePermissions(saved.resolve("train.sh"), PosixFilePermissions.fromString("rwx------"));
+    Files.setPosixFilePermissions(
+        saved.resolve("train.sh"), PosixFilePermissions.fromString("rwx------"));
     write(given, "train.sh", "other");
     write(given, "new/deep/tool.py", "tool");
 
@@ -101,14 +104,16 @@ class LocalFolderTest {
 
     Files.delete(given.resolve("link"));
     Files.delete(saved.resolveSibling(".uploads.folder.src"));
-    Files.createSymbolicLink(saved.resolveSibling(".uploads.folder.src"), root.resolve("host/file"));
+    Files.createSymbolicLink(
+        saved.resolveSibling(".uploads.folder.src"), root.resolve("host/file"));
     assertThat(folder.update(true)).isEqualTo(Outcome.COPIED);
     assertThat(root.resolve("host/file")).hasContent("secret");
   }
 
   @Test
   void aRecordOfMoreThanTheDiskHoldsIsNotBelieved() throws IOException {
-    Files.writeString(saved.resolveSibling(".uploads.folder.src"), "train.sh=999999999999 0x" + "00".repeat(32));
+    Files.writeString(
+        saved.resolveSibling(".uploads.folder.src"), "train.sh=999999999999 0x" + "00".repeat(32));
     write(given, "train.sh", "other");
 
     assertThat(folder.update(false)).isEqualTo(Outcome.NO_RECORD);

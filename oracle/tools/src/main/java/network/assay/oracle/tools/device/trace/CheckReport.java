@@ -11,10 +11,10 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
 import network.assay.contracts.protocol.telemetry.Field;
+import network.assay.contracts.protocol.telemetry.Rule;
 import network.assay.contracts.protocol.telemetry.Series;
 import network.assay.contracts.protocol.telemetry.score.Deduction;
 import network.assay.contracts.protocol.telemetry.score.TraceScore;
-import network.assay.contracts.protocol.telemetry.Rule;
 
 /** The result of {@code assay device check}. Its components are the members of the JSON output. */
 record CheckReport(

@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -20,7 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import java.time.OffsetDateTime;
 
 class CheckCommandTest {
 
@@ -94,13 +94,19 @@ class CheckCommandTest {
         .skip(1)
         .map(line -> line.split(",", -1))
         .filter(cells -> cells.length > 1 && !cells[1].isEmpty())
-        .map(cells -> OffsetDateTime.parse(cells[0].replace(' ', 'T')).plusHours(hoursLate) + "," + cells[1] + ",39.742,-105.173")
+        .map(cells ->
+            OffsetDateTime.parse(cells[0].replace(' ', 'T')).plusHours(hoursLate)
+                + ","
+                + cells[1]
+                + ",39.742,-105.173")
         .forEach(lines::add);
     return check(0, "--class", "solar", Files.write(folder.resolve("roof.csv"), lines).toString());
   }
 
   private static int flaggedInTheDark(JsonNode result) {
-    return result.at("/devices/0/deductions").valueStream()
+    return result
+        .at("/devices/0/deductions")
+        .valueStream()
         .filter(span -> span.get("rule").asString().equals("sun"))
         .mapToInt(span -> span.get("readings").asInt())
         .sum();
@@ -114,16 +120,20 @@ class CheckCommandTest {
 
   @Test
   void aMissingPositionIsNoted(@TempDir Path folder) throws IOException {
-    Path trace = Files.writeString(folder.resolve("t.csv"), "time,power\n1800000000,900\n1800000900,950\n");
+    Path trace =
+        Files.writeString(folder.resolve("t.csv"), "time,power\n1800000000,900\n1800000900,950\n");
 
-    assertThat(check(0, "--class", "solar", trace.toString()).get("notes").toString()).contains("Without a latitude");
+    assertThat(check(0, "--class", "solar", trace.toString()).get("notes").toString())
+        .contains("Without a latitude");
   }
 
   @Test
   void aSingleColumnKeepsTheUnitOfItsHeading(@TempDir Path folder) throws IOException {
-    JsonNode result = checkGpus(0, Files.writeString(folder.resolve("t.csv"), "power [kW]\n0.31\n0.35\n0.42\n"));
+    JsonNode result =
+        checkGpus(0, Files.writeString(folder.resolve("t.csv"), "power [kW]\n0.31\n0.35\n0.42\n"));
 
-    assertThat(result.at("/devices/0/firstReading/DCGM_FI_DEV_POWER_USAGE/value").asInt()).isEqualTo(310);
+    assertThat(result.at("/devices/0/firstReading/DCGM_FI_DEV_POWER_USAGE/value").asInt())
+        .isEqualTo(310);
   }
 
   private static JsonNode checkGpus(int exitCode, Path trace) {
