@@ -64,7 +64,9 @@ final class OwnOptionsFirstHelp extends Help {
   @Override
   public String optionList() {
     Map<Boolean, List<OptionSpec>> byIsCommon =
-        commandSpec().options().stream().collect(partitioningBy(this::isCommon));
+        commandSpec().options().stream()
+            .filter(option -> !option.hidden())
+            .collect(partitioningBy(this::isCommon));
     String own = ownOptions(byIsCommon.getOrDefault(false, List.of()));
     String common = optionListExcludingGroups(byIsCommon.getOrDefault(true, List.of()));
     String heading = common.isEmpty() ? "" : createHeading("Common options:%n");
