@@ -49,6 +49,7 @@ class RunInputsTest {
   private FakeCoordinator coordinator;
   private StringWriter out = new StringWriter();
   private StringWriter err = new StringWriter();
+  private String orders = "orders";
 
   @BeforeEach
   void start() throws IOException {
@@ -80,7 +81,7 @@ class RunInputsTest {
                 "--coordinator=" + coordinator.url(),
                 "--deployment=" + folder.resolve("book.json"),
                 "--key=" + folder.resolve("key"),
-                "--orders=" + folder.resolve("orders")));
+                "--orders=" + folder.resolve(orders)));
     all.addAll(List.of(words));
     assertThat(execute(all)).as(err.toString()).isEqualTo(3);
     assertThat(out.toString()).isEmpty();
@@ -112,6 +113,15 @@ class RunInputsTest {
     assertThat(run(textOfTwoJobs(), "--max-price=2")).contains("Part 1 of 2: order", "STILL_OPEN");
     assertThat(run(textOfTwoJobs(), "--max-price=5")).contains("resuming", "STILL_OPEN");
     assertThat(coordinator.taken()).hasSize(1);
+  }
+
+  @Test
+  void aRepeatFromAnotherFolderWarnsBeforeItPays() throws IOException {
+    run(textOfTwoJobs(), "--max-price=2");
+    orders = "other";
+
+    assertThat(run(textOfTwoJobs(), "--max-price=2"))
+        .containsSubsequence("already ordered from another folder", "--orders", "Part 1 of 2: order");
   }
 
   @Test
