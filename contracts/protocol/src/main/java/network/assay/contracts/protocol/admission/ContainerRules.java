@@ -38,7 +38,7 @@ public final class ContainerRules {
   /** The variable of a rental whose escrow stays two hours ahead. */
   public static final String FUND_AHEAD = "ASSAY_FUND_AHEAD";
 
-  /** The variable of a rental whose local edits replace what a machine wrote to the same files. */
+  /** Names the mounts, with commas, in which a rental's local edits replace a machine's changes. */
   public static final String OVERWRITE = "ASSAY_OVERWRITE";
 
   private ContainerRules() {}

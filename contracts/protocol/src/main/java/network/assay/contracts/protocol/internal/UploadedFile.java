@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.content.ContentHasher;
+import java.nio.file.DirectoryStream;
 
 /** The size and content root of a file that a consumer has sent into a volume. */
 public record UploadedFile(long bytes, Bytes32 root) {
@@ -32,15 +33,22 @@ public record UploadedFile(long bytes, Bytes32 root) {
   /** The files below a folder, by their relative paths. Hidden files are never sent. */
   public static SortedMap<String, UploadedFile> allIn(Path folder) throws IOException {
     SortedMap<String, UploadedFile> files = new TreeMap<>();
-    try (Stream<Path> all = Files.walk(folder.resolve("."))) {
-      for (Path file : all.filter(Files::isRegularFile).toList()) {
-        String path = folder.relativize(file).toString();
-        if (!("/" + path).contains("/.")) {
-          files.put(path, of(file));
+    addAll(folder, "", files);
+    return files;
+  }
+
+  private static void addAll(Path folder, String prefix, Map<String, UploadedFile> files)
+      throws IOException {
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, "[!.]*")) {
+      for (Path entry : entries) {
+        String path = prefix + entry.getFileName();
+        if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+          addAll(entry, path + "/", files);
+        } else if (Files.isRegularFile(entry)) {
+          files.put(path, of(entry));
         }
       }
     }
-    return files;
   }
 
   /** Whether the path is a regular file with this content. It reads none of another size. */

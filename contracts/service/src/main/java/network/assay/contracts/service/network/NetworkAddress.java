@@ -31,6 +31,11 @@ public record NetworkAddress(String location, Optional<String> id) {
   private static final Pattern WITHOUT_SCHEME =
       Pattern.compile(
           "(localhost|[a-zA-Z0-9-]+(?:\\.[a-zA-Z0-9-]+){1,20})(:[0-9]{1,5})?(/[!-~]*)?");
+
+  /** A page keeps its state after a #. Hexadecimal digits alone are a mistyped id. */
+  private static final Pattern PAGE_STATE =
+      Pattern.compile("^(https?://[^/#]+/[^#]+)#(?!\\p{XDigit}*$).*");
+
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Path CACHE = Path.of(".assay", "networks");
 
@@ -42,7 +47,8 @@ public record NetworkAddress(String location, Optional<String> id) {
   }
 
   /** Browsers hide the scheme. A mistyped file's name must not be looked up as a host. */
-  private static NetworkAddress withScheme(String location, Optional<String> id) {
+  private static NetworkAddress withScheme(String typed, Optional<String> id) {
+    String location = PAGE_STATE.matcher(typed).replaceFirst("$1");
     Matcher address = WITHOUT_SCHEME.matcher(location);
     if (!address.matches() || Files.exists(Path.of(location))) {
       return new NetworkAddress(location, id);

@@ -57,7 +57,7 @@ public final class ChatCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "MESSAGE",
       arity = "0..*",
-      description = "Default: standard input, up to 1 MiB, or a conversation at a terminal.")
+      description = "Piped text, up to 1 MiB, is added to it. Default at a terminal: a conversation.")
   private List<String> words = new ArrayList<>();
 
   @Option(
@@ -119,12 +119,18 @@ public final class ChatCommand implements Callable<Integer> {
   }
 
   private String message() throws IOException {
-    String text = words.isEmpty() ? piped() : String.join(" ", words);
+    // An open but silent standard input, as under cron or ssh, must not hold up a given message.
+    boolean isPiped = words.isEmpty() || (!isAtTerminal() && System.in.available() > 0);
+    String text = (String.join(" ", words) + "\n\n" + (isPiped ? piped() : "")).strip();
     if (text.isBlank()) {
       throw new ParameterException(
           spec.commandLine(), "The message is missing. Write: assay chat \"Hello\"");
     }
     return text;
+  }
+
+  private static boolean isAtTerminal() {
+    return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   }
 
   private static String piped() throws IOException {

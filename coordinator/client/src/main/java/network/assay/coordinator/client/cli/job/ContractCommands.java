@@ -183,7 +183,7 @@ final class ContractCommands {
       }
       try (ConsumerClient client = options.open()) {
         return client
-            .receipt(wanted)
+            .receipt(options.orderOf(wanted))
             .orElseThrow(() ->
                 new ConsumerException(
                     "NO_RECEIPT_YET",

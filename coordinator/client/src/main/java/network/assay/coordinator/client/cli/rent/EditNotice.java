@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.internal.UploadedFile;
 import network.assay.contracts.support.PrintableText;
+import java.util.Set;
 
 /**
  * Says which edits an agent up to release 0.6.0 would not copy into a volume. Such an agent keeps
@@ -34,23 +35,21 @@ record EditNotice(Path record, Map<String, Path> folders) {
     Optional<Map<String, UploadedFile>> earlier = UploadedFile.read(record);
     if (earlier.isEmpty()) {
       UploadedFile.write(record, now);
-      say.accept(
-          warning(
-              "no edit in "
-                  + String.join(", ", folders.keySet())
-                  + " arrives, if the volume has that folder"));
-      return;
     }
-    now.entrySet().removeAll(earlier.get().entrySet());
-    if (!now.isEmpty()) {
-      String listed = now.keySet().stream().limit(LISTED_MAX).collect(Collectors.joining(", "));
-      String more = now.size() > LISTED_MAX ? " and " + (now.size() - LISTED_MAX) + " more" : "";
-      say.accept(warning("these edits do not arrive: " + PrintableText.of(listed, "?") + more));
-    }
+    // The record may be younger than the volume's files, so an empty list proves nothing.
+    now.entrySet().removeAll(earlier.orElse(Map.copyOf(now)).entrySet());
+    say.accept(
+        "Warning: some providers' agents cannot copy edits into a volume that already has %s.%s Mount code with :ro, or copy it with scp."
+            .formatted(String.join(", ", folders.keySet()), listed(now.keySet())));
   }
 
-  private static String warning(String loss) {
-    return "Warning: some providers' agents cannot copy edits into a volume. With one of them, %s. Mount code with :ro, or copy it with scp."
-        .formatted(loss);
+  private static String listed(Set<String> edited) {
+    if (edited.isEmpty()) {
+      return "";
+    }
+    String names = edited.stream().limit(LISTED_MAX).collect(Collectors.joining(", "));
+    String more = edited.size() > LISTED_MAX ? " and " + (edited.size() - LISTED_MAX) + " more" : "";
+    return " With one of them, these edits do not arrive: %s%s."
+        .formatted(PrintableText.of(names, "?"), more);
   }
 }

@@ -16,6 +16,7 @@ import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
 import network.assay.contracts.protocol.internal.ContainerSetup.Source;
 import network.assay.coordinator.client.cli.request.ServiceFiles;
+import network.assay.coordinator.client.ConsumerException;
 
 /**
  * What a machine's file declares as lasting: its named volumes and its writable local folders.
@@ -94,6 +95,22 @@ record LastingData(ServiceFiles files, Map<String, String> localPaths) {
           .ifPresent(path -> seeded.put(shown(name), path));
     }
     return seeded;
+  }
+
+  /** The volume's name for a local folder, given by its path here or on the machine. */
+  String mountOf(String folder) {
+    Path wanted = Path.of(folder).normalize();
+    return localMounts()
+        .filter(mount -> kept(true).contains(mount.name()))
+        .filter(mount ->
+            wanted.equals(Path.of(shown(mount.name())).normalize())
+                || wanted.equals(Path.of(mount.target())))
+        .map(mount -> inVolume(mount.name()))
+        .findFirst()
+        .orElseThrow(() ->
+            new ConsumerException(
+                "MISSING_OPTION",
+                "--overwrite takes one of these folders: " + String.join(", ", seededFolders().keySet())));
   }
 
   /** Says what a machine without a volume loses. */

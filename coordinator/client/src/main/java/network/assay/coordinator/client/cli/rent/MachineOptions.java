@@ -63,9 +63,10 @@ public final class MachineOptions {
 
   @Option(
       names = OVERWRITE,
+      paramLabel = "FOLDER",
       description =
-          "Copy your edits into the volume's folders this once, also over files that a machine has changed.")
-  private boolean overwrites;
+          "Copy your edits in this local folder into the volume, also over files that a machine has changed.")
+  private List<String> overwritten = new ArrayList<>();
 
   @Option(
       names = "--snapshot-every",
@@ -205,8 +206,8 @@ public final class MachineOptions {
     return interruptible;
   }
 
-  boolean overwrites() {
-    return overwrites;
+  List<String> overwritten() {
+    return overwritten;
   }
 
   boolean fundsAhead() {

@@ -39,6 +39,7 @@ import network.assay.coordinator.client.spec.RunnableSpec;
 import network.assay.coordinator.client.spec.internal.ServiceGroup;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import java.util.stream.Collectors;
 
 /** Turns a command's options, and its image or file, into the order of a rental. */
 public final class MachineRequest {
@@ -253,9 +254,11 @@ public final class MachineRequest {
       requireLongOutages();
       hashes.put(ContainerRules.FUND_AHEAD, "1");
     }
-    if (given.overwrites()) {
+    if (!given.overwritten().isEmpty()) {
       requireEditCopying();
-      hashes.put(ContainerRules.OVERWRITE, "1");
+      hashes.put(
+          ContainerRules.OVERWRITE,
+          given.overwritten().stream().map(machine.data()::mountOf).collect(Collectors.joining(",")));
     }
     String volumeKey = "";
     Optional<Long> size = given.volumeSizeBytes();
@@ -307,7 +310,7 @@ public final class MachineRequest {
       } else {
         boolean canSeed = requiresLocalFolders || !data.needsSeeding() || !hasOnlyEarlierAgents();
         data.describe(volume, canSeed, say);
-        if (canSeed && data.needsSeeding() && !given.overwrites()) {
+        if (canSeed && data.needsSeeding() && given.overwritten().isEmpty()) {
           Path record = new RentalStore(options.orders()).uploadsFile(volume);
           boolean hasEarlier = fitting().stream().anyMatch(MachineRequest::ignoresEdits);
           new EditNotice(record, data.seededFolders()).say(hasEarlier, say);

@@ -92,21 +92,29 @@ public final class RentCommand implements Callable<Integer> {
     return cluster.isGiven() ? rentCluster(target) : rentMachine(target);
   }
 
-  /**
-   * Whether one word stands before the command, and is no file. A plain word without any option is
-   * more likely a mistyped subcommand.
-   */
+  /** Whether the only word before the command names an image. */
   private boolean startsWithImage(ParseResult given) {
-    List<String> all = given.originalArgs();
-    int commandWords = all.contains("--") ? all.size() - all.indexOf("--") - 1 : 0;
-    if (words.size() != commandWords + 1 || machine.container().image().isPresent()) {
+    if (words.isEmpty() || machine.container().image().isPresent() || !isImage(given)) {
       return false;
     }
+    List<String> all = given.originalArgs();
+    if (!all.contains("--") && words.size() > 1 && words.getFirst().contains(":")) {
+      throw new ConsumerException(
+          "MISSING_OPTION", "Put the command after --: assay rent IMAGE OPTIONS -- COMMAND");
+    }
+    int commandWords = all.contains("--") ? all.size() - all.indexOf("--") - 1 : 0;
+    return words.size() == commandWords + 1;
+  }
+
+  /**
+   * A mistyped path must not run a stranger's image with the renter's secrets. A plain word without
+   * a price is more likely a mistyped subcommand.
+   */
+  private boolean isImage(ParseResult given) {
     String word = words.getFirst();
-    boolean isPlain = word.matches("[\\w-]+");
     return IMAGE.matcher(word).matches()
-        && !Files.isRegularFile(Path.of(word))
-        && !(isPlain && given.matchedOptions().isEmpty());
+        && Files.notExists(Path.of(word).getName(0))
+        && (!word.matches("[\\w-]+") || given.hasMatchedOption("--max-price"));
   }
 
   /** A mistyped subcommand must not be answered with advice on how to order. */
@@ -116,7 +124,7 @@ public final class RentCommand implements Callable<Integer> {
           "NO_SUCH_FILE",
           word
               + " is not a readable file, and not a command of assay rent: list, ssh, logs, stop, extend, resume or volume."
-              + " To rent an image, write: assay rent IMAGE --max-price 0.50/h");
+              + " To rent an image, write: assay rent --image IMAGE --max-price 0.50/h");
     }
   }
 

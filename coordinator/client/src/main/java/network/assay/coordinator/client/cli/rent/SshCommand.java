@@ -72,8 +72,12 @@ final class SshCommand implements Callable<Integer> {
     }
     say.accept("Ctrl-C ends the forwarding, but not the rental.");
     List<String> arguments = forwarding(ports);
-    arguments.addAll(List.of("-N", "--", name));
-    return ssh(store, arguments);
+    arguments.addAll(List.of("-N", "-oExitOnForwardFailure=yes", "--", name));
+    int exitCode = ssh(store, arguments);
+    say.accept(
+        "The forwarding has ended. To continue, run assay rent ssh %1$s --port PORT. It costs money until you run: assay rent stop %1$s"
+            .formatted(name));
+    return exitCode;
   }
 
   private static List<String> forwarding(List<PortForward> ports) {

@@ -127,6 +127,11 @@ final class VolumeCommand implements Callable<Integer> {
   private void delete(VolumeKeyring keyring) throws IOException {
     VolumeClient volume = find(keyring);
     VolumeChecks.requireNoService(options.orders(), name, "");
+    if (options.namesNetwork()) {
+      for (Path other : options.index().folders(WalletIndex.Kind.ORDERS)) {
+        VolumeChecks.requireNoService(other, name, "");
+      }
+    }
     keyring.delete(name, volume);
     Output.print(spec, options.json(), Map.of("deleted", name), "Deleted the volume " + name + ".");
   }

@@ -112,7 +112,16 @@ public final class VolumeKeyring implements AutoCloseable {
 
   /** Deletes a volume's data, and then its secrets in the orders folder. */
   public void delete(String name, VolumeClient volume) throws IOException {
+    boolean isKnown =
+        volume.storedBytes().orElse(0L) > 0
+            || backups().stream().anyMatch(each -> each.keys().equals(volume.keys()));
     volume.delete();
+    if (!isKnown) {
+      throw new ConsumerException(
+          "NO_SUCH_FILE",
+          "This wallet has no data of %s on this network. Its key was kept, in case it is another's: %s"
+              .formatted(name, store.volumeFile(name)));
+    }
     if (cipher.isPresent()) {
       Files.deleteIfExists(backupFile(cipher.get(), volume.keys()));
     }

@@ -23,7 +23,7 @@ class EditNoticeTest {
     EditNotice notice = new EditNotice(root.resolve("work.uploads"), Map.of("./src", source));
     notice.say(true, said::add);
     notice.say(true, said::add);
-    assertThat(said).singleElement().asString().contains("no edit in ./src arrives");
+    assertThat(said).hasSize(2).allMatch(line -> line.contains("already has ./src. Mount"));
 
     Files.writeString(source.resolve("train.sh"), "other");
     Files.writeString(source.resolve(".hidden"), "never sent");
@@ -31,6 +31,6 @@ class EditNoticeTest {
     assertThat(said.getLast()).contains("these edits do not arrive: ./src/train.sh. Mount");
 
     notice.say(false, said::add);
-    assertThat(said).hasSize(2);
+    assertThat(said).hasSize(3);
   }
 }

@@ -16,6 +16,7 @@ import network.assay.coordinator.client.cli.request.ServiceFiles;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class LastingDataTest {
   private final List<String> said = new ArrayList<>();
@@ -70,6 +71,12 @@ class LastingDataTest {
             "Saved in the volume v: /workspace, data, ./data, ./state. Nothing else is saved.",
             "./site is sent, is read-only on the machine, and is not saved.",
             "Warning: ./app.db is sent, is read-only on the machine, and is not saved.");
+  }
+
+  @Test
+  void aFolderToOverwriteIsNamedByEitherPath() {
+    assertThat(List.of("./data", "data/", "/data")).map(data::mountOf).containsOnly("folder.data");
+    assertThatThrownBy(() -> data.mountOf("./site")).hasMessageEndingWith("folders: ./data");
   }
 
   @Test

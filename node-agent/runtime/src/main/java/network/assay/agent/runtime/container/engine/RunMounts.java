@@ -120,7 +120,8 @@ public final class RunMounts {
       if (isNew) {
         local.seed();
       } else {
-        report(folder, mount, local.update(spec.env().containsKey(ContainerRules.OVERWRITE)));
+        String overwritten = spec.env().getOrDefault(ContainerRules.OVERWRITE, "");
+        report(folder, mount, local.update(List.of(overwritten.split(",", -1)).contains(mount.name())));
       }
       return true;
     } catch (IOException _) {
@@ -131,17 +132,18 @@ public final class RunMounts {
   /** The coordinator reads this note, so it names no file. */
   private static void report(RunFolder folder, Mount mount, LocalFolder.Outcome outcome)
       throws IOException {
+    String remedy = "To replace the machine's versions, add --overwrite " + mount.target();
     String why =
         switch (outcome) {
           case COPIED -> "";
-          case CONFLICT -> "a file changed on both sides. --overwrite copies them.";
+          case CONFLICT -> "a file changed on both sides. " + remedy;
           case NO_RECORD ->
-              "its last upload is unknown. --overwrite copies each file that differs.";
+              "files differ, and the last upload is unknown. " + remedy;
           case BLOCKED -> "a link, file or folder there is in the way. Rename it.";
         };
     if (!why.isEmpty()) {
       String earlier = StateFiles.read(folder.restored()).orElse("");
-      String note = "Your edits were not copied to %s: %s".formatted(mount.target(), why);
+      String note = "Your files were not copied to %s: %s".formatted(mount.target(), why);
       AtomicWriter.STATE.write(folder.restored(), (earlier + " " + note).strip());
     }
   }
