@@ -3,6 +3,7 @@ package network.assay.contracts.protocol.internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -14,10 +15,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.content.ContentHasher;
-import java.nio.file.DirectoryStream;
 
 /** The size and content root of a file that a consumer has sent into a volume. */
 public record UploadedFile(long bytes, Bytes32 root) {

@@ -76,7 +76,8 @@ class NetworkAddressTest {
   @Test
   void aPageAndAnAddressWithoutASchemeNameTheCoordinator() {
     String bare = url.replace("http://", "");
-    for (String typed : List.of(url + "/chat?model=x", url + "/chat#0x12", bare, bare + "/chat#" + REAL.id())) {
+    for (String typed :
+        List.of(url + "/chat?model=x", url + "/chat#0x12", bare, bare + "/chat#" + REAL.id())) {
       assertThat(NetworkAddress.parse(typed).load().coordinator()).contains(URI.create(url + "/"));
     }
     assertThatThrownBy(

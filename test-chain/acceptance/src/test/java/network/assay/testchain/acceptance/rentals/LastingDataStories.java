@@ -87,7 +87,10 @@ final class LastingDataStories {
 
     ContainerMarket.Machine fourth =
         ContainerMarket.machine(
-            market.assay("rent --json --max-price=1/h --overwrite=/srv/data", words).succeeded().json());
+            market
+                .assay("rent --json --max-price=1/h --overwrite=/srv/data", words)
+                .succeeded()
+                .json());
     assertThat(fourth.ssh("cd /srv/data; cat seed added model"))
         .isEqualTo("mine\nadded\ntrained\n");
     market.stop(fourth);

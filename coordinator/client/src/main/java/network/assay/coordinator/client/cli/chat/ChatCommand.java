@@ -57,7 +57,8 @@ public final class ChatCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "MESSAGE",
       arity = "0..*",
-      description = "Piped text, up to 1 MiB, is added to it. Default at a terminal: a conversation.")
+      description =
+          "Piped text, up to 1 MiB, is added to it. Default at a terminal: a conversation.")
   private List<String> words = new ArrayList<>();
 
   @Option(

@@ -5,12 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.internal.UploadedFile;
 import network.assay.contracts.support.PrintableText;
-import java.util.Set;
 
 /**
  * Says which edits an agent up to release 0.6.0 would not copy into a volume. Such an agent keeps
@@ -48,7 +48,8 @@ record EditNotice(Path record, Map<String, Path> folders) {
       return "";
     }
     String names = edited.stream().limit(LISTED_MAX).collect(Collectors.joining(", "));
-    String more = edited.size() > LISTED_MAX ? " and " + (edited.size() - LISTED_MAX) + " more" : "";
+    String more =
+        edited.size() > LISTED_MAX ? " and " + (edited.size() - LISTED_MAX) + " more" : "";
     return " With one of them, these edits do not arrive: %s%s."
         .formatted(PrintableText.of(names, "?"), more);
   }

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
 import network.assay.contracts.protocol.internal.ContainerSetup.Source;
-import network.assay.coordinator.client.cli.request.ServiceFiles;
 import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.cli.request.ServiceFiles;
 
 /**
  * What a machine's file declares as lasting: its named volumes and its writable local folders.
@@ -110,7 +110,8 @@ record LastingData(ServiceFiles files, Map<String, String> localPaths) {
         .orElseThrow(() ->
             new ConsumerException(
                 "MISSING_OPTION",
-                "--overwrite takes one of these folders: " + String.join(", ", seededFolders().keySet())));
+                "--overwrite takes one of these folders: "
+                    + String.join(", ", seededFolders().keySet())));
   }
 
   /** Says what a machine without a volume loses. */

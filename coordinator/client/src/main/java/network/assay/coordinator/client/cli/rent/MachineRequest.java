@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
@@ -39,7 +40,6 @@ import network.assay.coordinator.client.spec.RunnableSpec;
 import network.assay.coordinator.client.spec.internal.ServiceGroup;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import java.util.stream.Collectors;
 
 /** Turns a command's options, and its image or file, into the order of a rental. */
 public final class MachineRequest {
@@ -258,7 +258,9 @@ public final class MachineRequest {
       requireEditCopying();
       hashes.put(
           ContainerRules.OVERWRITE,
-          given.overwritten().stream().map(machine.data()::mountOf).collect(Collectors.joining(",")));
+          given.overwritten().stream()
+              .map(machine.data()::mountOf)
+              .collect(Collectors.joining(",")));
     }
     String volumeKey = "";
     Optional<Long> size = given.volumeSizeBytes();

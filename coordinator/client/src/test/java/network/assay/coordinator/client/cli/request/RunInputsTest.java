@@ -121,7 +121,8 @@ class RunInputsTest {
     orders = "other";
 
     assertThat(run(textOfTwoJobs(), "--max-price=2"))
-        .containsSubsequence("already ordered from another folder", "--orders", "Part 1 of 2: order");
+        .containsSubsequence(
+            "already ordered from another folder", "--orders", "Part 1 of 2: order");
   }
 
   @Test

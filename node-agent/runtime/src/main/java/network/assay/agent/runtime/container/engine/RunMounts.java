@@ -121,7 +121,10 @@ public final class RunMounts {
         local.seed();
       } else {
         String overwritten = spec.env().getOrDefault(ContainerRules.OVERWRITE, "");
-        report(folder, mount, local.update(List.of(overwritten.split(",", -1)).contains(mount.name())));
+        report(
+            folder,
+            mount,
+            local.update(List.of(overwritten.split(",", -1)).contains(mount.name())));
       }
       return true;
     } catch (IOException _) {
@@ -137,8 +140,7 @@ public final class RunMounts {
         switch (outcome) {
           case COPIED -> "";
           case CONFLICT -> "a file changed on both sides. " + remedy;
-          case NO_RECORD ->
-              "files differ, and the last upload is unknown. " + remedy;
+          case NO_RECORD -> "files differ, and the last upload is unknown. " + remedy;
           case BLOCKED -> "a link, file or folder there is in the way. Rename it.";
         };
     if (!why.isEmpty()) {
