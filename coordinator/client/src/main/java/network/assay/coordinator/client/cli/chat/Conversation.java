@@ -15,6 +15,7 @@ import network.assay.coordinator.client.inference.InferenceClient;
 import picocli.CommandLine.Model.CommandSpec;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
+import network.assay.contracts.support.PrintableText;
 
 /**
  * Buys and prints the answers of one conversation.
@@ -23,9 +24,6 @@ import tools.jackson.databind.node.ObjectNode;
  */
 record Conversation(
     InferenceClient client, ObjectNode request, boolean audits, CommandSpec spec, boolean json) {
-  /** A model's text must not control the terminal. */
-  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
-
   /** A message that is refused does not become part of the conversation. */
   void answer(String message) {
     ObjectNode next = request.deepCopy();
@@ -42,7 +40,7 @@ record Conversation(
 
   private void show(ObjectNode event) {
     PrintWriter out = spec.commandLine().getOut();
-    out.print(CONTROL.matcher(event.at("/choices/0/delta/content").asString("")).replaceAll(""));
+    out.print(PrintableText.ofProse(event.at("/choices/0/delta/content").asString(""), "", "\n\t"));
     out.flush();
   }
 

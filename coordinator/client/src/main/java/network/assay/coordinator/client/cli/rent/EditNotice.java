@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import network.assay.contracts.protocol.internal.UploadedFile;
+import network.assay.contracts.support.UploadedFile;
 import network.assay.contracts.support.PrintableText;
 
 /**

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import network.assay.agent.runtime.container.host.Disk;
-import network.assay.contracts.protocol.internal.UploadedFile;
+import network.assay.contracts.support.UploadedFile;
 
 /**
  * Copies a consumer's edits into a folder of its volume, before any program runs. A restored

@@ -113,7 +113,7 @@ class LocalFolderTest {
   @Test
   void aRecordOfMoreThanTheDiskHoldsIsNotBelieved() throws IOException {
     Files.writeString(
-        saved.resolveSibling(".uploads.folder.src"), "train.sh=999999999999 0x" + "00".repeat(32));
+        saved.resolveSibling(".uploads.folder.src"), "train.sh=999999999999 " + "00".repeat(32));
     write(given, "train.sh", "other");
 
     assertThat(folder.update(false)).isEqualTo(Outcome.NO_RECORD);

@@ -1,4 +1,4 @@
-package network.assay.contracts.protocol.internal;
+package network.assay.contracts.support;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,18 +15,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.content.ContentHasher;
+import java.security.MessageDigest;
+import java.security.DigestOutputStream;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 
-/** The size and content root of a file that a consumer has sent into a volume. */
-public record UploadedFile(long bytes, Bytes32 root) {
-  private static final Pattern TEXT = Pattern.compile("([0-9]{1,15}) (0x[0-9a-f]{64})");
+/** The size and SHA-256 of a file that a consumer has sent into a volume. */
+public record UploadedFile(long bytes, String sha256) {
+  private static final Pattern TEXT = Pattern.compile("([0-9]{1,15}) ([0-9a-f]{64})");
   private static final long RECORD_BYTES_MAX = 32 << 20;
 
   public static UploadedFile of(Path file) throws IOException {
-    ContentHasher hasher = new ContentHasher();
-    long bytes = Files.copy(file, hasher);
-    return new UploadedFile(bytes, hasher.root());
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      long bytes = Files.copy(file, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+      return new UploadedFile(bytes, HexFormat.of().formatHex(digest.digest()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every Java has SHA-256.", e);
+    }
   }
 
   /** The files below a folder, by their relative paths. Hidden files are never sent. */
@@ -76,7 +82,7 @@ public record UploadedFile(long bytes, Bytes32 root) {
         return Optional.empty();
       }
       files.put(
-          path, new UploadedFile(Long.parseLong(parts.group(1)), Bytes32.fromHex(parts.group(2))));
+          path, new UploadedFile(Long.parseLong(parts.group(1)), parts.group(2)));
     }
     return Optional.of(files);
   }
@@ -84,7 +90,7 @@ public record UploadedFile(long bytes, Bytes32 root) {
   /** Replaces a record of uploads, and follows no link to do so. */
   public static void write(Path record, Map<String, UploadedFile> files) throws IOException {
     Properties lines = new Properties();
-    files.forEach((path, file) -> lines.setProperty(path, file.bytes() + " " + file.root().hex()));
+    files.forEach((path, file) -> lines.setProperty(path, file.bytes() + " " + file.sha256()));
     Files.deleteIfExists(record);
     try (OutputStream out = Files.newOutputStream(record, StandardOpenOption.CREATE_NEW)) {
       lines.store(out, "The size and hash of each file at its last upload");
