@@ -27,6 +27,7 @@ import network.assay.agent.runtime.image.StagingProgress;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.internal.ContainerSetup;
+import java.time.Duration;
 
 /** Prepares a run's images, inputs and disk, and starts its container. */
 final class RunStarter {
@@ -36,6 +37,8 @@ final class RunStarter {
         ContainerSpec spec, RunFolder folder, Watch watch, NetworkAccess network)
         throws SandboxException, IOException, InterruptedException;
   }
+
+  private static final Duration WARNING_TIME = Duration.ofSeconds(15);
 
   private final ContainerHome home;
   private final Engine engine;
@@ -61,7 +64,7 @@ final class RunStarter {
         .or(() -> engine.refusal(spec));
   }
 
-  /** Present while the run's images are being prepared. */
+  /** Present while the run's images are being prepared, or its renter is being warned. */
   Optional<StagingProgress> staging(RunId run) {
     return Optional.ofNullable(staging.get(run));
   }
@@ -139,6 +142,9 @@ final class RunStarter {
     if (unprepared.isPresent()) {
       return notRun(folder, EndReason.NOT_STARTED, unprepared.get());
     }
+    if (!warnBeforeStart(spec, folder)) {
+      return notRun(folder, EndReason.KILLED, "It was stopped before its program began.");
+    }
     // The run time starts here, also for an agent that resumes the run.
     StartRecord.write(folder, spec);
     Watch watch = Watch.begun();
@@ -151,6 +157,29 @@ final class RunStarter {
         case Engine.Launch.DeviceMissing no -> deviceMissing(spec, folder, no.why());
       };
     }
+  }
+
+  /**
+   * Tells a renter that the volume is not as expected, and leaves unbilled time to stop. A service
+   * would be down meanwhile, and its keeper shows the warning.
+   *
+   * @return false if the rental was stopped in that time
+   */
+  private boolean warnBeforeStart(ContainerSpec spec, RunFolder folder)
+      throws IOException, InterruptedException {
+    Optional<String> warning = StateFiles.read(folder.restored());
+    if (warning.isEmpty() || spec.options().has(ContainerFeature.HTTP_SERVICE)) {
+      return true;
+    }
+    StagingProgress progress = new StagingProgress();
+    progress.begin("Warning: it starts in %d s. %s".formatted(WARNING_TIME.toSeconds(), warning.get()));
+    staging.put(spec.run(), progress);
+    try {
+      Thread.sleep(WARNING_TIME);
+    } finally {
+      staging.remove(spec.run());
+    }
+    return !progress.isCancelled();
   }
 
   /** Restores a rental's volume and creates the mounts. Returns why that failed, if it did. */

@@ -76,6 +76,7 @@ final class LastingDataStories {
     Files.writeString(project.resolve("data/seed"), "mine\n");
     Files.writeString(project.resolve("data/added"), "added\n");
     ContainerMarket.Ran third = market.assay("rent --json --max-price=1/h", words).succeeded();
+    assertThat(third.notes()).contains("Warning: it starts in 15 s. Your files were not copied");
     assertThat(third.json().path("warnings").toString())
         .contains("not copied to /srv/data", "--overwrite");
     assertThat(
