@@ -8,6 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -15,10 +19,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.security.MessageDigest;
-import java.security.DigestOutputStream;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 
 /** The size and SHA-256 of a file that a consumer has sent into a volume. */
 public record UploadedFile(long bytes, String sha256) {
@@ -28,7 +28,8 @@ public record UploadedFile(long bytes, String sha256) {
   public static UploadedFile of(Path file) throws IOException {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      long bytes = Files.copy(file, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+      long bytes =
+          Files.copy(file, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
       return new UploadedFile(bytes, HexFormat.of().formatHex(digest.digest()));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("Every Java has SHA-256.", e);
@@ -81,8 +82,7 @@ public record UploadedFile(long bytes, String sha256) {
       if (!parts.matches()) {
         return Optional.empty();
       }
-      files.put(
-          path, new UploadedFile(Long.parseLong(parts.group(1)), parts.group(2)));
+      files.put(path, new UploadedFile(Long.parseLong(parts.group(1)), parts.group(2)));
     }
     return Optional.of(files);
   }

@@ -2,6 +2,7 @@ package network.assay.agent.runtime.container;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +28,6 @@ import network.assay.agent.runtime.image.StagingProgress;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.internal.ContainerSetup;
-import java.time.Duration;
 
 /** Prepares a run's images, inputs and disk, and starts its container. */
 final class RunStarter {
@@ -172,7 +172,8 @@ final class RunStarter {
       return true;
     }
     StagingProgress progress = new StagingProgress();
-    progress.begin("Warning: it starts in %d s. %s".formatted(WARNING_TIME.toSeconds(), warning.get()));
+    progress.begin(
+        "Warning: it starts in %d s. %s".formatted(WARNING_TIME.toSeconds(), warning.get()));
     staging.put(spec.run(), progress);
     try {
       Thread.sleep(WARNING_TIME);

@@ -5,8 +5,8 @@ import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.regex.Pattern;
 import network.assay.contracts.service.Amounts;
+import network.assay.contracts.support.PrintableText;
 import network.assay.contracts.support.ShellWords;
 import network.assay.coordinator.client.cli.options.Output;
 import network.assay.coordinator.client.inference.ApiRequest;
@@ -15,7 +15,6 @@ import network.assay.coordinator.client.inference.InferenceClient;
 import picocli.CommandLine.Model.CommandSpec;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
-import network.assay.contracts.support.PrintableText;
 
 /**
  * Buys and prints the answers of one conversation.

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import network.assay.contracts.support.UploadedFile;
 import network.assay.contracts.support.PrintableText;
+import network.assay.contracts.support.UploadedFile;
 
 /**
  * Says which edits an agent up to release 0.6.0 would not copy into a volume. Such an agent keeps
