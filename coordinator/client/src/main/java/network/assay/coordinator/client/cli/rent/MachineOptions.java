@@ -163,7 +163,9 @@ public final class MachineOptions {
     String given = maxPrice;
     if (given == null || !given.endsWith("/h")) {
       throw new ConsumerException(
-          "MISSING_OPTION", "Give the highest price of an hour, such as --max-price 0.50/h.");
+          "MISSING_OPTION",
+          (given == null ? "" : given + " is not a price of an hour, with a point and /h. ")
+              + "Give the highest price of an hour, such as --max-price 0.50/h.");
     }
     return Dollars.toBaseUnits(given.substring(0, given.length() - 2))
         .divide(BigInteger.valueOf(HOUR_S));
