@@ -187,6 +187,10 @@ public final class WalletCommand {
           String gas,
       @Parameters(split = ",", paramLabel = "ADDRESS", description = "Default: your wallet.")
           @Nullable List<String> addresses) {
+    if (addresses != null && addresses.getFirst().matches("\\$?[0-9.]{1,12}")) {
+      throw new ConfigProblem(
+          "Give an amount with --dollars. The argument is an address to top up.");
+    }
     BigInteger units = Amounts.parseDollars(total);
     BigInteger wei = Amounts.parseEth(gas);
     if (units.compareTo(Faucet.DOLLARS_MAX) > 0) {

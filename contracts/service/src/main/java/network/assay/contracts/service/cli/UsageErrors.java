@@ -20,6 +20,19 @@ final class UsageErrors {
   private static final Map<String, String> DOCKER_OPTIONS =
       Map.of("-e", "--env", "-m", "--memory", "-p", "--port", "-v", "--input");
 
+  /** Advice for options of Docker and Vast.ai, in a command that runs a container. */
+  private static final Map<String, String> CONTAINER_HABITS =
+      Map.of(
+          "--rm", "Leave it out: no container outlives its order.",
+          "-it", "For a shell, use assay rent, and then assay rent ssh NAME.",
+          "--ssh", "Leave it out, and connect to a rental with assay rent ssh NAME.",
+          "--restart", "Leave it out. assay serve replaces a machine that fails.",
+          "--onstart-cmd", "Put the command after --. The container ends with it.");
+
+  /** Other tools' names for our subcommands. */
+  private static final Map<String, String> OTHER_COMMANDS =
+      Map.of("status", "get", "inspect", "get", "ps", "ls", "kill", "stop", "cancel", "stop");
+
   /** With the dashes. Picocli alone suggests --signer for --since. */
   private static final int SHARED_CHARS_MIN = 5;
 
@@ -64,6 +77,9 @@ final class UsageErrors {
       UnmatchedArgumentException mistake, CommandSpec command, String[] args) {
     String word = mistake.getUnmatched().getFirst();
     String name = command.qualifiedName();
+    if (CONTAINER_HABITS.containsKey(word) && command.findOption("--image") != null) {
+      return "%s has no option %s. %s".formatted(name, word, CONTAINER_HABITS.get(word));
+    }
     if (mistake.isUnknownOption()) {
       List<String> similar =
           Stream.concat(
@@ -80,7 +96,10 @@ final class UsageErrors {
               : " Did you mean " + String.join(" or ", similar) + "?");
     }
     if (!command.subcommands().isEmpty() && command.positionalParameters().isEmpty()) {
-      return "%s has no command \"%s\".".formatted(name, word) + commandList(command);
+      String ours = OTHER_COMMANDS.getOrDefault(word, "");
+      return "%s has no command \"%s\".".formatted(name, word)
+          + (command.subcommands().containsKey(ours) ? " Did you mean " + ours + "?" : "")
+          + commandList(command);
     }
     if (!command.positionalParameters().isEmpty()) {
       if (Stream.of(args).anyMatch(arg -> arg.matches("\\S+,"))) {

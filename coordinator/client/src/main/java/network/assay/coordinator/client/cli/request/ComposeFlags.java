@@ -49,7 +49,8 @@ public final class ComposeFlags {
   public void requireUnused() {
     if (!overrides.isEmpty() || !profiles.isEmpty() || !envFiles.isEmpty()) {
       throw new ConsumerException(
-          "MISSING_OPTION", "--override, --profile and --env-file need a Compose file.");
+          "MISSING_OPTION",
+          "--override, --profile and --env-file need a Compose file. With an image, use --env NAME=VALUE.");
     }
   }
 }

@@ -68,6 +68,11 @@ public final class ServeCommand extends ServeOptions implements Callable<Integer
       throw new CommandLine.ParameterException(
           spec.commandLine(), "Give the service's NAME, or a subcommand.");
     }
+    if (name.matches(".*[:/].*|.*\\.ya?ml")) {
+      throw new CommandLine.ParameterException(
+          spec.commandLine(),
+          "The service's name comes first: assay serve NAME --image IMAGE, or assay serve NAME FILE.");
+    }
     ServiceCommandLine line = ServiceCommandLine.of(spec, this, words);
     // A complete definition may be another project's, and must not replace one in another folder.
     if (!line.isEmpty() && !line.isComplete()) {
