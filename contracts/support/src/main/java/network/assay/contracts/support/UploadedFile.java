@@ -37,19 +37,19 @@ public record UploadedFile(long bytes, String sha256) {
   }
 
   /** The files below a folder, by their relative paths. Hidden files are never sent. */
-  public static SortedMap<String, UploadedFile> allIn(Path folder) throws IOException {
-    SortedMap<String, UploadedFile> files = new TreeMap<>();
-    addAll(folder, "", files);
+  public static SortedMap<Path, UploadedFile> allIn(Path folder) throws IOException {
+    SortedMap<Path, UploadedFile> files = new TreeMap<>();
+    addAll(folder, Path.of(""), files);
     return files;
   }
 
-  private static void addAll(Path folder, String prefix, Map<String, UploadedFile> files)
+  private static void addAll(Path folder, Path prefix, Map<Path, UploadedFile> files)
       throws IOException {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, "[!.]*")) {
       for (Path entry : entries) {
-        String path = prefix + entry.getFileName();
+        Path path = prefix.resolve(entry.getFileName());
         if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
-          addAll(entry, path + "/", files);
+          addAll(entry, path, files);
         } else if (Files.isRegularFile(entry)) {
           files.put(path, of(entry));
         }

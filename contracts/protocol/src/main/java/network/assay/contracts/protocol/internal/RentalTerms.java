@@ -69,6 +69,9 @@ public final class RentalTerms {
   public static final List<String> IDLE =
       List.of("/bin/sh", "-c", "while :; do sleep 3600 & wait; done");
 
+  /** Begins a local folder's name in a volume. In Compose, data and ./data are two places. */
+  public static final String FOLDER_PREFIX = "folder.";
+
   private RentalTerms() {}
 
   /** How long before the escrow runs out its next tranche can be paid in. */

@@ -46,7 +46,7 @@ final class OwnOptionsFirstHelp extends Help {
   private static final List<String> FIRST_STEPS =
       List.of(
           "init", "new", "faucet", "fund", "balance", "check", "enroll", "up", "status", "create",
-          "quote", "submit", "get", "result", "ls", "list", "add", "ssh", "logs", "stop");
+          "quote", "submit", "get", "wait", "result", "receipt", "ls", "list", "add", "ssh", "logs", "stop");
 
   /** A longer list of a command's own options gets headings. */
   private static final int PLAIN_OPTIONS_MAX = 16;
@@ -109,13 +109,13 @@ final class OwnOptionsFirstHelp extends Help {
   public String commandList() {
     Map<String, Help> sorted = new LinkedHashMap<>();
     subcommands().entrySet().stream()
-        .sorted(Comparator.comparingInt(each -> step(each.getValue())))
+        .sorted(Comparator.comparingInt(each -> step(each.getValue().commandSpec().name())))
         .forEach(each -> sorted.put(each.getKey(), each.getValue()));
     return commandList(sorted);
   }
 
-  private static int step(Help command) {
-    int index = FIRST_STEPS.indexOf(command.commandSpec().name());
+  static int step(String command) {
+    int index = FIRST_STEPS.indexOf(command);
     return index < 0 ? FIRST_STEPS.size() : index;
   }
 

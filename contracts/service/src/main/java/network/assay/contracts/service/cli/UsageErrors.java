@@ -12,13 +12,14 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
+import java.util.Comparator;
 
 /** Prints a mistake in a command line, and one line about {@code --help}. */
 final class UsageErrors {
   private static final int SUGGESTIONS_MAX = 3;
   private static final int LISTED_OPTIONS_MAX = 12;
   private static final Map<String, String> DOCKER_OPTIONS =
-      Map.of("-e", "--env", "-m", "--memory", "-p", "--port", "-v", "--input");
+      Map.of("-e", "--env", "-m", "--memory", "-p", "--port", "-v", "--input", "--spot", "--interruptible");
 
   /** Advice for options of Docker and Vast.ai, in a command that runs a container. */
   private static final Map<String, String> CONTAINER_HABITS =
@@ -144,6 +145,7 @@ final class UsageErrors {
         command.subcommands().values().stream()
             .filter(child -> !child.getCommandSpec().usageMessage().hidden())
             .map(CommandLine::getCommandName)
+            .sorted(Comparator.comparingInt(OwnOptionsFirstHelp::step))
             .distinct()
             .toList();
     return " Its commands are: " + String.join(", ", names) + ".";

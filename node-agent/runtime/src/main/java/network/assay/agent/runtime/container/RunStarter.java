@@ -173,7 +173,7 @@ final class RunStarter {
     }
     StagingProgress progress = new StagingProgress();
     progress.begin(
-        "Warning: it starts in %d s. %s".formatted(WARNING_TIME.toSeconds(), warning.get()));
+        "Warning: it starts in %d s, unless you run assay rent stop. %s".formatted(WARNING_TIME.toSeconds(), warning.get()));
     staging.put(spec.run(), progress);
     try {
       Thread.sleep(WARNING_TIME);
@@ -209,7 +209,12 @@ final class RunStarter {
       throws SandboxException, IOException, InterruptedException {
     starting.add(spec.run());
     try {
-      return engine.start(spec, image, folder, network::open);
+      Engine.Launch launch = engine.start(spec, image, folder, network::open);
+      if (launch instanceof Engine.Launch.NotStarted) {
+        // It has only the engine's own errors, and the outcome says what they mean.
+        Files.deleteIfExists(folder.log());
+      }
+      return launch;
     } catch (SandboxException e) {
       throw startFailed(spec, folder, e);
     } catch (IOException e) {

@@ -17,7 +17,7 @@ record Mistakes(Terminal user) {
 
   /** A stack trace, a Java type, a raw revert, the whole help, or a key. */
   private static final List<String> UNREADABLE =
-      List.of("\tat ", "java.", "Exception", "ERC20", "Usage:", SECRET);
+      List.of("\tat ", "java.", "Exception", "ERC20", "conmon", "Usage:", SECRET);
 
   void checkAll() throws Exception {
     prepareFiles();
@@ -32,7 +32,7 @@ record Mistakes(Terminal user) {
           .contains(lines.get(at + 1).strip().split(" \\| "))
           .doesNotContain(UNREADABLE);
     }
-    all.assertThat(lines).hasSize(2 * 105);
+    all.assertThat(lines).hasSize(2 * 109);
     all.assertAll();
   }
 

@@ -63,12 +63,14 @@ final class LastingDataStories {
         options(
             image("busybox", "/bin/sh"), project + "/compose.yaml", "--volume=ev", "--time=10m");
     ContainerMarket.Machine first = market.rent(words);
-    first.ssh("echo trained >/srv/data/model");
+    first.ssh("echo trained >/srv/data/model; echo rows >/srv/state/db");
     assertThat(market.assay("rent volume delete ev").notes()).contains("VOLUME_IN_USE");
     market.stop(first);
 
     Files.writeString(project.resolve("data/seed"), "edited\n");
+    Files.writeString(Files.createDirectories(project.resolve("state")).resolve("late"), "late\n");
     ContainerMarket.Machine second = market.rent(words);
+    assertThat(second.ssh("cd /srv/state; cat db late")).isEqualTo("rows\nlate\n");
     assertThat(second.ssh("cd /srv/data; cat seed model; echo theirs >seed"))
         .isEqualTo("edited\ntrained\n");
     market.stop(second);
@@ -76,13 +78,13 @@ final class LastingDataStories {
     Files.writeString(project.resolve("data/seed"), "mine\n");
     Files.writeString(project.resolve("data/added"), "added\n");
     ContainerMarket.Ran third = market.assay("rent --json --max-price=1/h", words).succeeded();
-    assertThat(third.notes()).contains("Warning: it starts in 15 s. Your files were not copied");
+    assertThat(third.notes()).contains("Warning: it starts in 15 s", "Your files were not copied");
     assertThat(third.json().path("warnings").toString())
         .contains("not copied to /srv/data", "--overwrite");
     assertThat(
             ContainerMarket.machine(third.json())
-                .ssh("cd /srv/data; cat seed; ls added 2>&1 || true"))
-        .startsWith("theirs\n")
+                .ssh("cd /srv/data; cat seed /assay/in/.not-copied; ls added 2>&1 || true"))
+        .startsWith("theirs\n/srv/data/seed\n")
         .contains("No such file");
     market.stop(ContainerMarket.machine(third.json()));
 

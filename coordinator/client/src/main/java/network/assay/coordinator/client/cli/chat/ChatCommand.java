@@ -38,6 +38,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
+import network.assay.coordinator.client.cli.options.InterruptNotice;
+import java.util.concurrent.CancellationException;
 
 /** {@code assay chat}. */
 @Command(
@@ -48,6 +50,8 @@ import tools.jackson.databind.node.ObjectNode;
       "For many requests, use assay proxy, which keeps its session open."
     })
 public final class ChatCommand implements Callable<Integer> {
+  public static final Path DEFAULT_DATA = Path.of(".assay", "chat");
+
   private static final int PIPED_BYTES_MAX = 1 << 20;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -89,7 +93,9 @@ public final class ChatCommand implements Callable<Integer> {
       names = "--data",
       paramLabel = "FOLDER",
       description = "Folder for receipts and open sessions. Default: ${DEFAULT-VALUE}.")
-  private Path data = Path.of(".assay", "chat");
+  private Path data = DEFAULT_DATA;
+
+  private volatile boolean isInterrupted;
 
   @Override
   public Integer call() throws IOException {
@@ -104,9 +110,8 @@ public final class ChatCommand implements Callable<Integer> {
             .prepayingGas(options.gasConsent())
             .warnings(spec.commandLine().getErr()::println);
     try (RpcEndpoints _ = connect(book, settings);
-        InferenceClient client = open(settings)) {
-      // After Ctrl-C, this returns the rest of the session's escrow.
-      Runtime.getRuntime().addShutdownHook(new Thread(client::close));
+        InferenceClient client = open(settings);
+        InterruptNotice _ = new InterruptNotice(() -> interrupt(client))) {
       Conversation conversation = begin(client);
       if (terminal.isPresent()) {
         converse(conversation, terminal.get());
@@ -114,9 +119,27 @@ public final class ChatCommand implements Callable<Integer> {
         conversation.answer(message);
       }
       return 0;
+    } catch (CancellationException _) {
+      return 1;
     } catch (RequestRefused e) {
-      throw new ConsumerException(e.code(), String.valueOf(e.getMessage()), e);
+      throw new ConsumerException(e.code(), explain(e), e);
     }
+  }
+
+  /** After Ctrl-C, this ends the answer, and returns the rest of the session's escrow. */
+  private void interrupt(InferenceClient client) {
+    isInterrupted = true;
+    client.close();
+    spec.commandLine()
+        .getErr()
+        .println("\nStopped. An unfinished answer is billed as far as it got. See assay usage.");
+  }
+
+  /** The library's advice is for a client of the HTTP API. */
+  private static String explain(RequestRefused refused) {
+    return refused.code().equals("model_not_found")
+        ? "No such chat model is on offer. Give --model a whole name from assay models ls."
+        : String.valueOf(refused.getMessage());
   }
 
   private String message() throws IOException {
@@ -167,7 +190,7 @@ public final class ChatCommand implements Callable<Integer> {
     tokensMax.ifPresent(count -> request.put("max_tokens", count));
     ArrayNode messages = request.putArray("messages");
     system.ifPresent(text -> messages.addObject().put("role", "system").put("content", text));
-    return new Conversation(client, request, audit, spec, options.json());
+    return new Conversation(client, request, audit, spec, options.json(), () -> isInterrupted);
   }
 
   private static String onlyModel(InferenceClient client) {
@@ -189,14 +212,14 @@ public final class ChatCommand implements Callable<Integer> {
 
   private void converse(Conversation conversation, Console terminal) {
     PrintWriter err = spec.commandLine().getErr();
-    err.println("Each line is a message. End with Ctrl-D.");
-    for (String line = terminal.readLine("> "); line != null; line = terminal.readLine("> ")) {
+    err.println("Each line is a message. End with exit, or Ctrl-D.");
+    for (String line = terminal.readLine("> "); line != null && !line.strip().matches("/?(exit|quit|bye)"); line = terminal.readLine("> ")) {
       try {
         if (!line.isBlank()) {
           conversation.answer(line);
         }
       } catch (RequestRefused e) {
-        err.println(e.code() + ": " + e.getMessage());
+        err.println(e.code() + ": " + explain(e));
       }
     }
   }

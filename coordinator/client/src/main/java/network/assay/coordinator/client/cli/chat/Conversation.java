@@ -15,6 +15,8 @@ import network.assay.coordinator.client.inference.InferenceClient;
 import picocli.CommandLine.Model.CommandSpec;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Buys and prints the answers of one conversation.
@@ -22,7 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param request the next request without its last message; each answered turn is added to it
  */
 record Conversation(
-    InferenceClient client, ObjectNode request, boolean audits, CommandSpec spec, boolean json) {
+    InferenceClient client, ObjectNode request, boolean audits, CommandSpec spec, boolean json, BooleanSupplier isInterrupted) {
   /** A message that is refused does not become part of the conversation. */
   void answer(String message) {
     ObjectNode next = request.deepCopy();
@@ -37,7 +39,11 @@ record Conversation(
     report(done, text, client.spent().subtract(before));
   }
 
+  /** An exception from here stops the generation. */
   private void show(ObjectNode event) {
+    if (isInterrupted.getAsBoolean()) {
+      throw new CancellationException();
+    }
     PrintWriter out = spec.commandLine().getOut();
     out.print(PrintableText.ofProse(event.at("/choices/0/delta/content").asString(""), "", "\n\t"));
     out.flush();
@@ -56,7 +62,7 @@ record Conversation(
       spec.commandLine()
           .getErr()
           .printf(
-              "%sCost: %s. Check it with: assay verify %s%n",
+              "%sCost: %s. Check it with: assay verify %s --on-chain%n",
               isCut ? "The answer was cut at its limit of tokens. " : "",
               Amounts.dollars(cost),
               ShellWords.quote(receipt))

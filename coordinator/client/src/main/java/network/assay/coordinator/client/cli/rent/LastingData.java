@@ -17,6 +17,7 @@ import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
 import network.assay.contracts.protocol.internal.ContainerSetup.Source;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.request.ServiceFiles;
+import network.assay.contracts.protocol.internal.RentalTerms;
 
 /**
  * What a machine's file declares as lasting: its named volumes and its writable local folders.
@@ -26,9 +27,6 @@ import network.assay.coordinator.client.cli.request.ServiceFiles;
 record LastingData(ServiceFiles files, Map<String, String> localPaths) {
   static final LastingData NONE =
       new LastingData(new ServiceFiles(ContainerSetup.NONE, Map.of()), Map.of());
-
-  /** In Compose, the volume {@code data} and the folder {@code ./data} are two places. */
-  private static final String FOLDER_PREFIX = "folder.";
 
   private static final int NAME_CHARS_MAX = 63;
 
@@ -64,7 +62,8 @@ record LastingData(ServiceFiles files, Map<String, String> localPaths) {
   }
 
   private static String inVolume(String name) {
-    return FOLDER_PREFIX.length() + name.length() <= NAME_CHARS_MAX ? FOLDER_PREFIX + name : name;
+    String prefixed = RentalTerms.FOLDER_PREFIX + name;
+    return prefixed.length() <= NAME_CHARS_MAX ? prefixed : name;
   }
 
   /** Says what is saved in this volume, and what is not. */

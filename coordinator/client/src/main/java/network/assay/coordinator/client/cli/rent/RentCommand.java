@@ -45,6 +45,7 @@ import picocli.CommandLine.Spec;
     },
     description = {
       "Rent a machine with a shell, or a cluster of them, and print how to connect. See docs/buy/rentals.md.",
+      "Example: assay rent python:3.12 --max-price 0.50/h --time 2h --volume work",
       "It has 1 core, 1GiB of memory and 2GiB of disk for 1h, unless you ask for more. With GPUs it "
           + "has 4 cores, 16GiB of memory and 40GiB of disk for each."
     })
@@ -124,7 +125,7 @@ public final class RentCommand implements Callable<Integer> {
           "NO_SUCH_FILE",
           word
               + " is not a readable file, and not a command of assay rent: list, ssh, logs, stop, extend, resume or volume."
-              + " To rent an image, write: assay rent --image IMAGE --max-price 0.50/h");
+              + " assay rent stop NAME ends a rental. To rent an image, write: assay rent --image IMAGE --max-price 0.50/h");
     }
   }
 

@@ -167,6 +167,10 @@ public final class ContainerOptions {
     image = name;
   }
 
+  boolean keepsEntrypoint() {
+    return keepEntrypoint;
+  }
+
   boolean uploads() {
     return !noUpload;
   }

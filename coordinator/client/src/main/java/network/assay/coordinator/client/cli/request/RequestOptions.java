@@ -39,6 +39,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import network.assay.contracts.support.ShellWords;
+import java.io.File;
 
 /** What to buy, as options. */
 public final class RequestOptions {
@@ -174,6 +176,9 @@ public final class RequestOptions {
       refuseImageAsCommand();
       image = Optional.of(usual.orElseGet(() -> agreedImage(proposed.get(), agrees)));
     }
+    if (image.isPresent()) {
+      refuseShellLine();
+    }
     if (image.isPresent() || text.file().isPresent()) {
       compose.requireUnused();
     }
@@ -209,6 +214,26 @@ public final class RequestOptions {
           "NO_IMAGE",
           "%1$s looks like an image, and not like a program. Write --image %1$s -- COMMAND."
               .formatted(first));
+    }
+    if (first.matches("\\w[\\w.-]*/(?=.*[A-Z])[\\w.-]+-[\\w.-]+") && Files.notExists(Path.of(first))) {
+      throw new ConsumerException(
+          "NO_IMAGE",
+          "%1$s looks like a model. Write assay chat --model %1$s MESSAGE.".formatted(first));
+    }
+  }
+
+  /** No program has such a name, so the order would only fail after its payment. */
+  private void refuseShellLine() {
+    boolean isLine =
+        words.size() == 1
+            && words.getFirst().matches("(?s)[\\w.-]+\\s.*")
+            && !container.keepsEntrypoint()
+            && !new File(words.getFirst()).exists();
+    if (isLine) {
+      throw new ConsumerException(
+          "MISSING_OPTION",
+          "The command is one quoted argument. Leave out the quotes, or write: -- sh -c "
+              + ShellWords.quote(words.getFirst()));
     }
   }
 

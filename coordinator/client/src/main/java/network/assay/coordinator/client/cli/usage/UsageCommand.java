@@ -28,6 +28,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import java.nio.file.Files;
+import network.assay.coordinator.client.cli.chat.ChatCommand;
 
 /** {@code assay usage}. */
 @Command(
@@ -47,7 +49,7 @@ public final class UsageCommand implements Callable<Integer> {
       paramLabel = "FOLDER",
       defaultValue = ".assay/proxy",
       description =
-          "A proxy's folder, whose receipts are counted. Repeat it for several. Default: ${DEFAULT-VALUE}.")
+          "A proxy's folder, whose receipts are counted. Repeat it for several. Default: ${DEFAULT-VALUE}, and that of assay chat.")
   private List<Path> folders = List.of();
 
   @Option(
@@ -85,6 +87,10 @@ public final class UsageCommand implements Callable<Integer> {
     if (requests < 0 || requests > REQUESTS_MAX) {
       throw new CommandLine.ParameterException(
           spec.commandLine(), "--requests must be from 0 to " + REQUESTS_MAX + ".");
+    }
+    if (!spec.commandLine().getParseResult().hasMatchedOption("--data")
+        && Files.isDirectory(ChatCommand.DEFAULT_DATA)) {
+      folders = List.of(folders.getFirst(), ChatCommand.DEFAULT_DATA);
     }
     UsageReader reader =
         new UsageReader(LocalDate.now(ZoneOffset.UTC).minusDays(days - 1L), keyName, requests);

@@ -24,6 +24,7 @@ import network.assay.coordinator.client.SecretBackup;
 import network.assay.coordinator.client.backup.internal.WalletCipher;
 import network.assay.coordinator.client.rental.internal.RentalStore.VolumeKeys;
 import tools.jackson.databind.JsonNode;
+import java.util.stream.Stream;
 
 /** Finds a volume's secrets: in the orders folder, the wallet's other folders, or its backups. */
 public final class VolumeKeyring implements AutoCloseable {
@@ -110,7 +111,7 @@ public final class VolumeKeyring implements AutoCloseable {
     return found.stream().findFirst().map(volume -> client(volume.keys()));
   }
 
-  /** Deletes a volume's data, and then its secrets in the orders folder. */
+  /** Deletes a volume's data, and then its secrets in the wallet's orders folders. */
   public void delete(String name, VolumeClient volume) throws IOException {
     boolean isKnown =
         volume.storedBytes().orElse(0L) > 0
@@ -125,8 +126,15 @@ public final class VolumeKeyring implements AutoCloseable {
     if (cipher.isPresent()) {
       Files.deleteIfExists(backupFile(cipher.get(), volume.keys()));
     }
-    Files.deleteIfExists(store.uploadsFile(name));
-    Files.deleteIfExists(store.volumeFile(name));
+    for (Path folder : Stream.concat(Stream.of(orders), otherFolders.stream()).toList()) {
+      for (Content each : inFolder(folder)) {
+        if (each.keys().equals(volume.keys())) {
+          RentalStore holder = new RentalStore(folder);
+          Files.deleteIfExists(holder.uploadsFile(each.name()));
+          Files.delete(holder.volumeFile(each.name()));
+        }
+      }
+    }
   }
 
   /** The secrets for a volume's next rental. They are created if the wallet has no such volume. */

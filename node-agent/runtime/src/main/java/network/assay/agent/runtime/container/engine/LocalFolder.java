@@ -16,6 +16,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import network.assay.agent.runtime.container.host.Disk;
 import network.assay.contracts.support.UploadedFile;
+import network.assay.agent.runtime.files.Utf8Paths;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Copies a consumer's edits into a folder of its volume, before any program runs. A restored
@@ -47,8 +50,9 @@ record LocalFolder(Path given, Path saved, int owner, long diskBytes) {
    * Copies all edits or none, because the folder may hold a database.
    *
    * @param overwrites whether an edit also replaces what a machine wrote to that file
+   * @param obstacles receives the paths because of which nothing is copied
    */
-  Outcome update(boolean overwrites) throws IOException {
+  Outcome update(boolean overwrites, Consumer<String> obstacles) throws IOException {
     Map<String, UploadedFile> local = local();
     Optional<Map<String, UploadedFile>> record = record(local.keySet());
     Map<String, UploadedFile> uploaded = new TreeMap<>(record.orElse(Map.of()));
@@ -59,17 +63,18 @@ record LocalFolder(Path given, Path saved, int owner, long diskBytes) {
         continue;
       }
       if (isBlocked(path)) {
+        obstacles.accept(path);
         return Outcome.BLOCKED;
       }
-      if (!file.getValue().isAt(saved.resolve(path))) {
+      if (!file.getValue().isAt(inVolume(path))) {
         edited.add(path);
       }
     }
-    if (!overwrites && !edited.isEmpty() && record.isEmpty()) {
-      return Outcome.NO_RECORD;
-    }
-    if (!overwrites && hasMachineChanged(edited, uploaded)) {
-      return Outcome.CONFLICT;
+    boolean isKnown = record.isPresent() || isEmpty();
+    List<String> conflicts = isKnown ? changedByMachine(edited, uploaded) : edited;
+    if (!overwrites && !conflicts.isEmpty()) {
+      conflicts.forEach(obstacles);
+      return isKnown ? Outcome.CONFLICT : Outcome.NO_RECORD;
     }
     uploaded.putAll(local);
     copy(edited, uploaded);
@@ -77,7 +82,21 @@ record LocalFolder(Path given, Path saved, int owner, long diskBytes) {
   }
 
   private Map<String, UploadedFile> local() throws IOException {
-    return Files.isDirectory(given) ? UploadedFile.allIn(given) : Map.of();
+    Map<String, UploadedFile> files = new TreeMap<>();
+    if (Files.isDirectory(given)) {
+      UploadedFile.allIn(given).forEach((path, file) -> files.put(Utf8Paths.text(path), file));
+    }
+    return files;
+  }
+
+  private Path inVolume(String path) {
+    return saved.resolve(Utf8Paths.of(path));
+  }
+
+  private boolean isEmpty() throws IOException {
+    try (Stream<Path> entries = Files.list(saved)) {
+      return entries.findAny().isEmpty();
+    }
   }
 
   /** A mount's name never starts with a dot, so no program sees this file. */
@@ -96,22 +115,23 @@ record LocalFolder(Path given, Path saved, int owner, long diskBytes) {
                 <= diskBytes);
   }
 
-  private boolean hasMachineChanged(List<String> paths, Map<String, UploadedFile> uploaded)
+  private List<String> changedByMachine(List<String> paths, Map<String, UploadedFile> uploaded)
       throws IOException {
+    List<String> changed = new ArrayList<>();
     for (String path : paths) {
       UploadedFile last = uploaded.get(path);
-      Path file = saved.resolve(path);
+      Path file = inVolume(path);
       if (last == null ? Files.exists(file, NOFOLLOW_LINKS) : !last.isAt(file)) {
-        return true;
+        changed.add(path);
       }
     }
-    return false;
+    return changed;
   }
 
   private boolean isBlocked(String path) {
-    Path file = saved.resolve(path);
+    Path file = inVolume(path);
     Path step = saved;
-    for (Path name : Path.of(path)) {
+    for (Path name : Utf8Paths.of(path)) {
       if (!Files.isDirectory(step, NOFOLLOW_LINKS)) {
         return Files.exists(step, NOFOLLOW_LINKS);
       }
@@ -132,11 +152,11 @@ record LocalFolder(Path given, Path saved, int owner, long diskBytes) {
 
   /** A replaced file keeps its owner and mode. MySQL ignores a file that anybody may change. */
   private void copyFile(String path) throws IOException {
-    Path file = saved.resolve(path);
+    Path file = inVolume(path);
     createFolder(Objects.requireNonNull(file.getParent()));
     boolean isNew = Files.notExists(file, NOFOLLOW_LINKS);
     try (OutputStream out = Files.newOutputStream(file)) {
-      long _ = Files.copy(given.resolve(path), out);
+      long _ = Files.copy(given.resolve(Utf8Paths.of(path)), out);
     }
     if (isNew) {
       Disk.own(file, owner, "rwxr-xr-x");

@@ -27,10 +27,16 @@ import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
 import network.assay.contracts.protocol.internal.ServiceOptions;
 import network.assay.contracts.support.AtomicWriter;
+import network.assay.contracts.protocol.internal.RentalTerms;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /** The volumes and the files in {@code /etc} of a run with a writable root or an open network. */
 public final class RunMounts {
   private static final String HOSTNAME = "assay";
+
+  /** Lists the files that have kept local edits out of a volume. */
+  private static final String NOT_COPIED = ".not-copied";
 
   /** Owns the local files of a Compose project on most Linux desktops, so images expect it. */
   private static final int DESKTOP_USER = 1000;
@@ -81,7 +87,12 @@ public final class RunMounts {
       if (Files.isSymbolicLink(source) || !Files.exists(source)) {
         return Optional.of("the mount " + mount.name() + " is missing or a symbolic link");
       }
-      if (mount.source() == ContainerSetup.Source.FOLDER
+      // A local folder without files is a plain volume. Its record lets later files arrive.
+      boolean isEmptyFolder =
+          isNew
+              && mount.source() == ContainerSetup.Source.VOLUME
+              && mount.name().startsWith(RentalTerms.FOLDER_PREFIX);
+      if ((mount.source() == ContainerSetup.Source.FOLDER || isEmptyFolder)
           && filled.add(mount.name())
           && !fill(spec, folder, mount, isNew)) {
         return Optional.of(
@@ -121,10 +132,13 @@ public final class RunMounts {
         local.seed();
       } else {
         String overwritten = spec.env().getOrDefault(ContainerRules.OVERWRITE, "");
-        report(
-            folder,
-            mount,
-            local.update(List.of(overwritten.split(",", -1)).contains(mount.name())));
+        boolean overwrites = List.of(overwritten.split(",", -1)).contains(mount.name());
+        List<String> obstacles = new ArrayList<>();
+        LocalFolder.Outcome outcome =
+            local.update(overwrites, path -> obstacles.add(mount.target() + "/" + path));
+        if (outcome != LocalFolder.Outcome.COPIED) {
+          report(folder, mount, outcome, obstacles);
+        }
       }
       return true;
     } catch (IOException _) {
@@ -132,22 +146,27 @@ public final class RunMounts {
     }
   }
 
-  /** The coordinator reads this note, so it names no file. */
-  private static void report(RunFolder folder, Mount mount, LocalFolder.Outcome outcome)
+  /** The note is public, so only a file on the machine names the obstacles. */
+  private static void report(
+      RunFolder folder, Mount mount, LocalFolder.Outcome outcome, List<String> obstacles)
       throws IOException {
-    String remedy = "To replace the machine's versions, add --overwrite " + mount.target();
+    Path list = folder.inputs().resolve(NOT_COPIED);
+    Files.write(list, obstacles, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    Files.setPosixFilePermissions(list, PosixFilePermissions.fromString("rw-r--r--"));
     String why =
-        switch (outcome) {
-          case COPIED -> "";
-          case CONFLICT -> "a file changed on both sides. " + remedy;
-          case NO_RECORD -> "files differ, and the last upload is unknown. " + remedy;
-          case BLOCKED -> "a link, file or folder there is in the way. Rename it.";
-        };
-    if (!why.isEmpty()) {
-      String earlier = StateFiles.read(folder.restored()).orElse("");
-      String note = "Your files were not copied to %s: %s".formatted(mount.target(), why);
-      AtomicWriter.STATE.write(folder.restored(), (earlier + " " + note).strip());
-    }
+        outcome == LocalFolder.Outcome.BLOCKED
+            ? "a link or folder there is in the way."
+            : "%s With --overwrite %s yours replace the machine's."
+                .formatted(
+                    outcome == LocalFolder.Outcome.CONFLICT
+                        ? "files changed on both sides."
+                        : "files differ, and the last upload is unknown.",
+                    mount.target());
+    String note =
+        "Your files were not copied to %s: %s See /assay/in/%s on the machine."
+            .formatted(mount.target(), why, NOT_COPIED);
+    String earlier = StateFiles.read(folder.restored()).orElse("");
+    AtomicWriter.STATE.write(folder.restored(), (earlier + " " + note).strip());
   }
 
   public static String hostname(ContainerSpec spec) {

@@ -10,12 +10,15 @@ import network.assay.agent.runtime.container.engine.LocalFolder.Outcome;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import java.util.List;
+import java.util.ArrayList;
 
 class LocalFolderTest {
   @TempDir Path root;
   private Path given;
   private Path saved;
   private LocalFolder folder;
+  private final List<String> obstacles = new ArrayList<>();
 
   @BeforeEach
   void seed() throws IOException {
@@ -41,7 +44,7 @@ class LocalFolderTest {
     write(given, "train.sh", "other");
     write(given, "new/deep/tool.py", "tool");
 
-    assertThat(folder.update(false)).isEqualTo(Outcome.COPIED);
+    assertThat(folder.update(false, obstacles::add)).isEqualTo(Outcome.COPIED);
 
     assertThat(saved.resolve("train.sh")).hasContent("other");
     assertThat(Files.getPosixFilePermissions(saved.resolve("train.sh"))).hasSize(3);
@@ -55,7 +58,7 @@ class LocalFolderTest {
     Files.delete(given.resolve("train.sh"));
     Files.delete(saved.resolve("lib/état = 1.db"));
 
-    assertThat(folder.update(false)).isEqualTo(Outcome.COPIED);
+    assertThat(folder.update(false, obstacles::add)).isEqualTo(Outcome.COPIED);
 
     assertThat(saved.resolve("train.sh")).hasContent("first");
     assertThat(saved.resolve("lib")).isEmptyDirectory();
@@ -67,14 +70,15 @@ class LocalFolderTest {
     write(given, "lib/état = 1.db", "mine");
     write(given, "train.sh", "other");
 
-    assertThat(folder.update(false)).isEqualTo(Outcome.CONFLICT);
+    assertThat(folder.update(false, obstacles::add)).isEqualTo(Outcome.CONFLICT);
+    assertThat(obstacles).containsExactly("lib/état = 1.db");
     assertThat(saved.resolve("train.sh")).hasContent("first");
-    assertThat(folder.update(true)).isEqualTo(Outcome.COPIED);
+    assertThat(folder.update(true, obstacles::add)).isEqualTo(Outcome.COPIED);
     assertThat(saved.resolve("lib/état = 1.db")).hasContent("mine");
 
     // A service's next machine repeats the same order.
     write(saved, "lib/état = 1.db", "more rows");
-    assertThat(folder.update(true)).isEqualTo(Outcome.COPIED);
+    assertThat(folder.update(true, obstacles::add)).isEqualTo(Outcome.COPIED);
     assertThat(saved.resolve("lib/état = 1.db")).hasContent("more rows");
   }
 
@@ -83,12 +87,21 @@ class LocalFolderTest {
     Path record = saved.resolveSibling(".uploads.folder.src");
     Files.delete(record);
     write(given, "added", "new");
-    assertThat(folder.update(false)).isEqualTo(Outcome.NO_RECORD);
+    assertThat(folder.update(false, obstacles::add)).isEqualTo(Outcome.NO_RECORD);
     assertThat(record).doesNotExist();
 
     Files.delete(given.resolve("added"));
-    assertThat(folder.update(false)).isEqualTo(Outcome.COPIED);
+    assertThat(folder.update(false, obstacles::add)).isEqualTo(Outcome.COPIED);
     assertThat(record).exists();
+  }
+
+  @Test
+  void anEmptyFolderNeedsNoRecord() throws IOException {
+    Path empty = Files.createDirectory(saved.resolveSibling("folder.data"));
+
+    assertThat(new LocalFolder(given, empty, folder.owner(), 1 << 20).update(false, obstacles::add))
+        .isEqualTo(Outcome.COPIED);
+    assertThat(empty.resolve("train.sh")).hasContent("first");
   }
 
   @Test
@@ -96,17 +109,17 @@ class LocalFolderTest {
     write(root, "host/file", "secret");
     Files.createSymbolicLink(saved.resolve("out"), root.resolve("host"));
     write(given, "out/file", "attack");
-    assertThat(folder.update(true)).isEqualTo(Outcome.BLOCKED);
+    assertThat(folder.update(true, obstacles::add)).isEqualTo(Outcome.BLOCKED);
 
     Files.move(given.resolve("out/file"), given.resolve("link"));
     Files.createSymbolicLink(saved.resolve("link"), root.resolve("host/file"));
-    assertThat(folder.update(true)).isEqualTo(Outcome.BLOCKED);
+    assertThat(folder.update(true, obstacles::add)).isEqualTo(Outcome.BLOCKED);
 
     Files.delete(given.resolve("link"));
     Files.delete(saved.resolveSibling(".uploads.folder.src"));
     Files.createSymbolicLink(
         saved.resolveSibling(".uploads.folder.src"), root.resolve("host/file"));
-    assertThat(folder.update(true)).isEqualTo(Outcome.COPIED);
+    assertThat(folder.update(true, obstacles::add)).isEqualTo(Outcome.COPIED);
     assertThat(root.resolve("host/file")).hasContent("secret");
   }
 
@@ -116,6 +129,6 @@ class LocalFolderTest {
         saved.resolveSibling(".uploads.folder.src"), "train.sh=999999999999 " + "00".repeat(32));
     write(given, "train.sh", "other");
 
-    assertThat(folder.update(false)).isEqualTo(Outcome.NO_RECORD);
+    assertThat(folder.update(false, obstacles::add)).isEqualTo(Outcome.NO_RECORD);
   }
 }

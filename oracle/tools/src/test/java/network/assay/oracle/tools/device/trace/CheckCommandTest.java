@@ -115,7 +115,9 @@ class CheckCommandTest {
   @Test
   void solarPowerInTheDarkIsFlagged(@TempDir Path folder) throws IOException {
     assertThat(flaggedInTheDark(checkAtItsPosition(folder, 0))).isZero();
-    assertThat(flaggedInTheDark(checkAtItsPosition(folder, 12))).isEqualTo(3_993);
+    JsonNode moved = checkAtItsPosition(folder, 12);
+    assertThat(moved.get("notes").toString()).contains("--zone");
+    assertThat(flaggedInTheDark(moved)).isEqualTo(3_993);
   }
 
   @Test
