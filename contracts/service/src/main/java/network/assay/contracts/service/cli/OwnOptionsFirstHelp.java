@@ -46,7 +46,8 @@ final class OwnOptionsFirstHelp extends Help {
   private static final List<String> FIRST_STEPS =
       List.of(
           "init", "new", "faucet", "fund", "balance", "check", "enroll", "up", "status", "create",
-          "quote", "submit", "get", "wait", "result", "receipt", "ls", "list", "add", "ssh", "logs", "stop");
+          "quote", "submit", "get", "wait", "result", "receipt", "ls", "list", "add", "ssh", "logs",
+          "stop");
 
   /** A longer list of a command's own options gets headings. */
   private static final int PLAIN_OPTIONS_MAX = 16;

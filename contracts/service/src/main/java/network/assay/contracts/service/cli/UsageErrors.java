@@ -1,6 +1,7 @@
 package network.assay.contracts.service.cli;
 
 import java.io.PrintWriter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -12,14 +13,23 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
-import java.util.Comparator;
 
 /** Prints a mistake in a command line, and one line about {@code --help}. */
 final class UsageErrors {
   private static final int SUGGESTIONS_MAX = 3;
   private static final int LISTED_OPTIONS_MAX = 12;
   private static final Map<String, String> DOCKER_OPTIONS =
-      Map.of("-e", "--env", "-m", "--memory", "-p", "--port", "-v", "--input", "--spot", "--interruptible");
+      Map.of(
+          "-e",
+          "--env",
+          "-m",
+          "--memory",
+          "-p",
+          "--port",
+          "-v",
+          "--input",
+          "--spot",
+          "--interruptible");
 
   /** Advice for options of Docker and Vast.ai, in a command that runs a container. */
   private static final Map<String, String> CONTAINER_HABITS =

@@ -173,7 +173,8 @@ final class RunStarter {
     }
     StagingProgress progress = new StagingProgress();
     progress.begin(
-        "Warning: it starts in %d s, unless you run assay rent stop. %s".formatted(WARNING_TIME.toSeconds(), warning.get()));
+        "Warning: it starts in %d s, unless you run assay rent stop. %s"
+            .formatted(WARNING_TIME.toSeconds(), warning.get()));
     staging.put(spec.run(), progress);
     try {
       Thread.sleep(WARNING_TIME);

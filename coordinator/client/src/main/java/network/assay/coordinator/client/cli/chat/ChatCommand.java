@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.InferenceCalls;
@@ -22,6 +23,7 @@ import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Dollars;
+import network.assay.coordinator.client.cli.options.InterruptNotice;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.coordinator.client.inference.ModelOffer;
 import network.assay.coordinator.client.wallet.internal.WalletIndex;
@@ -38,8 +40,6 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
-import network.assay.coordinator.client.cli.options.InterruptNotice;
-import java.util.concurrent.CancellationException;
 
 /** {@code assay chat}. */
 @Command(
@@ -213,7 +213,9 @@ public final class ChatCommand implements Callable<Integer> {
   private void converse(Conversation conversation, Console terminal) {
     PrintWriter err = spec.commandLine().getErr();
     err.println("Each line is a message. End with exit, or Ctrl-D.");
-    for (String line = terminal.readLine("> "); line != null && !line.strip().matches("/?(exit|quit|bye)"); line = terminal.readLine("> ")) {
+    for (String line = terminal.readLine("> ");
+        line != null && !line.strip().matches("/?(exit|quit|bye)");
+        line = terminal.readLine("> ")) {
       try {
         if (!line.isBlank()) {
           conversation.answer(line);

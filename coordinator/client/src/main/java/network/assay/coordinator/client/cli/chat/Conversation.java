@@ -5,6 +5,8 @@ import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.support.PrintableText;
 import network.assay.contracts.support.ShellWords;
@@ -15,8 +17,6 @@ import network.assay.coordinator.client.inference.InferenceClient;
 import picocli.CommandLine.Model.CommandSpec;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
-import java.util.concurrent.CancellationException;
-import java.util.function.BooleanSupplier;
 
 /**
  * Buys and prints the answers of one conversation.
@@ -24,7 +24,12 @@ import java.util.function.BooleanSupplier;
  * @param request the next request without its last message; each answered turn is added to it
  */
 record Conversation(
-    InferenceClient client, ObjectNode request, boolean audits, CommandSpec spec, boolean json, BooleanSupplier isInterrupted) {
+    InferenceClient client,
+    ObjectNode request,
+    boolean audits,
+    CommandSpec spec,
+    boolean json,
+    BooleanSupplier isInterrupted) {
   /** A message that is refused does not become part of the conversation. */
   void answer(String message) {
     ObjectNode next = request.deepCopy();

@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
 import network.assay.contracts.protocol.internal.ContainerSetup.Source;
+import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.request.ServiceFiles;
-import network.assay.contracts.protocol.internal.RentalTerms;
 
 /**
  * What a machine's file declares as lasting: its named volumes and its writable local folders.

@@ -141,7 +141,10 @@ final class VolumeCommand implements Callable<Integer> {
         volumes.stream()
             .map(volume ->
                 volume.name()
-                    + volume.storedBytes().map(bytes -> "  " + Inputs.size(bytes) + " saved").orElse("")
+                    + volume
+                        .storedBytes()
+                        .map(bytes -> "  " + Inputs.size(bytes) + " saved")
+                        .orElse("")
                     + (volume.recoverable()
                         ? "  opens with the wallet's key"
                         : "  needs its orders folder"))

@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.cli.request;
 
+import java.io.File;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ModelNames;
 import network.assay.contracts.protocol.internal.ContainerSetup;
+import network.assay.contracts.support.ShellWords;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.HardwareWish;
 import network.assay.coordinator.client.JobRequest;
@@ -39,8 +41,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import network.assay.contracts.support.ShellWords;
-import java.io.File;
 
 /** What to buy, as options. */
 public final class RequestOptions {
@@ -215,7 +215,8 @@ public final class RequestOptions {
           "%1$s looks like an image, and not like a program. Write --image %1$s -- COMMAND."
               .formatted(first));
     }
-    if (first.matches("\\w[\\w.-]*/(?=.*[A-Z])[\\w.-]+-[\\w.-]+") && Files.notExists(Path.of(first))) {
+    if (first.matches("\\w[\\w.-]*/(?=.*[A-Z])[\\w.-]+-[\\w.-]+")
+        && Files.notExists(Path.of(first))) {
       throw new ConsumerException(
           "NO_IMAGE",
           "%1$s looks like a model. Write assay chat --model %1$s MESSAGE.".formatted(first));

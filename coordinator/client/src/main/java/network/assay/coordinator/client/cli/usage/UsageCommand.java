@@ -1,6 +1,7 @@
 package network.assay.coordinator.client.cli.usage;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.LocalDate;
@@ -12,6 +13,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.network.RpcOption;
 import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.cli.chat.ChatCommand;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Output;
 import network.assay.coordinator.client.keys.internal.Allowance;
@@ -28,8 +30,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import java.nio.file.Files;
-import network.assay.coordinator.client.cli.chat.ChatCommand;
 
 /** {@code assay usage}. */
 @Command(

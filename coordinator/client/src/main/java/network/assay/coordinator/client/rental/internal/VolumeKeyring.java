@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.coordinator.client.ConsumerException;
@@ -24,7 +25,6 @@ import network.assay.coordinator.client.SecretBackup;
 import network.assay.coordinator.client.backup.internal.WalletCipher;
 import network.assay.coordinator.client.rental.internal.RentalStore.VolumeKeys;
 import tools.jackson.databind.JsonNode;
-import java.util.stream.Stream;
 
 /** Finds a volume's secrets: in the orders folder, the wallet's other folders, or its backups. */
 public final class VolumeKeyring implements AutoCloseable {

@@ -14,11 +14,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import network.assay.agent.runtime.container.host.Disk;
-import network.assay.contracts.support.UploadedFile;
-import network.assay.agent.runtime.files.Utf8Paths;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import network.assay.agent.runtime.container.host.Disk;
+import network.assay.agent.runtime.files.Utf8Paths;
+import network.assay.contracts.support.UploadedFile;
 
 /**
  * Copies a consumer's edits into a folder of its volume, before any program runs. A restored

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -25,11 +27,9 @@ import network.assay.contracts.protocol.admission.ContainerRules;
 import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
+import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.protocol.internal.ServiceOptions;
 import network.assay.contracts.support.AtomicWriter;
-import network.assay.contracts.protocol.internal.RentalTerms;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /** The volumes and the files in {@code /etc} of a run with a writable root or an open network. */
 public final class RunMounts {

@@ -72,7 +72,9 @@ record CheckReport(
       notes.add(
           "Without a latitude and a longitude, output in the dark is not detected. Add both columns to check the rule \"sun\".");
     }
-    if (devices.stream().flatMap(each -> each.deductions().stream()).anyMatch(span -> span.rule().equals("sun"))) {
+    if (devices.stream()
+        .flatMap(each -> each.deductions().stream())
+        .anyMatch(span -> span.rule().equals("sun"))) {
       notes.add(
           "If the readings in the dark are real, check the position's signs, and name the zone of local times with --zone.");
     }
