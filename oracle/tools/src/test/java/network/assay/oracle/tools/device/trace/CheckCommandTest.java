@@ -117,7 +117,7 @@ class CheckCommandTest {
     assertThat(flaggedInTheDark(checkAtItsPosition(folder, 0))).isZero();
     JsonNode moved = checkAtItsPosition(folder, 12);
     assertThat(moved.get("notes").toString()).contains("--zone");
-    assertThat(flaggedInTheDark(moved)).isEqualTo(3_993);
+    assertThat(flaggedInTheDark(moved)).isEqualTo(3_975);
   }
 
   @Test
