@@ -28,8 +28,7 @@ final class UsageErrors {
           "--port",
           "-v",
           "--input",
-          "--spot",
-          "--interruptible");
+          "--spot", "--interruptible", "--host", "--listen");
 
   /** Advice for options of Docker and Vast.ai, in a command that runs a container. */
   private static final Map<String, String> CONTAINER_HABITS =
@@ -37,6 +36,8 @@ final class UsageErrors {
           "--rm", "Leave it out: no container outlives its order.",
           "-it", "For a shell, use assay rent, and then assay rent ssh NAME.",
           "--ssh", "Leave it out, and connect to a rental with assay rent ssh NAME.",
+          "-d", "To order and return at once, use assay job submit, or assay rent.",
+          "--ssh-key", "Leave it out: Assay creates the key for assay rent ssh NAME.",
           "--restart", "Leave it out. assay serve replaces a machine that fails.",
           "--onstart-cmd", "Put the command after --. The container ends with it.");
 

@@ -32,7 +32,7 @@ record Mistakes(Terminal user) {
           .contains(lines.get(at + 1).strip().split(" \\| "))
           .doesNotContain(UNREADABLE);
     }
-    all.assertThat(lines).hasSize(2 * 109);
+    all.assertThat(lines).hasSize(2 * 110);
     all.assertAll();
   }
 

@@ -28,6 +28,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
+import java.util.Set;
 
 /** {@code assay rent}. */
 @Command(
@@ -53,6 +54,9 @@ public final class RentCommand implements Callable<Integer> {
   /** A reference to an image, unless it ends as the name of a specification does. */
   private static final Pattern IMAGE =
       Pattern.compile("(?!.*\\.(ya?ml|json|sdl)$)[a-z0-9][\\w.:/@-]*");
+
+  /** Without --, these begin a command of Vast.ai, and name no program. */
+  private static final Set<String> VAST_VERBS = Set.of("search", "show", "create", "destroy");
 
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
@@ -82,7 +86,7 @@ public final class RentCommand implements Callable<Integer> {
     MachineOptions.Target target = machine.target(words, spec, RentalTerms.IDLE);
     target.file().ifPresent(RentCommand::requireFile);
     if (words.size() > 1
-        && given.matchedOptions().isEmpty()
+        && (given.matchedOptions().isEmpty() || VAST_VERBS.contains(words.getFirst()))
         && !given.originalArgs().contains("--")) {
       requireFile(words.getFirst());
     }
