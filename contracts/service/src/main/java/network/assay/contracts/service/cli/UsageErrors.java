@@ -28,7 +28,10 @@ final class UsageErrors {
           "--port",
           "-v",
           "--input",
-          "--spot", "--interruptible", "--host", "--listen");
+          "--spot",
+          "--interruptible",
+          "--host",
+          "--listen");
 
   /** Advice for options of Docker and Vast.ai, in a command that runs a container. */
   private static final Map<String, String> CONTAINER_HABITS =
