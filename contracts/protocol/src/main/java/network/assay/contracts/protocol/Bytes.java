@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
 
-/** Appends fixed-width big-endian fields: the one writer behind every canonical byte string. */
+/** Builds the protocol's canonical byte strings by appending fixed-width big-endian fields. */
 public final class Bytes {
   private ByteBuffer out;
 
@@ -18,7 +18,7 @@ public final class Bytes {
     return start(128);
   }
 
-  /** With room for so many bytes; it grows where more come. */
+  /** Starts a buffer with the given initial capacity in bytes. It grows as needed. */
   public static Bytes start(int expected) {
     return new Bytes(expected);
   }
@@ -57,7 +57,7 @@ public final class Bytes {
     return number(value, 5);
   }
 
-  /** All 64 bits, taken as unsigned. */
+  /** Appends all 64 bits of the value, treating it as unsigned. */
   public Bytes u64(long value) {
     room(Long.BYTES).putLong(value);
     return this;

@@ -3,12 +3,12 @@ package network.assay.contracts.protocol;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 
-/** Thirty-two bytes that never change: a hash, a root, a salt. */
+/** An immutable 32-byte value, such as a hash, a Merkle root or a salt. */
 public final class Bytes32 implements Comparable<Bytes32> {
   public static final int SIZE = 32;
   public static final Bytes32 ZERO = of(new byte[SIZE]);
 
-  // Big-endian words in place of an array: a busy oracle holds and compares millions of these.
+  // Four big-endian longs instead of an array, because an oracle holds and compares millions.
   private final long w0;
   private final long w1;
   private final long w2;

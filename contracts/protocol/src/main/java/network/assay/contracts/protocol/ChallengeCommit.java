@@ -1,10 +1,10 @@
 package network.assay.contracts.protocol;
 
 /**
- * The device commits to the work of a challenge. A type of its own: a {@link WorkCommit} binds a
- * job.
+ * A device's commitment to its work in a GPU challenge. It is a separate type because a signed
+ * {@link WorkCommit} applies to a job.
  *
- * @param memoryRoot 0 where the profile asks for no memory
+ * @param memoryRoot zero if the profile has no memory test
  */
 public record ChallengeCommit(
     long slot, Address device, Bytes32 profile, Bytes32 seed, Bytes32 workRoot, Bytes32 memoryRoot)
@@ -18,7 +18,7 @@ public record ChallengeCommit(
     var _ = TYPE.encode(slot, device, profile, seed, workRoot, memoryRoot);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static ChallengeCommit fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new ChallengeCommit(

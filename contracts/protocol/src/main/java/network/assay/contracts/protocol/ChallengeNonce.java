@@ -1,10 +1,11 @@
 package network.assay.contracts.protocol;
 
 /**
- * An oracle challenges a device: the seed follows from 2f+1 of these. Its clock starts with it.
+ * An oracle's nonce for a GPU challenge. Issuing it starts that oracle's timer, and the challenge's
+ * seed is derived from 2f+1 nonces.
  *
  * @param profile struct hash of the {@link ClassProfile}
- * @param drawCommit to this oracle's part of the draw, so that it precedes the device's commitment
+ * @param drawCommit commitment to the oracle's sampling secret, made before the device commits
  */
 public record ChallengeNonce(
     long epoch, long slot, Address device, Bytes32 profile, Bytes32 nonce, Bytes32 drawCommit)
@@ -18,7 +19,7 @@ public record ChallengeNonce(
     var _ = TYPE.encode(epoch, slot, device, profile, nonce, drawCommit);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static ChallengeNonce fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new ChallengeNonce(

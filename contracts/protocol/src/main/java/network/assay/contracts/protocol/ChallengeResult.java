@@ -1,10 +1,10 @@
 package network.assay.contracts.protocol;
 
 /**
- * What an oracle found; 2f+1 that hold confirm the device's class.
+ * An oracle's result of a GPU challenge. The device's class is confirmed by 2f+1 passing results.
  *
- * @param code 1 holds, 2 rejected by proof, 3 too late
- * @param workMs from its nonce to the commitment, by its own clock
+ * @param code 1 for passed, 2 for rejected with proof, 3 for too late
+ * @param workMs time from the oracle's nonce to the device's commitment, on the oracle's clock
  */
 public record ChallengeResult(
     long epoch,
@@ -24,7 +24,7 @@ public record ChallengeResult(
     var _ = TYPE.encode(epoch, slot, device, profile, commitHash, code, workMs);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static ChallengeResult fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new ChallengeResult(
@@ -37,13 +37,13 @@ public record ChallengeResult(
         (long) v[6]);
   }
 
-  /** Rows and memory are what was committed. */
+  /** The device passed: the sampled rows and memory match its commitment. */
   public static final int HOLDS = 1;
 
-  /** The device signed something wrong. */
+  /** The device signed an incorrect result. */
   public static final int REJECTED = 2;
 
-  /** The memory was not opened in time. */
+  /** The device did not send the sampled memory values in time. */
   public static final int LATE = 3;
 
   @Override

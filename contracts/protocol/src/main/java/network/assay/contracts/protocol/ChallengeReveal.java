@@ -1,9 +1,9 @@
 package network.assay.contracts.protocol;
 
 /**
- * An oracle's part of the draw, shown to the device that committed.
+ * An oracle's sampling secret for a GPU challenge, revealed after the device has committed.
  *
- * @param commitHash struct hash of the {@link ChallengeCommit} that it answers
+ * @param commitHash struct hash of the device's {@link ChallengeCommit}
  */
 public record ChallengeReveal(
     long epoch, long slot, Address device, Bytes32 commitHash, Bytes32 drawSeed)
@@ -17,7 +17,7 @@ public record ChallengeReveal(
     var _ = TYPE.encode(epoch, slot, device, commitHash, drawSeed);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static ChallengeReveal fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new ChallengeReveal(

@@ -1,16 +1,16 @@
 package network.assay.contracts.protocol;
 
 /**
- * What a card of a class does in a challenge; docs/PROTOCOL.md, 17. Oracles sign its struct hash
- * with every nonce and result, so that 2f+1 of them stand behind its bounds.
+ * The workload and time limits of the GPU challenge for one GPU class (docs/PROTOCOL.md §17).
+ * Oracles sign its struct hash in every nonce and result, so 2f+1 of them agree on the limits.
  *
- * @param deviceClass what offers call it
- * @param n rows and columns of each round
- * @param memoryWidth columns of the fill, 32 KiB each; 0: no memory is asked for
- * @param workMs median of honest runs, fill included
- * @param roundTripMs what the way to the oracles may add, 95 of 100 times
- * @param openMs for the labels that are drawn, from the reveal on
- * @param slotS seconds from one challenge of the class to the next
+ * @param deviceClass the identifier of the class in offers
+ * @param n the number of matrix rows and columns in each round
+ * @param memoryWidth the number of 32 KiB columns of memory to fill, or 0 for no memory test
+ * @param workMs the median duration of honest runs, including the memory fill
+ * @param roundTripMs the allowance for network latency to the oracles (95th percentile)
+ * @param openMs the time allowed for sending the sampled memory labels, from the reveal
+ * @param slotS the interval between challenges of this class, in seconds
  */
 public record ClassProfile(
     Bytes32 deviceClass,
@@ -32,7 +32,7 @@ public record ClassProfile(
     var _ = TYPE.encode(deviceClass, n, rounds, memoryWidth, workMs, roundTripMs, openMs, slotS);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static ClassProfile fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new ClassProfile(

@@ -41,7 +41,7 @@ public record Committee(long epoch, List<Address> keys, List<Bytes32> pins) {
     return 2 * f() + 1;
   }
 
-  /** The index of a key, or -1. */
+  /** Returns the key's index in the committee, or -1 if it is not a member. */
   public int indexOf(Address key) {
     return keys.indexOf(key);
   }

@@ -7,16 +7,16 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /**
- * What a provider says that came of a container: section 13 of a bundle, under the WorkCommit's
- * workRoot, and the head of the sealed result; see docs/PROTOCOL.md §5. Its device signed it;
- * nobody can re-run it.
+ * A provider's record of a container's run (docs/PROTOCOL.md §5). It forms section 13 of a bundle
+ * and the start of the sealed result, and its hash is the WorkCommit's workRoot. The device signs
+ * it, but nobody can verify it by re-running the container.
  *
- * @param image the digest's 32 bytes
- * @param counters as the kernel counted; unknown is empty, never 0
- * @param logRoot content root of stdout and stderr as they were kept
- * @param files ascending by path
- * @param devices the driver's identifiers of the cards that were inside, ascending
- * @param blind of replicated work alone, whose evidence is shown later than its hash
+ * @param image the 32 bytes of the image digest
+ * @param counters resource usage reported by the kernel; an unknown value is empty, never 0
+ * @param logRoot content root of the retained stdout and stderr
+ * @param files the result files, sorted by path
+ * @param devices the driver's identifiers of the container's GPUs, sorted
+ * @param blind present only for replicated jobs, whose evidence is revealed after its hash
  */
 public record ContainerEvidence(
     Bytes32 image,
@@ -33,31 +33,31 @@ public record ContainerEvidence(
   public static final int FILES_MAX = 500;
 
   /**
-   * Exit code of a metered job's container that did not end by itself: its time was over, and what
-   * it had left by then is its result.
+   * The exit code of a metered job's container that was stopped because its time ran out. The files
+   * that it had written by then are its result.
    */
   public static final int ENDED = 128 + 9;
 
   private static final int VERSION = 2;
 
-  /** With a {@link Blind} at the end. */
+  /** The format version of evidence that ends with a {@link Blind}. */
   private static final int BLIND_VERSION = 3;
 
   private static final long UNKNOWN = -1;
   private static final Pattern DEVICE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:/=-]{0,95}");
 
-  /** Processor time, most memory at a time, bytes on block devices. */
+  /** CPU time, peak memory use and bytes of block device I/O. */
   public record Counters(OptionalLong cpuNs, OptionalLong memoryPeakBytes, OptionalLong ioBytes) {}
 
   /**
-   * What makes the hash of an answer say nothing of it, and the answer nobody else's.
+   * Blinds the hash of a replica's result, so that other replicas cannot learn or reuse the result.
    *
-   * @param jobId whose answer it is: one that was copied names another job
-   * @param salt 32 random bytes: else whoever guesses the answer could look whether he is right
+   * @param jobId the job that produced the result, which exposes evidence copied from another job
+   * @param salt 32 random bytes, which prevent testing a guessed result against the hash
    */
   public record Blind(long jobId, Bytes32 salt) {}
 
-  /** Evidence that is read as soon as it is committed to. */
+  /** Creates evidence without blinding, for a job that reveals it with the commitment. */
   public ContainerEvidence(
       Bytes32 image,
       int exitCode,
@@ -124,7 +124,6 @@ public record ContainerEvidence(
     }
   }
 
-  /** The canonical bytes. */
   public byte[] encode() {
     Bytes out =
         Bytes.start()
@@ -152,7 +151,7 @@ public record ContainerEvidence(
     return out.toArray();
   }
 
-  /** Whether its time was over before it ended by itself. */
+  /** Whether the container was stopped because its time ran out. */
   public boolean wasEnded() {
     return exitCode == ENDED;
   }
@@ -162,12 +161,12 @@ public record ContainerEvidence(
     return job.paysForFailure() || (metered && wasEnded()) ? exitCode : 0;
   }
 
-  /** What the WorkCommit names as its workRoot. */
+  /** Returns the hash that the WorkCommit must contain as its workRoot. */
   public Bytes32 workRoot() {
     return Merkle.leaf(encode());
   }
 
-  /** Parses hostile bytes. */
+  /** Parses and validates untrusted bytes. */
   public static ContainerEvidence parse(byte[] bytes) {
     if (bytes.length > BYTES_MAX) {
       throw new ProtocolException("TOO_LONG", BYTES_MAX + " bytes", bytes.length);
@@ -228,8 +227,8 @@ public record ContainerEvidence(
   }
 
   /**
-   * Why these files are not what the job declared; empty where they are. One that {@linkplain
-   * #wasEnded() was ended} may lack some.
+   * Returns the reason why the files do not match the job's declared outputs, or empty if they
+   * match. Outputs may be missing if the container {@linkplain #wasEnded() was stopped}.
    */
   public Optional<String> undeclared(ContainerJob job) {
     for (File file : files) {

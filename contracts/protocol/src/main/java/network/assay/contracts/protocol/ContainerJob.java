@@ -11,20 +11,20 @@ import java.util.regex.Pattern;
 import network.assay.contracts.protocol.content.InputKey;
 
 /**
- * The container part of a job specification, version 2; see docs/PROTOCOL.md §4. Whether a machine
- * can keep it is the agent's to say; here stands only what every party must read alike.
+ * The container part of a job specification, version 2 (docs/PROTOCOL.md §4). This class checks
+ * only the rules that all parties share. The agent decides whether its machine can run the job.
  *
- * @param image SHA-256 of the OCI manifest or configuration, {@code sha256:} and 64 digits
- * @param imageName where a registry has it; empty where the provider must have it already
- * @param argv the command; empty for the image's own
- * @param env added to the image's own
- * @param outputs what is taken at the end, below {@code /assay/out}
- * @param egress {@code host:port} each; empty for no network at all
- * @param gpus whole cards, for this job alone; 0 for none
- * @param serve TCP ports of its own loopback that its consumer reaches while it runs
- * @param workingDirectory absolute path where the command starts; empty for the image's own
- * @param sealedTo digest of the {@link InputKey} that the input is sealed to; zero where everybody
- *     may read it
+ * @param image SHA-256 of the OCI manifest or configuration: {@code sha256:} and 64 hex digits
+ * @param imageName the image's name in a registry; empty if the provider must already have it
+ * @param argv the command; empty for the image's default
+ * @param env variables that are added to the image's environment
+ * @param outputs the paths below {@code /assay/out} that are collected when the job ends
+ * @param egress the allowed destinations, each as {@code host:port}; empty for no network access
+ * @param gpus the number of whole GPUs reserved for this job
+ * @param serve loopback TCP ports of the container that the consumer can reach while it runs
+ * @param workingDirectory the command's absolute working directory; empty for the image's default
+ * @param sealedTo digest of the {@link InputKey} that the input is encrypted to; zero if the input
+ *     is not encrypted
  * @param features the optional parts of the format that the job uses
  */
 public record ContainerJob(
@@ -40,12 +40,10 @@ public record ContainerJob(
     String workingDirectory,
     Bytes32 sealedTo,
     Set<ContainerFeature> features) {
-  /**
-   * Stands where an embeddings job names its model, so that offers say that they run containers.
-   */
+  /** The id that an offer lists in place of a model id to show that it runs containers. */
   public static final Bytes32 CAPABILITY = Keccak.hashUtf8("assay/workload/container/v1");
 
-  /** The variable with the id of a replayed job's program. */
+  /** The environment variable that holds the id of a replayed job's program. */
   public static final String PROGRAM = "ASSAY_PROGRAM";
 
   public static final int OUTPUTS_MAX = 64;
@@ -54,13 +52,13 @@ public record ContainerJob(
 
   private static final int SERVE_MAX = 8;
 
-  /** More cards than any one machine has. */
+  /** The most GPUs that a job may request, which is more than any single machine has. */
   public static final int GPUS_MAX = 62;
 
   private static final Pattern FOLDER = Pattern.compile("(/[^\\p{Cntrl}]{0,255})?");
   private static final Pattern IMAGE = Pattern.compile("sha256:[0-9a-f]{64}");
 
-  /** What is taken of one path: a file, or at most so many files of a folder. */
+  /** A declared output file or folder, with limits on its file count and total size. */
   public record Output(String path, int filesMax, long bytesMax) {
     /** The path that stands for every file in the output folder. */
     public static final String EVERYTHING = ".";
@@ -78,7 +76,7 @@ public record ContainerJob(
     }
   }
 
-  /** See the agent's limits: each is enforced, and the failure names the one that was hit. */
+  /** The resource limits that the agent enforces. A failure names the limit that was exceeded. */
   public record Limits(
       int cpuMillis,
       long memoryBytes,
@@ -113,13 +111,13 @@ public record ContainerJob(
               + logBytesMax);
     }
 
-    /** Seconds of run time, rounded up. */
+    /** Returns the time limit in seconds, rounded up. */
     public long timeS() {
       return Math.ceilDiv(timeMs, 1_000L);
     }
   }
 
-  /** Without cards and served ports, with an open input, begun where its image says. */
+  /** Creates a job with no GPUs, served ports, input encryption or custom working directory. */
   public ContainerJob(
       String image,
       String imageName,
@@ -131,7 +129,6 @@ public record ContainerJob(
     this(image, imageName, argv, env, outputs, egress, limits, 0, List.of(), "", Bytes32.ZERO);
   }
 
-  /** The same on another image. */
   public ContainerJob withImage(String digest, String name) {
     return new ContainerJob(
         digest,
@@ -148,7 +145,6 @@ public record ContainerJob(
         features);
   }
 
-  /** The same on so many whole cards. */
   public ContainerJob withGpus(int count) {
     return new ContainerJob(
         image,
@@ -165,7 +161,7 @@ public record ContainerJob(
         features);
   }
 
-  /** The same serving these ports. */
+  /** Returns a copy that serves the given ports. */
   public ContainerJob withServe(List<Integer> ports) {
     return new ContainerJob(
         image,
@@ -322,7 +318,7 @@ public record ContainerJob(
             : Set.of(ContainerFeature.FILE_NAMES));
   }
 
-  /** The same job with one more feature. */
+  /** Returns a copy with the given feature added. */
   public ContainerJob with(ContainerFeature feature) {
     Set<ContainerFeature> more = new TreeSet<>(features);
     more.add(feature);
@@ -350,20 +346,20 @@ public record ContainerJob(
     return has(ContainerFeature.PAID_ON_DELIVERY) || has(ContainerFeature.VOUCHERS);
   }
 
-  /** Whether a run that fails has a result too, for which the provider is paid. */
+  /** Whether a failed run also produces a result for which the provider is paid. */
   public boolean paysForFailure() {
     return has(ContainerFeature.PAID_ON_DELIVERY)
         || (has(ContainerFeature.VOUCHERS) && has(ContainerFeature.FULL_RESULT));
   }
 
-  /** The same beginning in this folder. */
+  /** Returns a copy with the given working directory. */
   public ContainerJob startedIn(String folder) {
     return new ContainerJob(
         image, imageName, argv, env, outputs, egress, limits, gpus, serve, folder, sealedTo,
         features);
   }
 
-  /** The same with an input that only the holder of this key can open. */
+  /** Returns a copy whose input is encrypted to the {@link InputKey} with this digest. */
   public ContainerJob sealedTo(Bytes32 inputKeyDigest) {
     return new ContainerJob(
         image,

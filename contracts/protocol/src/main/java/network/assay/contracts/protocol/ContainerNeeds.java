@@ -7,19 +7,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a device must be able to do for a container, beside running it. An offer names the hash of
- * every combination that its device can do where it names the models that it has ready.
+ * The capabilities that a container job requires of a device. An offer lists the hash of every
+ * combination that its device supports, alongside the ids of its ready models.
  *
- * @param sealed opens inputs that are sealed to its key
- * @param egress lets containers reach the hosts that their jobs list
- * @param serve leads a port outside to what containers serve
- * @param extended reads every {@link ContainerFeature}
- * @param attested the hardware that its quotes of containers cover
+ * @param sealed the device decrypts inputs that are encrypted to its key
+ * @param egress the device lets containers connect to the hosts that their jobs list
+ * @param serve the device forwards outside connections to the ports that containers serve
+ * @param extended the device understands every {@link ContainerFeature}
+ * @param attested the hardware that the device's TEE quotes for containers cover
  */
 public record ContainerNeeds(
     boolean sealed, boolean egress, boolean serve, boolean extended, Attested attested) {
 
-  /** Each level includes those before it. */
+  /** The hardware that attestation covers. Each level includes those before it. */
   public enum Attested {
     NONE("", ""),
     CPU("/attested", "attestation"),
@@ -34,17 +34,17 @@ public record ContainerNeeds(
     }
   }
 
-  /** Without attestation. */
+  /** Creates requirements without attestation. */
   public ContainerNeeds(boolean sealed, boolean egress, boolean serve, boolean extended) {
     this(sealed, egress, serve, extended, Attested.NONE);
   }
 
-  /** Without any {@link ContainerFeature}. */
+  /** Creates requirements without attestation or any {@link ContainerFeature}. */
   public ContainerNeeds(boolean sealed, boolean egress, boolean serve) {
     this(sealed, egress, serve, false);
   }
 
-  /** What a job needs; whose key its input is sealed to names the device by itself. */
+  /** Returns a job's requirements, omitting sealing because the input key fixes the device. */
   public static ContainerNeeds of(ContainerJob job) {
     ContainerNeeds plain =
         new ContainerNeeds(
@@ -58,12 +58,12 @@ public record ContainerNeeds(
     return new ContainerNeeds(sealed, egress, serve, extended, level);
   }
 
-  /** The same of a device that can open sealed inputs. */
+  /** Returns a copy that also requires support for encrypted inputs. */
   public ContainerNeeds ofSealed() {
     return new ContainerNeeds(true, egress, serve, extended, attested);
   }
 
-  /** Stands in an offer, and in a request, where others name a model. */
+  /** Returns the hash that represents these requirements in place of a model id. */
   public Bytes32 capability() {
     return Keccak.hashUtf8(
         "assay/workload/container"
@@ -75,7 +75,7 @@ public record ContainerNeeds(
             + "/v1");
   }
 
-  /** Everything that a device of such abilities can do, the simplest first. */
+  /** Returns every combination that a device with these capabilities meets, simplest first. */
   public List<ContainerNeeds> met() {
     List<ContainerNeeds> met = new ArrayList<>();
     for (boolean withSeal : values(sealed)) {
@@ -99,7 +99,7 @@ public record ContainerNeeds(
     return most ? List.of(false, true) : List.of(false);
   }
 
-  /** The meaning of a hash that is a container's and no model's. */
+  /** Describes a container capability hash in words, or returns empty for any other hash. */
   public static Optional<String> meaning(Bytes32 capability) {
     return new ContainerNeeds(true, true, true, true, Attested.GPU)
         .met().stream()

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The root of a byte string: {@code H(0x02 ‖ u64 length ‖ merkleRoot(16 KiB chunks))}. */
+/** Computes a content root: {@code H(0x02 ‖ u64 length ‖ merkleRoot(16 KiB chunks))}. */
 public final class ContentRoot {
   public static final int CHUNK_BYTES = 16 * 1024;
 
@@ -19,7 +19,7 @@ public final class ContentRoot {
     return of(content.length, Merkle.root(leaves));
   }
 
-  /** From the Merkle root of the content's chunks. */
+  /** Computes the content root from the content's length and the Merkle root of its chunks. */
   public static Bytes32 of(long length, Bytes32 treeRoot) {
     return Keccak.hash(new byte[] {2}, Bytes.start().u64(length).toArray(), treeRoot.toArray());
   }

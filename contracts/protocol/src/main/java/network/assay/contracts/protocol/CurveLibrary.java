@@ -5,23 +5,23 @@ import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 
 /**
- * Faster arithmetic on secp256k1 than Java's. A program that brings one names it in {@code
- * META-INF/services}; without, or where it does not run on this machine, Bouncy Castle does the
- * same. The answers must be the same, bit by bit: what follows from them is decided by committees.
+ * A faster secp256k1 implementation, registered in {@code META-INF/services}. Bouncy Castle is used
+ * if none is registered or it cannot load on this machine. Results must match Bouncy Castle's bit
+ * for bit, because the oracles' consensus depends on them.
  */
 public interface CurveLibrary {
   /**
-   * The public key that made a signature: 64 bytes {@code x‖y}; empty where there is none.
+   * Recovers the signer's public key as 64 bytes {@code x‖y}, or returns empty if no key matches.
    *
    * @param compact {@code r‖s}, both from 1 to the group order − 1; s may be in the upper half
    * @param recoveryId 0 or 1: whether y of the signature's point is odd
    */
   Optional<byte[]> recover(byte[] digest, byte[] compact, int recoveryId);
 
-  /** {@code r‖s} with s in the lower half; deterministic by RFC 6979 with SHA-256. */
+  /** Signs deterministically (RFC 6979, SHA-256) and returns {@code r‖s} with a low s. */
   byte[] sign(byte[] digest, byte[] secret);
 
-  /** The first one that runs here. */
+  /** Returns the first registered implementation, or empty if there is none or it cannot load. */
   static Optional<CurveLibrary> find() {
     try {
       return ServiceLoader.load(CurveLibrary.class, CurveLibrary.class.getClassLoader())

@@ -13,7 +13,7 @@ public record DeviceRegistration(
     var _ = TYPE.encode(provider, device, deviceClass, descriptorHash, expiry);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static DeviceRegistration fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new DeviceRegistration(

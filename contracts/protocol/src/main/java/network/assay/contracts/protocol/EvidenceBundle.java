@@ -40,13 +40,13 @@ public record EvidenceBundle(
   private static final int SECTION_HEADER_BYTES = 6;
   private static final byte[] MAGIC = "ASY1".getBytes(StandardCharsets.US_ASCII);
 
-  /** A telemetry batch with its signature and the samples behind its root. */
+  /** A telemetry batch with its signature and the samples that its Merkle root commits to. */
   public record SignedBatch(TelemetryBatch batch, Signature signature, byte[] samples) {}
 
-  /** An oracle's nonce; epoch, job and device are the bundle's. */
+  /** An oracle's signed nonce. The signed epoch, job and device are taken from the bundle. */
   public record SignedNonce(Address oracle, Bytes32 nonce, long issuedAt, Signature signature) {}
 
-  /** The bundle of a job that is no container. */
+  /** Creates a bundle without container evidence. */
   public EvidenceBundle(
       byte[] spec,
       Order order,
@@ -83,7 +83,7 @@ public record EvidenceBundle(
     nonces = List.copyOf(nonces);
   }
 
-  /** The canonical bytes; refuses parts over their bounds. */
+  /** Returns the bundle's canonical encoding. */
   public byte[] encode() {
     Bytes out = Bytes.start().raw(MAGIC);
     section(out, 1, spec);
@@ -121,7 +121,7 @@ public record EvidenceBundle(
     return out.toArray();
   }
 
-  /** Section 11's bytes; their hash is the {@code oracleNonce} of every batch. */
+  /** Encodes section 11 of the bundle, whose hash is the {@code oracleNonce} of every batch. */
   public static byte[] encodeNonces(List<SignedNonce> nonces) {
     Bytes out = Bytes.start().u8(nonces.size());
     for (SignedNonce nonce : nonces) {
@@ -137,7 +137,7 @@ public record EvidenceBundle(
     return Keccak.hash(encodeNonces(nonces));
   }
 
-  /** Parses hostile bytes; every length is bounded before it is used. */
+  /** Parses untrusted bytes, checking every length against its limit before using it. */
   public static EvidenceBundle parse(byte[] bytes) {
     if (bytes.length > BYTES_MAX) {
       throw new ProtocolException("TOO_LONG", "at most " + BYTES_MAX + " bytes", bytes.length);
@@ -178,7 +178,7 @@ public record EvidenceBundle(
         container);
   }
 
-  /** An empty one would be a second way of writing none. */
+  /** Reads section 13. An empty section is rejected, so that "absent" has only one encoding. */
   private static byte[] container(ByteReader in) {
     byte[] bytes = section(in, 13, ContainerEvidence.BYTES_MAX);
     if (bytes.length == 0) {

@@ -1,6 +1,6 @@
 package network.assay.contracts.protocol;
 
-/** What a report binds of one job's evidence; its hash is a leaf of {@code Report.evidenceRoot}. */
+/** A summary of one job's evidence. Its hash is a leaf of {@code Report.evidenceRoot}. */
 public record EvidenceLeaf(
     long jobId,
     Bytes32 orderHash,
@@ -16,13 +16,10 @@ public record EvidenceLeaf(
     Bytes32 bundleHash) {
   public static final int SIZE = 8 + 32 + 32 + 20 + 1 + 32 + 1 + 5 * 32;
 
-  /** Digest of a device without a TEE: it says so, and is never shown as attested. */
+  /** The attestation digest of a device without a TEE, which is never shown as attested. */
   public static final Bytes32 ATTESTATION_NONE = Keccak.hashUtf8("assay/attestation/none");
 
-  /**
-   * Digest of telemetry that proves nothing: missing, broken, or two batches at one sequence
-   * number.
-   */
+  /** The digest for unusable telemetry: missing, invalid, or with a repeated sequence number. */
   public static final Bytes32 TELEMETRY_VOID = Keccak.hashUtf8("assay/telemetry/void");
 
   /** The leaf's data, without the leaf prefix. */

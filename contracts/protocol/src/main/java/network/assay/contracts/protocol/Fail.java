@@ -1,6 +1,6 @@
 package network.assay.contracts.protocol;
 
-/** The device says that it could not do the job; the consumer is refunded. */
+/** A device's signed statement that it could not run the job. The consumer is refunded. */
 public record Fail(long jobId, Bytes32 reasonHash) implements TypedStruct {
   public static final StructType TYPE = StructType.of("Fail(uint64 jobId,bytes32 reasonHash)");
 
@@ -8,7 +8,7 @@ public record Fail(long jobId, Bytes32 reasonHash) implements TypedStruct {
     var _ = TYPE.encode(jobId, reasonHash);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static Fail fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new Fail((long) v[0], (Bytes32) v[1]);

@@ -9,11 +9,14 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Files as one byte string: a container's input ({@code u16 n ‖ n × (u16 length ‖ path ‖ u32 length
- * ‖ content)}, ascending by path), and its result ({@code u32 length ‖ evidence}, then the files
- * that the evidence lists, one after the other). Large files are elsewhere ({@link StoredFile}): in
- * an input the length is then 2^32−1 and the reference follows; in a result {@code sealedRoot ‖
- * key} stand in the file's place, where {@link #isStored} says so.
+ * Encodes a container's input files or result files as one byte string.
+ *
+ * <p>An input is {@code u16 n ‖ n × (u16 length ‖ path ‖ u32 length ‖ content)}, sorted by path. A
+ * result is {@code u32 length ‖ evidence}, followed by the files that the evidence lists.
+ *
+ * <p>Large files are stored separately ({@link StoredFile}). In an input, such a file has the
+ * length 2^32−1, followed by its reference. In a result, {@code sealedRoot ‖ key} replaces the
+ * content of each file for which {@link #isStored} is true.
  */
 public final class FilePackage {
   public static final int FILES_MAX = 64;
@@ -21,7 +24,7 @@ public final class FilePackage {
   /** The limit on input files with {@link ContainerFeature#FILE_NAMES}. */
   public static final int FILES_MAX_EXTENDED = 1_000;
 
-  /** Of a result that would be too long, files above this are stored. */
+  /** If a result would exceed its size limit, files larger than this are stored separately. */
   public static final int SMALL_BYTES_MAX = 4 * 1024;
 
   private static final long STORED = 0xffff_ffffL;
@@ -29,19 +32,19 @@ public final class FilePackage {
 
   private FilePackage() {}
 
-  /** What a container is given. */
+  /** A container's input files: inline contents, and references to separately stored files. */
   public record Input(SortedMap<String, byte[]> files, SortedMap<String, StoredFile> stored) {
     public int count() {
       return files.size() + stored.size();
     }
   }
 
-  /** A container's input without large files: the job's inputRoot is its content root. */
+  /** Encodes an input that has only inline files. */
   public static byte[] input(SortedMap<String, byte[]> files) {
     return input(new Input(files, Collections.emptySortedMap()));
   }
 
-  /** A container's input: the job's inputRoot is its content root. */
+  /** Encodes an input. The content root of the returned bytes is the job's inputRoot. */
   public static byte[] input(Input input) {
     TreeSet<String> paths = new TreeSet<>(input.files().keySet());
     paths.addAll(input.stored().keySet());
@@ -92,7 +95,7 @@ public final class FilePackage {
     return input;
   }
 
-  /** Parses hostile bytes. */
+  /** Parses and validates an untrusted input package. */
   public static Input readInput(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     int count = in.u16();
@@ -127,7 +130,7 @@ public final class FilePackage {
     return new Input(files, stored);
   }
 
-  /** How long a result with all these files in it is, before it is sealed. */
+  /** Returns the result's size before encryption if every file were inline. */
   private static long wholeBytes(ContainerEvidence evidence) {
     long total = 4L + evidence.encode().length;
     for (ContainerEvidence.File file : evidence.files()) {
@@ -137,8 +140,8 @@ public final class FilePackage {
   }
 
   /**
-   * Whether this file lies in the store, its reference in the result. Follows from what everybody
-   * sees, so that an oracle knows how long the result must be.
+   * Whether the file is stored separately, with only a reference in the result. The decision uses
+   * only public data, so an oracle can compute the result's expected size.
    *
    * @param sealedBytesMax the specification's resultBytesMax
    */
@@ -148,7 +151,7 @@ public final class FilePackage {
         && wholeBytes(evidence) > sealedBytesMax - ResultSealing.OVERHEAD_BYTES;
   }
 
-  /** How long a result with these files will be, before it is sealed. */
+  /** Returns the size of the encoded result before encryption. */
   public static long resultBytes(ContainerEvidence evidence, int sealedBytesMax) {
     long total = wholeBytes(evidence);
     for (ContainerEvidence.File file : evidence.files()) {
@@ -160,14 +163,14 @@ public final class FilePackage {
   }
 
   /**
-   * What a result holds; every file has the root that the evidence names, of stored ones their
-   * references say so.
+   * A container's result. Each inline file and each reference to a stored file has the content root
+   * that the evidence lists for it.
    */
   public record Result(
       ContainerEvidence evidence,
       SortedMap<String, byte[]> files,
       SortedMap<String, StoredFile> stored) {
-    /** One without large files. */
+    /** Creates a result that has only inline files. */
     public Result(ContainerEvidence evidence, SortedMap<String, byte[]> files) {
       this(evidence, files, Collections.emptySortedMap());
     }
@@ -177,7 +180,7 @@ public final class FilePackage {
     }
   }
 
-  /** A result: its content root is the WorkCommit's plaintextRoot. */
+  /** Encodes a result. Its content root is the WorkCommit's plaintextRoot. */
   public static byte[] result(Result result, int sealedBytesMax) {
     ContainerEvidence evidence = result.evidence();
     byte[] head = evidence.encode();
@@ -201,7 +204,7 @@ public final class FilePackage {
     return out.toByteArray();
   }
 
-  /** Parses and checks hostile bytes. */
+  /** Parses an untrusted result, and checks each inline file against the evidence. */
   public static Result readResult(byte[] bytes, int sealedBytesMax) {
     ByteReader in = new ByteReader(bytes);
     ContainerEvidence evidence =

@@ -4,7 +4,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The first so many bytes of a stream, however many it has. */
+/** An input stream that returns at most the first {@code length} bytes of another stream. */
 public final class FirstBytes extends FilterInputStream {
   private long left;
 

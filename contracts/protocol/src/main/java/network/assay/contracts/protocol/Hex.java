@@ -13,8 +13,8 @@ public final class Hex {
   }
 
   /**
-   * Reads lower-case {@code 0x…} (so that no two texts mean the same bytes) of at most {@code
-   * bytesMax} bytes.
+   * Decodes {@code 0x…} hex of at most {@code bytesMax} bytes. Only lower case is accepted, so that
+   * each value has one encoding.
    *
    * @throws ProtocolException named MALFORMED_HEX
    */
@@ -36,10 +36,10 @@ public final class Hex {
     }
   }
 
-  /** Whether one of A to F is in it. */
+  /** Whether the text contains an upper-case hex digit, A to F. */
   public static boolean hasCapital(String text) {
     for (int i = 0; i < text.length(); i++) {
-      // One comparison that hardly ever holds: of two, the first would be a guess at each digit.
+      // One range check is rarely true. Two comparisons would cause branch mispredictions.
       if ((char) (text.charAt(i) - 'A') <= 'F' - 'A') {
         return true;
       }

@@ -9,13 +9,13 @@ import org.bouncycastle.crypto.params.X25519PrivateKeyParameters;
 import org.bouncycastle.crypto.params.X25519PublicKeyParameters;
 
 /**
- * HPKE (RFC 9180) base mode, DHKEM(X25519, HKDF-SHA256), HKDF-SHA256, AES-256-GCM, without
- * associated data; blob = {@code enc(32) ‖ ct}. What a blob is for stands in {@code info}.
+ * HPKE (RFC 9180) in base mode with DHKEM(X25519, HKDF-SHA256), HKDF-SHA256 and AES-256-GCM,
+ * without associated data. A blob is {@code enc(32) ‖ ct}, and {@code info} states its purpose.
  */
 public final class Hpke {
   private static final int ENC_BYTES = 32;
 
-  /** How much longer a blob is than what it seals: the encapsulated key and the tag. */
+  /** The bytes that encryption adds to the plaintext: the encapsulated key and the tag. */
   public static final int OVERHEAD_BYTES = ENC_BYTES + 16;
 
   private static final byte[] NO_AAD = new byte[0];
@@ -42,9 +42,9 @@ public final class Hpke {
   }
 
   /**
-   * Opens a hostile blob.
+   * Decrypts an untrusted blob.
    *
-   * @param want what it should have been, for the refusal
+   * @param want a description of the expected blob, for the error message
    */
   public static byte[] open(Bytes32 secret, byte[] info, byte[] blob, String want) {
     if (blob.length <= ENC_BYTES) {

@@ -3,24 +3,24 @@ package network.assay.contracts.protocol;
 import java.math.BigInteger;
 
 /**
- * Everything that is fixed of a job so far. The market keeps only its hash: whoever moves the job
- * shows the card again. It can be rebuilt from the job's events alone.
+ * A job's record. The market contract stores only its hash, so every call that changes the job's
+ * state passes the record again. It can be rebuilt from the job's events alone.
  *
- * @param terms H(orderHash ‖ offerHash); offerHash 0 before an offer is joined
- * @param provider zero before an offer is joined
- * @param deviceIndex 0 before an offer is joined, 40 bits
- * @param amount in escrow, token base units; from ASSIGNED on the price
+ * @param terms H(orderHash ‖ offerHash), with a zero offerHash until an offer is matched
+ * @param provider zero until an offer is matched
+ * @param deviceIndex 40 bits, zero until an offer is matched
+ * @param amount the escrow in token base units, which equals the price from ASSIGNED on
  */
 public record JobCard(
     Bytes32 terms, Address consumer, Address provider, long deviceIndex, BigInteger amount) {
-  /** Bytes of {@link #pack}. */
+  /** The length in bytes of the result of {@link #pack}. */
   public static final int SIZE = 89;
 
   private static final int BINDING_BITS = 176;
   private static final BigInteger BINDING_MASK =
       BigInteger.ONE.shiftLeft(BINDING_BITS).subtract(BigInteger.ONE);
 
-  /** What ties a job to its Order and, once joined, to the offer. */
+  /** Returns the hash that binds a job to its Order and, once matched, to its offer. */
   public static Bytes32 termsOf(Bytes32 orderHash, Bytes32 offerHash) {
     return Keccak.hash(Bytes.start().raw(orderHash).raw(offerHash).toArray());
   }
@@ -36,12 +36,12 @@ public record JobCard(
         .toArray();
   }
 
-  /** The low 176 bits of the packed card's hash: what the market keeps before REPORTED. */
+  /** Returns the low 176 bits of the card's hash, which the market stores before REPORTED. */
   public BigInteger binding() {
     return low(pack());
   }
 
-  /** What the market keeps from REPORTED on. */
+  /** Returns the truncated hash of card and outcome, which the market stores from REPORTED on. */
   public BigInteger binding(JobOutcome outcome) {
     return low(Bytes.start().raw(pack()).raw(outcome.pack()).toArray());
   }

@@ -3,34 +3,33 @@ package network.assay.contracts.protocol;
 import java.math.BigInteger;
 
 /**
- * Job ids, known before the transaction: the low 63 bits of {@code H(orderHash ‖
- * uint256(attempt))}, below a bit that says which market the job is of: 0 for fixed prices, 1 for
- * metered ones.
+ * Derives job ids, which are known before the transaction is sent. The low 63 bits are those of
+ * {@code H(orderHash ‖ uint256(attempt))}. The top bit identifies the market: 0 for fixed-price
+ * jobs, 1 for metered jobs.
  */
 public final class JobIds {
   private JobIds() {}
 
-  /** The id of an attempt, counted from 1, in the market of fixed prices. */
+  /** Returns the id of a fixed-price job. Attempts are counted from 1. */
   public static long of(Bytes32 orderHash, int attempt) {
     return low(orderHash, attempt) & Long.MAX_VALUE;
   }
 
-  /** The id of an attempt in the market of metered jobs; 64 unsigned bits. */
+  /** Returns the id of a metered job, as an unsigned 64-bit number. */
   public static long metered(Bytes32 orderHash, int attempt) {
     return low(orderHash, attempt) | Long.MIN_VALUE;
   }
 
-  /** The id of an attempt at an Order for offers of this unit. */
+  /** Returns the id of a fixed-price or metered job, depending on the offer's pricing unit. */
   public static long of(int unit, Bytes32 orderHash, int attempt) {
     return unit == Offer.FIXED ? of(orderHash, attempt) : metered(orderHash, attempt);
   }
 
-  /** Whether the market of metered jobs holds it. */
   public static boolean isMetered(long jobId) {
     return jobId < 0;
   }
 
-  /** {@link Offer#FIXED} or {@link Offer#RATE}. */
+  /** Returns the job's pricing unit: {@link Offer#FIXED} or {@link Offer#RATE}. */
   public static int unitOf(long jobId) {
     return isMetered(jobId) ? Offer.RATE : Offer.FIXED;
   }

@@ -3,12 +3,12 @@ package network.assay.contracts.protocol;
 import java.math.BigInteger;
 
 /**
- * What a verdict made of a job; shown beside its {@link JobCard} from REPORTED on. It is in the
- * event JobReported.
+ * The on-chain record of a job's verdict, emitted in the event JobReported. From REPORTED on, calls
+ * pass it to the market together with the {@link JobCard}.
  *
  * @param code as in {@link VerdictCode}
- * @param paid gross, before the fee, token base units
- * @param challengeUntil chain time, seconds
+ * @param paid the provider's pay before the fee, in token base units
+ * @param challengeUntil the end of the challenge window, in seconds of chain time
  */
 public record JobOutcome(int code, BigInteger paid, Bytes32 resultHash, long challengeUntil) {
   /** {@code code u8 | paid u96 | resultHash 32 | challengeUntil u40}. */

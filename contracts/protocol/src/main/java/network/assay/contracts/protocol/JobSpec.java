@@ -21,18 +21,18 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A job specification, version 1 (what is built in) or 2 (a container); see docs/PROTOCOL.md §4.
- * Its hash is over the exact bytes that the consumer signed.
+ * A job specification: version 1 for built-in workloads, version 2 for containers (docs/PROTOCOL.md
+ * §4). Its hash covers the exact bytes that the consumer signed.
  *
- * @param model the registered model's hash; of work without one {@link Workload#capability}
- * @param precision what the provider must compute in, of {@link Workload#precisions}
+ * @param model the registered model's hash, or {@link Workload#capability} if there is no model
+ * @param precision the required numeric precision, one of {@link Workload#precisions}
  * @param inputRoot content root of the input
- * @param resultBytesMax of the sealed result
- * @param container of version 2 alone
- * @param deleteAfterS input and result go so many seconds after the job's end; 0 leaves it to
- *     whoever keeps them
- * @param replicas of a container that several owners run
- * @param longPassages of embeddings: paragraphs are cut at 4,096 code points instead of 600
+ * @param resultBytesMax the size limit of the encrypted result
+ * @param container present only in version 2
+ * @param deleteAfterS seconds after the job's end at which input and result are deleted; 0 leaves
+ *     the time to the party that stores them
+ * @param replicas present if several providers run the same container
+ * @param longPassages for embeddings, cuts paragraphs at 4,096 code points instead of 600
  */
 public record JobSpec(
     int version,
@@ -136,7 +136,7 @@ public record JobSpec(
         false);
   }
 
-  /** The same embeddings with or without long passages, which older software cannot read. */
+  /** Returns a copy with long passages on or off. Older software rejects them. */
   public JobSpec withLongPassages(boolean enabled) {
     return new JobSpec(
         version,
@@ -153,8 +153,8 @@ public record JobSpec(
   }
 
   /**
-   * What reaches others while it runs is no answer of its own, and could hand it to whoever is too
-   * lazy to compute it; and only one device can open what is sealed.
+   * Checks that the job can be replicated. Network access would let one replica copy another's
+   * result, and only one device can decrypt a sealed input.
    */
   private static void requireRepeatable(
       Optional<ContainerJob> container, Replicas replicas, int resultBytesMax) {
@@ -179,7 +179,7 @@ public record JobSpec(
         resultBytesMax);
   }
 
-  /** The same container run by several owners. */
+  /** Returns a copy of this container job that several providers run. */
   public JobSpec replicated(Replicas several) {
     return new JobSpec(
         version,
@@ -194,20 +194,20 @@ public record JobSpec(
         Optional.of(several));
   }
 
-  /** Whether nobody but the consumer may read what the work says: so of every container. */
+  /** Whether the job's log is encrypted for the consumer, which is true for every container. */
   public boolean hasSealedLog() {
     return container.isPresent();
   }
 
   /**
-   * Whether nobody else may even learn why the container failed: it was given what others must not
-   * see, or others would answer with it.
+   * Whether only the consumer may learn why the container failed. The reason could reveal a sealed
+   * input, or let other replicas copy the result.
    */
   public boolean hidesFailures() {
     return replicas.isPresent() || container.filter(ContainerJob::isSealed).isPresent();
   }
 
-  /** The same work, whose input and result go so many seconds after its end. */
+  /** Returns a copy whose input and result are deleted this many seconds after the job ends. */
   public JobSpec deletedAfter(long seconds) {
     return new JobSpec(
         version,
@@ -223,7 +223,7 @@ public record JobSpec(
         longPassages);
   }
 
-  /** A job of version 1. */
+  /** Creates a version 1 specification. */
   public JobSpec(
       int version,
       String workload,
@@ -245,7 +245,7 @@ public record JobSpec(
         Optional.empty());
   }
 
-  /** What an offer must name as ready: the model, or of a container what it needs. */
+  /** Returns the id that a matching offer must list: a model, program or container capability. */
   public Bytes32 readiness() {
     return container
         .map(job ->
@@ -255,7 +255,7 @@ public record JobSpec(
         .orElse(model);
   }
 
-  /** Work that is built in and has no model. */
+  /** Creates the specification of a built-in workload that uses no model. */
   public static JobSpec of(Workload kind, Bytes32 inputRoot, int inputBytes, int resultBytesMax) {
     return new JobSpec(
         1,
@@ -267,7 +267,7 @@ public record JobSpec(
         resultBytesMax);
   }
 
-  /** A container, version 2. */
+  /** Creates a version 2 specification for a container. */
   public static JobSpec ofContainer(
       ContainerJob job, Bytes32 inputRoot, int inputBytes, int resultBytesMax) {
     return new JobSpec(
@@ -283,12 +283,11 @@ public record JobSpec(
         Optional.empty());
   }
 
-  /** What kind of work it is. */
   public Workload kind() {
     return Workload.of(workload);
   }
 
-  /** Whether this work can be had at this grade; replicated is what says by whom. */
+  /** Whether the job can be verified at this grade. */
   public boolean fits(Grade grade) {
     if (isReplayed()) {
       return grade == Grade.SAMPLED;
@@ -304,12 +303,12 @@ public record JobSpec(
     return has(ContainerFeature.ATTESTED);
   }
 
-  /** Whether this is a job of a program, whose units oracles re-run. */
+  /** Whether the job runs a listed program, whose work oracles re-run in sampled units. */
   public boolean isReplayed() {
     return has(ContainerFeature.REPLAYED);
   }
 
-  /** Whether the consumer gets the result only after a verdict that pays. */
+  /** Whether the consumer receives the result only after a verdict that pays the provider. */
   public boolean isDeliveredOncePaid() {
     return replicas.isPresent() || isReplayed();
   }
@@ -335,7 +334,7 @@ public record JobSpec(
     }
   }
 
-  /** The JSON shape before its members are checked. */
+  /** The JSON fields of version 1, before validation. */
   private record Shape(
       Integer version,
       String workload,
@@ -376,8 +375,8 @@ public record JobSpec(
   }
 
   /**
-   * Members of version 2 that may be absent, and what that means. They are written only where they
-   * say something else, so that a specification without them has the bytes that it always had.
+   * The optional fields of version 2 and their defaults. A field at its default is not written, so
+   * a specification that does not use it keeps the same bytes and hash.
    */
   private static final Map<String, String> ABSENT =
       Map.of("workingDirectory", "", "sealedTo", Bytes32.ZERO.hex());
@@ -429,7 +428,7 @@ public record JobSpec(
     }
   }
 
-  /** Parses hostile bytes; unknown, repeated and missing members are refused by name. */
+  /** Parses untrusted bytes. An unknown, repeated or missing field is named in the exception. */
   public static JobSpec parse(byte[] bytes) {
     if (bytes.length > EvidenceBundle.SPEC_BYTES_MAX) {
       throw new ProtocolException(
@@ -482,7 +481,7 @@ public record JobSpec(
         longPassages);
   }
 
-  /** Only true is taken, since older software refuses the member whatever its value. */
+  /** Removes and reads the flag. Only true is valid, as older software rejects even false. */
   private static boolean takeLongPassages(JsonNode tree) {
     JsonNode value = tree instanceof ObjectNode object ? object.remove(LONG_PASSAGES) : null;
     if (value != null) {
@@ -491,7 +490,7 @@ public record JobSpec(
     return value != null;
   }
 
-  /** An empty list is refused, because software that knows no features refuses it too. */
+  /** Removes and reads the features. An empty list is invalid, as it is for older software. */
   private static Set<ContainerFeature> takeFeatures(ObjectNode members) {
     JsonNode names = members.remove(FEATURES);
     Set<ContainerFeature> features = EnumSet.noneOf(ContainerFeature.class);
@@ -504,7 +503,7 @@ public record JobSpec(
     return features;
   }
 
-  /** The one member that may be absent; 0 would be a second way of writing that. */
+  /** Removes and reads the field. An explicit 0 is invalid, so the default has one encoding. */
   private static long takeDeleteAfter(JsonNode tree) {
     if (!(tree instanceof ObjectNode object) || !object.has(DELETE_AFTER)) {
       return 0;
@@ -515,10 +514,7 @@ public record JobSpec(
     return value.longValue();
   }
 
-  /**
-   * One way of writing this specification; any other bytes that parse are as good, but hash
-   * differently.
-   */
+  /** Encodes this specification. Other valid encodings exist, and have different hashes. */
   public byte[] toBytes() {
     if (container.isPresent()) {
       return containerBytes(container.get());

@@ -3,24 +3,24 @@ package network.assay.contracts.protocol;
 import java.util.Optional;
 
 /**
- * Where a job's terms (Offer, Order, Accept) are signed for: the market that holds the job. All
- * else that is signed about a job is signed for the first market, whichever holds it: it names the
- * job, whose id says the market.
+ * The EIP-712 domains of the two market contracts. An Offer, Order or Accept is signed for the
+ * market that holds the job. Every other message about a job is signed for the JobMarket, because
+ * the job id in the message already identifies the market.
  *
- * @param fixed of the JobMarket
- * @param metered of the RateMarket; empty in a deployment without it
+ * @param fixed the JobMarket's domain
+ * @param metered the RateMarket's domain; empty in a deployment without it
  */
 public record Markets(Eip712Domain fixed, Optional<Eip712Domain> metered) {
 
-  /** Of a deployment that knows fixed prices only. */
+  /** Returns the domains of a deployment that has no RateMarket. */
   public static Markets onlyFixed(Eip712Domain market) {
     return new Markets(market, Optional.empty());
   }
 
   /**
-   * The domain of an Offer of this unit, and of the Orders that it fits.
+   * Returns the domain for an Offer with this pricing unit, and for the Orders that match it.
    *
-   * @throws ProtocolException UNKNOWN_MARKET where there is none
+   * @throws ProtocolException UNKNOWN_MARKET if no deployed market handles the unit
    */
   public Eip712Domain ofUnit(int unit) {
     if (unit == Offer.FIXED) {
@@ -32,7 +32,7 @@ public record Markets(Eip712Domain fixed, Optional<Eip712Domain> metered) {
             new ProtocolException("UNKNOWN_MARKET", "a unit that is sold here", "unit " + unit));
   }
 
-  /** The domain of a job's terms; throws as {@link #ofUnit}. */
+  /** Returns the domain of the job's Offer, Order and Accept. Throws like {@link #ofUnit}. */
   public Eip712Domain ofJob(long jobId) {
     return ofUnit(JobIds.unitOf(jobId));
   }

@@ -23,7 +23,7 @@ public final class Merkle {
     return Keccak.hash(NODE, left.toArray(), right.toArray());
   }
 
-  /** A whole tree, kept by levels, for many paths. Leaves are already hashed. */
+  /** A tree over leaf hashes that keeps every level, so that many proofs are cheap to build. */
   public static final class Tree {
     private final List<List<Bytes32>> levels = new ArrayList<>();
 
@@ -51,7 +51,7 @@ public final class Merkle {
       return levels.getFirst().size();
     }
 
-    /** Siblings of the leaf, bottom up; a level on which it is promoted alone adds none. */
+    /** Returns the leaf's Merkle proof, bottom up. A level without a sibling adds no hash. */
     public List<Bytes32> path(int index) {
       if (index < 0 || index >= size()) {
         throw new ProtocolException("OUT_OF_RANGE", "an index below " + size(), index);
@@ -69,7 +69,7 @@ public final class Merkle {
     }
   }
 
-  /** A tree over leaf hashes; the empty tree is refused. */
+  /** Builds a tree over leaf hashes, of which there must be at least one. */
   public static Tree tree(List<Bytes32> leafHashes) {
     if (leafHashes.isEmpty()) {
       throw new ProtocolException("EMPTY_TREE", "at least one leaf", 0);
@@ -90,7 +90,7 @@ public final class Merkle {
     return verify(Merkle::node, leafHash, index, size, path, root);
   }
 
-  /** The same in a tree whose nodes are hashed otherwise, such as by {@link ListHashes#node}. */
+  /** Verifies a path with a custom node hash function, such as {@link ListHashes#node}. */
   public static boolean verify(
       BinaryOperator<Bytes32> node,
       Bytes32 leafHash,

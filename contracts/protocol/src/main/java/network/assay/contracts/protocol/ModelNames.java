@@ -8,12 +8,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * What people call registered models. A name is for people: what a job names, and what is checked,
- * is the hash.
- */
+/** Human-readable names of the built-in models. Jobs and checks use only a model's hash. */
 public final class ModelNames {
-  /** Answers questions about Assay on development networks. */
+  /** The chat model that answers questions about Assay on development networks. */
   private static final Bytes32 GUIDE =
       Bytes32.fromHex("0x1656835a955d8fabbeeac42195f78de7c398b923b7a838abb8ccf8706d0f9550");
 
@@ -38,12 +35,12 @@ public final class ModelNames {
 
   private ModelNames() {}
 
-  /** The hash of a name; empty where nobody knows it. */
+  /** Returns the hash of the named model, or empty if the name is unknown. */
   public static Optional<Bytes32> find(String name) {
     return Optional.ofNullable(BY_NAME.get(name));
   }
 
-  /** The name of a hash; empty where it has none. */
+  /** Returns the name of the model with this hash, or empty if it has none. */
   public static Optional<String> of(Bytes32 hash) {
     return BY_NAME.entrySet().stream()
         .filter(each -> each.getValue().equals(hash))
@@ -51,7 +48,7 @@ public final class ModelNames {
         .findFirst();
   }
 
-  /** Whether this model answers conversations; the others embed texts. */
+  /** Whether this is the built-in chat model. The other built-in models compute embeddings. */
   public static boolean answers(Bytes32 hash) {
     return hash.equals(GUIDE);
   }

@@ -2,10 +2,7 @@ package network.assay.contracts.protocol;
 
 import java.math.BigInteger;
 
-/**
- * A device offers itself at a price until {@code expiry} (chain time, seconds); signed by the
- * device key.
- */
+/** A device's signed price and limits, valid until {@code expiry} (chain time, seconds). */
 public record Offer(
     Address device,
     Bytes32 deviceClass,
@@ -20,13 +17,13 @@ public record Offer(
     long nonce,
     long expiry)
     implements TypedStruct {
-  /** Unit of a price for the whole job. */
+  /** The pricing unit for one price for the whole job. */
   public static final int FIXED = 0;
 
-  /** Unit of a price per second; the job is the RateMarket's. */
+  /** The pricing unit for a price per second. The RateMarket holds such jobs. */
   public static final int RATE = 1;
 
-  /** Unit: price per request of a session. */
+  /** The pricing unit for a price per request of a session. */
   public static final int REQUEST = 2;
 
   public static final StructType TYPE =
@@ -52,7 +49,7 @@ public record Offer(
             expiry);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static Offer fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new Offer(

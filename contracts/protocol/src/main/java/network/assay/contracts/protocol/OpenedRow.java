@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One opened row with the embedding of its unit.
+ * One sampled row of an embeddings job and its unit's embedding, each with a Merkle proof.
  *
  * @param workLeaf {@code u32 unit ‖ u32 token ‖ dim × float32}
  * @param resultLeaf {@code u32 unit ‖ dim × float32}
@@ -16,7 +16,7 @@ public record OpenedRow(
     List<Bytes32> workPath,
     byte[] resultLeaf,
     List<Bytes32> resultPath) {
-  /** Four draws of at most 31 oracles. */
+  /** The most rows in one opening: four samples for each of at most 31 oracles. */
   public static final int COUNT_MAX = 124;
 
   private static final int LEAF_BYTES_MAX = 8 + 4 * 8192;
@@ -48,7 +48,7 @@ public record OpenedRow(
     path.forEach(out::raw);
   }
 
-  /** Refuses anything but ascending rows, bounded leaves and no trailing bytes. */
+  /** Decodes an opening, rejecting unsorted rows, oversized leaves and trailing bytes. */
   public static List<OpenedRow> decode(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     int count = in.u16();

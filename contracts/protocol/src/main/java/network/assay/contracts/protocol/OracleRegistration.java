@@ -1,8 +1,8 @@
 package network.assay.contracts.protocol;
 
 /**
- * An oracle's key agrees to be answered for, and paid through, an operator. Signed by the key, for
- * the OracleStake.
+ * An oracle key's consent to be registered to an operator, which stakes for it and receives its
+ * pay. The key signs it in the OracleStake contract's domain.
  */
 public record OracleRegistration(Address operator, Address key, long expiry)
     implements TypedStruct {
@@ -13,7 +13,7 @@ public record OracleRegistration(Address operator, Address key, long expiry)
     var _ = TYPE.encode(operator, key, expiry);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static OracleRegistration fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new OracleRegistration((Address) v[0], (Address) v[1], (long) v[2]);

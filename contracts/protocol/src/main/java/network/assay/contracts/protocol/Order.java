@@ -2,7 +2,7 @@ package network.assay.contracts.protocol;
 
 import java.math.BigInteger;
 
-/** A consumer orders one job and names its payment; see docs/PROTOCOL.md §1 for each member. */
+/** A consumer's terms and payment for one job. docs/PROTOCOL.md §1 describes each field. */
 public record Order(
     Address consumer,
     Bytes32 specHash,
@@ -58,7 +58,7 @@ public record Order(
             salt);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static Order fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new Order(
@@ -84,7 +84,6 @@ public record Order(
         (long) v[19]);
   }
 
-  /** The same order under another salt. */
   public Order withSalt(long other) {
     return new Order(
         consumer,

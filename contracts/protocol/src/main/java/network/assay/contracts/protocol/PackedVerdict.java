@@ -20,7 +20,7 @@ public record PackedVerdict(
     return Bytes.start().u64(jobId).u8(code.code()).u96(cumulativePaid).raw(resultHash).toArray();
   }
 
-  /** {@code H} of the 53 bytes. */
+  /** Returns the keccak256 hash of the packed verdict. */
   public Bytes32 hash() {
     return Keccak.hash(pack());
   }

@@ -3,8 +3,8 @@ package network.assay.contracts.protocol;
 import java.math.BigInteger;
 
 /**
- * A member of the appeal panel rules on case {@code number} of a job: its verdict is {@code code}
- * with {@code paid} token base units for the provider. Domain: DisputeCourt.
+ * An appeal panel member's vote on case {@code number} of a job: the verdict {@code code}, with
+ * {@code paid} token base units for the provider. It is signed in the DisputeCourt's domain.
  *
  * @param reasonHash keccak256 of the member's published reasons
  */
@@ -23,7 +23,7 @@ public record PanelVote(long jobId, long number, int code, BigInteger paid, Byte
     return new PanelVote(jobId, 0, VerdictCode.FRAUD.code(), BigInteger.ZERO, Bytes32.ZERO);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static PanelVote fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new PanelVote((long) v[0], (long) v[1], (int) v[2], (BigInteger) v[3], (Bytes32) v[4]);

@@ -2,7 +2,7 @@ package network.assay.contracts.protocol;
 
 import java.nio.charset.StandardCharsets;
 
-/** One line of text that any wallet shows and signs: EIP-191, {@code personal_sign}. */
+/** Hashes a text message as wallets do for {@code personal_sign} (EIP-191). */
 public final class PersonalMessage {
   private PersonalMessage() {}
 

@@ -1,7 +1,8 @@
 package network.assay.contracts.protocol;
 
 /**
- * Bytes or values that the protocol refuses: a name for machines, what was wanted and what came.
+ * Thrown for input that violates the protocol, with an error code and the expected and actual
+ * values.
  */
 public final class ProtocolException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -14,7 +15,7 @@ public final class ProtocolException extends RuntimeException {
     this.reason = reason;
   }
 
-  /** Upper-case name of what was refused, stable for programs. */
+  /** Returns the stable, upper-case error code, such as {@code WRONG_LENGTH}. */
   public String reason() {
     return reason;
   }

@@ -8,10 +8,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A quorum's signatures as they go on chain.
+ * A quorum's signatures in their on-chain format.
  *
- * @param bitmask bit i set: key i signed
- * @param signatures 64 bytes {@code r‖s} (v = 27) a signer, ascending by index
+ * @param bitmask bit i is set if the committee's key i signed
+ * @param signatures 64 bytes {@code r‖s} (v = 27) per signer, ordered by committee index
  */
 public record QuorumSignatures(long bitmask, byte[] signatures) {
   private static final int EACH = 64;
@@ -34,7 +34,7 @@ public record QuorumSignatures(long bitmask, byte[] signatures) {
     return new QuorumSignatures(mask, out.toArray());
   }
 
-  /** Throws, naming what is wrong, unless exactly a quorum of the committee signed the digest. */
+  /** Throws {@link ProtocolException} unless exactly a quorum of the committee signed. */
   public void verify(Committee committee, Bytes32 digest) {
     if (bitmask < 0
         || bitmask >>> committee.n() != 0

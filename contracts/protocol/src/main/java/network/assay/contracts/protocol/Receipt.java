@@ -190,7 +190,7 @@ public record Receipt(
   /** A struct's fields as text, with its signature. */
   public record Signed(Map<String, String> message, String signature) {}
 
-  /** The consumer's EIP-3009 authorisation; from, to, value and nonce follow from the order. */
+  /** The consumer's EIP-3009 authorisation. The Order determines from, to, value and nonce. */
   public record Payment(String validAfter, String validBefore, String signature) {}
 
   /**

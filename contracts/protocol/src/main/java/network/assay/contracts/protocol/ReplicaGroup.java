@@ -7,23 +7,23 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The jobs that do one work for each other's sake. Each has an Order of its own; these differ in
- * nothing but the last byte of their salt, which is the <em>seat</em>: so whoever has one of them
- * has all. Who sits where is drawn by the first block after the last of them was funded.
+ * The replicas of one replicated job. Each has its own Order. The Orders differ only in the last
+ * byte of the salt, which is the replica's number or <em>seat</em>, so any one Order determines the
+ * rest. Providers are assigned to seats by the hash of the first block after all are funded.
  *
- * <p>Assumptions. Breaks safety: whoever makes that block has friends in the list; he can take one
- * more draw at the price of a block.
+ * <p>Safety assumes that this block's producer does not collude with listed providers. The producer
+ * can force another draw by giving up a block.
  *
  * @param first the Order of seat 0
- * @param market whose domain the Orders are signed in
+ * @param market the domain in which the Orders are signed
  */
 public record ReplicaGroup(Order first, Replicas replicas, Eip712Domain market) {
   private static final long SEAT_MASK = 0xff;
 
-  /** An owner who was drawn, and what he offered. */
+  /** A provider that was drawn for a seat, and the hash of its offer. */
   public record Member(Address provider, Bytes32 offerHash) {}
 
-  /** The group of an Order in it; refuses one that has no seat. */
+  /** Returns the group of an Order, which must have a valid seat and allow only one attempt. */
   public static ReplicaGroup of(Order member, Replicas replicas, Eip712Domain market) {
     int seat = seatOf(member);
     if (seat >= replicas.count() || member.attemptsMax() != 1) {
@@ -35,12 +35,12 @@ public record ReplicaGroup(Order first, Replicas replicas, Eip712Domain market) 
     return new ReplicaGroup(member.withSalt(salt(member.salt(), 0)), replicas, market);
   }
 
-  /** The seat that an Order names. */
+  /** Returns the Order's replica number, which is the last byte of its salt. */
   public static int seatOf(Order order) {
     return (int) (order.salt() & SEAT_MASK);
   }
 
-  /** A group's salt for one of its seats. */
+  /** Returns the salt of the given seat, derived from the salt of any Order in the group. */
   public static long salt(long any, int seat) {
     return (any & ~SEAT_MASK) | seat;
   }
@@ -53,24 +53,24 @@ public record ReplicaGroup(Order first, Replicas replicas, Eip712Domain market) 
     return JobIds.of(order(seat).digest(market), 1);
   }
 
-  /** Of all seats, in their order. */
+  /** Returns the job ids of all replicas, in seat order. */
   public List<Long> jobIds() {
     return IntStream.range(0, replicas.count()).mapToObj(this::jobId).toList();
   }
 
   /**
-   * The block that draws.
+   * Returns the number of the block whose hash selects the providers.
    *
-   * @param fundedBlocks of all seats
+   * @param fundedBlocks the block in which each replica's job was funded
    */
   public static long drawBlock(Collection<Long> fundedBlocks) {
     return fundedBlocks.stream().mapToLong(block -> block).max().orElseThrow() + 1;
   }
 
   /**
-   * Who does it, by seat: of all owners but the consumer those with the lowest {@code
-   * H("assay/replica/draw/v1" ‖ blockHash ‖ digest of the first Order ‖ provider)}. Fewer than
-   * seats where there are not more.
+   * Selects the providers, in seat order. Of the listed providers other than the consumer, it takes
+   * those with the lowest {@code H("assay/replica/draw/v1" ‖ blockHash ‖ digest of the first Order
+   * ‖ provider)}. The list is shorter than the number of seats if there are too few providers.
    */
   public List<Member> draw(Bytes32 blockHash) {
     Bytes32 group = first.digest(market);

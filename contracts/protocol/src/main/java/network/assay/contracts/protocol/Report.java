@@ -1,6 +1,6 @@
 package network.assay.contracts.protocol;
 
-/** What 2f+1 oracles sign and the chain settles; source of the verdicts is {@code verdictsHash}. */
+/** A report that 2f+1 oracles sign for settlement. {@code verdictsHash} binds its verdicts. */
 public record Report(
     long epoch,
     long seq,
@@ -19,7 +19,7 @@ public record Report(
     var _ = TYPE.encode(epoch, seq, observedAt, validUntil, count, verdictsHash, evidenceRoot);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static Report fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new Report(

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * What the note of a challenge says where a consumer complains of his result: the secret of his
- * Order's one-time result key, so that everybody can open that result. docs/PROTOCOL.md §10.
+ * The note of a challenge in which a consumer disputes its result. It reveals the secret of the
+ * Order's one-time result key, so that anyone can decrypt the result (docs/PROTOCOL.md §10).
  */
 public record ResultComplaint(Bytes32 secret) {
   private static final byte[] TAG = "assay/complaint/result/v1".getBytes(UTF_8);
@@ -16,7 +16,7 @@ public record ResultComplaint(Bytes32 secret) {
     return Bytes.start().raw(TAG).raw(secret).toArray();
   }
 
-  /** Reads a hostile note; empty where it says something else. */
+  /** Parses an untrusted challenge note, or returns empty if it is not a result complaint. */
   public static Optional<ResultComplaint> read(byte[] note) {
     boolean isOne =
         note.length == TAG.length + Bytes32.SIZE
@@ -28,7 +28,7 @@ public record ResultComplaint(Bytes32 secret) {
         : Optional.empty();
   }
 
-  /** The secret is one until the note is on chain. */
+  /** Omits the secret, which must stay private until the note is on chain. */
   @Override
   public String toString() {
     return "ResultComplaint";
