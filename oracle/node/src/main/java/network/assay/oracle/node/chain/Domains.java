@@ -6,14 +6,14 @@ import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Markets;
 
 /**
- * The contracts whose EIP-712 domains this node signs and checks in.
+ * The contracts whose EIP-712 domains this node uses to sign and verify messages.
  *
- * @param markets where the terms of jobs are signed
+ * @param markets the market contracts, in whose domains the terms of jobs are signed
  */
 public record Domains(
     long chainId, Address market, Address settlement, Address committee, Markets markets) {
 
-  /** Of a deployment that knows fixed prices only. */
+  /** Creates the domains of a deployment that has only the fixed-price market. */
   public Domains(long chainId, Address market, Address settlement, Address committee) {
     this(
         chainId,
@@ -32,22 +32,22 @@ public record Domains(
         deployment.markets());
   }
 
-  /** Domain of what devices sign. */
+  /** The domain of the messages that devices sign. */
   public Eip712Domain ofMarket() {
     return Eip712Domain.assay(chainId, market);
   }
 
-  /** What the verifier needs of them. */
+  /** Returns the domains that the verifier needs. */
   public network.assay.oracle.verify.Domains forVerifier() {
     return network.assay.oracle.verify.Domains.of(markets, ofCommittee());
   }
 
-  /** Domain of reports. */
+  /** The domain in which reports are signed. */
   public Eip712Domain ofSettlement() {
     return Eip712Domain.assay(chainId, settlement);
   }
 
-  /** Domain of what oracles sign among themselves and to devices. */
+  /** The domain of the messages that oracles sign for each other and for devices. */
   public Eip712Domain ofCommittee() {
     return Eip712Domain.assay(chainId, committee);
   }

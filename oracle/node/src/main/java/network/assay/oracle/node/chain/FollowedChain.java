@@ -50,16 +50,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The chain by its events, followed from the deployment's block into the node's own file. What the
- * event loop reads never waits for an endpoint.
+ * A {@link Chain} that stores the contracts' events, from the deployment's block on, in the node's
+ * database. The event loop's reads therefore never wait for an RPC endpoint.
  */
 public final class FollowedChain implements Chain, ChainHandler {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedChain.class);
 
-  /**
-   * What of the chain is followed, and how deep a report must be before it counts as there for
-   * good.
-   */
+  /** The first block to follow, and the confirmations after which a report counts as final. */
   public record Depth(long startBlock, int confirmations) {}
 
   private static final String AFTER_DEEP_REORGANISATION =
@@ -70,7 +67,7 @@ public final class FollowedChain implements Chain, ChainHandler {
   private static final long BEFORE_ALL = -1;
   private static final int TRIES_MAX = 100;
 
-  /** Bounds the search of a node that is far behind. */
+  /** Limits how many blocks a node that is far behind searches for a report. */
   private static final long UNFOLLOWED_BLOCKS_MAX = 256;
 
   private static final JobCard NO_CARD =
@@ -145,7 +142,7 @@ public final class FollowedChain implements Chain, ChainHandler {
         });
   }
 
-  /** At least so long after a metered job's time a verdict is taken; longer for dear ones. */
+  /** The minimum time after a metered job's end in which the market accepts a verdict. */
   private static long closeWindowS(Deployment at) {
     return at.find("RateMarket").isEmpty()
         ? 0
@@ -166,14 +163,14 @@ public final class FollowedChain implements Chain, ChainHandler {
     return liabilityWindowS(contracts.deployment());
   }
 
-  /** A book that was written by hand does not say it: then no committee ends in our lifetime. */
+  /** A handwritten address book lacks the overlap. Committees then never expire. */
   private static long overlapS(Deployment at) {
     return at.find("OracleCommittee").isEmpty()
         ? Integer.MAX_VALUE
         : Long.parseLong(at.argument("OracleCommittee", "overlapS"));
   }
 
-  /** Call it before the start, so that the observer misses no event. */
+  /** Adds an observer. Call this before starting, so that the observer misses no event. */
   public void observe(ChainObserver observer) {
     observers.add(observer);
   }
@@ -183,7 +180,7 @@ public final class FollowedChain implements Chain, ChainHandler {
     observers.forEach(observer -> observer.onSigned(report));
   }
 
-  /** Follows for a process that runs no node, and has only observers. */
+  /** Starts following the chain in a process that has observers but runs no node. */
   public void startAlone() {
     start(new NoOpChainListener());
   }
@@ -196,8 +193,8 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   /**
-   * Forgets what was followed, and nothing else of the store, and follows it again. For a process
-   * in which no node runs: nobody is told.
+   * Deletes the stored chain state, keeps the rest of the database, and follows the chain again. No
+   * listener is notified, so use this only in a process that runs no node.
    */
   public void startAgain() {
     JdbcCheckpointStore checkpoint = checkpoint();
@@ -271,9 +268,7 @@ public final class FollowedChain implements Chain, ChainHandler {
     confirm(now.block());
   }
 
-  /**
-   * A log that is not laid out as its event says cannot come from our contracts; it stops nothing.
-   */
+  /** Decodes a log. A malformed log cannot come from Assay's contracts, so it is skipped. */
   private Optional<AssayEvent> readable(ChainLog log) {
     try {
       return contracts.events().decode(log);
@@ -305,8 +300,8 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   /**
-   * The event binds the keys by its digest; where they cannot be read now, the follower delivers
-   * the block again.
+   * Reads the new committee and checks it against the event's digest. If that fails, the follower
+   * delivers the block again.
    */
   private void rotated(Connection tx, BlockHeader header, AssayEvent.CommitteeRotated event) {
     Committee committee = contracts.committee().committee(event.epoch());
@@ -338,7 +333,7 @@ public final class FollowedChain implements Chain, ChainHandler {
     long newest =
         ChainTable.committees(tx).stream().mapToLong(s -> s.committee().epoch()).max().orElse(0);
     newestEpoch.set(newest);
-    seatedAtS.keySet().removeIf(epoch -> epoch > newest); // whose jobs an undone rotation left it
+    seatedAtS.keySet().removeIf(epoch -> epoch > newest); // Restores the old committee's term.
     unconfirmed.removeIf(seen -> seen.block() > toBlock);
   }
 
@@ -366,7 +361,7 @@ public final class FollowedChain implements Chain, ChainHandler {
     return read(tx -> table.seat(tx, jobId));
   }
 
-  /** Challenges whose panel may still vote, oldest first. */
+  /** Returns the challenges on which the panel can still vote, oldest first. */
   public List<AssayEvent.VerdictChallenged> challenges() {
     long nowS = head().timestampS();
     return read(tx -> table.challenges(tx, nowS));
@@ -377,7 +372,7 @@ public final class FollowedChain implements Chain, ChainHandler {
     return read(tx -> said(tx, jobId));
   }
 
-  /** For an observer, which runs inside the follower's transaction. */
+  /** Returns a job's events to an observer, which runs inside the follower's transaction. */
   public List<Said> said(Connection tx, long jobId) {
     return table.said(tx, jobId);
   }
@@ -425,7 +420,7 @@ public final class FollowedChain implements Chain, ChainHandler {
     periodsS.add(periodS);
   }
 
-  /** Empty at the idle pace, because a device that waits for a slot keeps this node awake. */
+  /** Returns nothing while polling is idle: a device that waits for a slot prevents idling. */
   @Override
   public List<Head> skipped(Head after, Head before) {
     if (!rpc.heads().isFast()
@@ -472,7 +467,7 @@ public final class FollowedChain implements Chain, ChainHandler {
     return next == null ? Long.MAX_VALUE : next + overlapS;
   }
 
-  /** The chain time at which an epoch began; 0 if an earlier release followed its rotation. */
+  /** The chain time at which an epoch began, or 0 if the database does not record it. */
   public long seatedAtS(long epoch) {
     return seatedAtS.getOrDefault(epoch, 0L);
   }
@@ -494,15 +489,14 @@ public final class FollowedChain implements Chain, ChainHandler {
 
   @Override
   public boolean reported(long epoch, long seq) {
-    Head followed = head; // before the table is asked: no block falls between the two
+    Head followed = head; // Read before the table, so that the two lookups miss no block.
     return read(tx -> ChainTable.reported(tx, epoch, seq))
         || reportedAfter(followed == null ? BEFORE_ALL : followed.block(), epoch, seq);
   }
 
   /**
-   * Asks the endpoint about the blocks that are not followed yet. A busy node is some behind, and
-   * would send what is there; the events of that would put all further behind, until every oracle
-   * pays for every report.
+   * Searches the blocks that this node has not processed yet. Otherwise a lagging node would send
+   * duplicate reports, whose events would slow all nodes until each pays gas for every report.
    */
   private boolean reportedAfter(long block, long epoch, long seq) {
     try {
@@ -517,7 +511,7 @@ public final class FollowedChain implements Chain, ChainHandler {
                       && report.epoch() == epoch
                       && report.seq() == seq);
     } catch (RpcException e) {
-      return false; // one report too many costs gas; one too few may cost its jobs
+      return false; // A duplicate report only costs gas, but a missing one can expire its jobs.
     }
   }
 
@@ -537,8 +531,8 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   /**
-   * Effects: an intent in the sender's journal, unless an earlier try is still on its way. A try
-   * that the chain refused or reverted is followed by another.
+   * Queues the report's transaction in the sender's journal, unless an earlier attempt is still
+   * pending. An attempt that was refused or reverted is followed by a new one.
    */
   @Override
   public void transmit(QuorumReport report) {
@@ -569,8 +563,8 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   /**
-   * One intent a try: another try has another id, so that a refusal of the first (this node's head
-   * ran ahead of the endpoint's) does not stand for ever. The id binds the signatures, too.
+   * Builds the transaction of one attempt. Its id includes the attempt number and the signatures,
+   * so that a refusal (this node may be ahead of the endpoint) does not block later attempts.
    */
   private TxIntent settle(QuorumReport report, List<JobCard> cards, int attempt) {
     String id =
@@ -586,8 +580,8 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   /**
-   * The cards of the report's jobs. Of a job that this node never saw funded none is known: its
-   * verdict waits for a node that did.
+   * Returns the cards of the report's jobs, with a placeholder if this node missed a job's funding.
+   * Such a job's verdict takes effect only when a node that has the card sends the report.
    */
   private List<JobCard> cards(QuorumReport report) {
     List<Long> jobs = report.outcome().jobIds();

@@ -2,9 +2,9 @@ package network.assay.oracle.node.chain;
 
 import java.util.Optional;
 
-/** Whether this node may spend coins on a report. */
+/** Decides whether this node may spend gas on a report. */
 @FunctionalInterface
 public interface GasAllowance {
-  /** Why nothing may be spent now; empty where it may. Answers from memory. */
+  /** Returns why no gas may be spent now, or empty if spending is allowed. Does no I/O. */
   Optional<String> closed();
 }

@@ -15,7 +15,7 @@ import network.assay.oracle.verify.ChainJob;
 import network.assay.oracle.verify.Metering;
 import network.assay.oracle.verify.replica.SeatOnChain;
 
-/** A job as the sum of its events, taken in the chain's order. */
+/** Rebuilds a job's state by applying its events in chain order. */
 final class JobFold {
   private final long jobId;
   private JobState state = JobState.NONE;
@@ -34,7 +34,7 @@ final class JobFold {
   private final long liabilityWindowS;
 
   /**
-   * @param closeWindowS after a metered job's time, in which a verdict is still taken
+   * @param closeWindowS how long after a metered job's end a verdict is still accepted
    */
   JobFold(long jobId, long closeWindowS, long liabilityWindowS) {
     this.liabilityWindowS = liabilityWindowS;
@@ -42,10 +42,7 @@ final class JobFold {
     this.closeWindowS = closeWindowS;
   }
 
-  /**
-   * @param block of the event
-   * @param atS that block's time
-   */
+  /** Applies an event that was emitted in {@code block}, whose timestamp is {@code atS}. */
   void take(AssayEvent.OfJob event, long block, long atS) {
     cards.take(event);
     switch (event) {
@@ -78,7 +75,7 @@ final class JobFold {
         offerHash = opened.offerHash();
         device = opened.device();
         price = opened.price();
-        epoch = opened.unit() == Offer.RATE ? opened.epoch() : 0; // nobody reports a session
+        epoch = opened.unit() == Offer.RATE ? opened.epoch() : 0; // Sessions get no verdict.
         acceptedAt = atS;
         runsUntil(opened.runUntil());
       }
@@ -119,12 +116,12 @@ final class JobFold {
     deadlineS = atS + closeWindowS;
   }
 
-  /** What the market wants to be shown; empty before the job was funded. */
+  /** Returns the job card that market calls require, or empty before the job is funded. */
   Optional<JobCard> card() {
     return cards.card();
   }
 
-  /** As one of several that do the same work. */
+  /** Returns the job's state as one replica of replicated work. */
   SeatOnChain seat() {
     return new SeatOnChain(
         jobId,
@@ -136,7 +133,7 @@ final class JobFold {
         deadlineS);
   }
 
-  /** Empty unless the job was accepted: before that it is no oracle's business. */
+  /** Returns the job, or empty until it is accepted: oracles ignore it before that. */
   Optional<JobOnChain> job() {
     if (epoch == 0) {
       return Optional.empty();

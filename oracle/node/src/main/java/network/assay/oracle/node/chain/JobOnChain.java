@@ -11,13 +11,13 @@ import network.assay.oracle.verify.ChainJob;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job as the chain has it now.
+ * A job's current state on chain.
  *
- * @param deadlineS chain time after which only the state's default happens
+ * @param deadlineS the chain time after which the job can only time out
  * @param liableUntilS the last chain time at which FRAUD is accepted, or 0 if it no longer is
  */
 public record JobOnChain(ChainJob job, long deadlineS, long liableUntilS) {
-  /** A job of a market without a liability window. */
+  /** Creates a job for a market that has no liability window. */
   public JobOnChain(ChainJob job, long deadlineS) {
     this(job, deadlineS, 0);
   }
@@ -28,8 +28,8 @@ public record JobOnChain(ChainJob job, long deadlineS, long liableUntilS) {
   }
 
   /**
-   * A job as its committee had it when it gave its last verdict; for commands that follow nothing.
-   * Throws {@link ChainException} where there was none.
+   * Reads a job's state just before its last verdict, for commands that do not follow the chain.
+   * Throws {@link ChainException} if the job has no verdict.
    */
   public static ChainJob judged(AssayContracts contracts, RpcEndpoints rpc, long jobId) {
     JobFold fold = new JobFold(jobId, 0, 0);
@@ -61,7 +61,7 @@ public record JobOnChain(ChainJob job, long deadlineS, long liableUntilS) {
         .timestampS();
   }
 
-  /** Whether a report in a block of this time would still settle it. */
+  /** Whether a report in a block with this timestamp would still settle the job. */
   public boolean reportable(long chainTimeS) {
     return (job.state() == JobState.RUNNING || job.state() == JobState.COMMITTED)
         && chainTimeS <= deadlineS;

@@ -1,6 +1,6 @@
 package network.assay.oracle.node.chain;
 
-/** Listens where nothing depends on it. */
+/** A listener that ignores all chain events. */
 final class NoOpChainListener implements ChainListener {
   @Override
   public void onHead(Chain.Head head) {}

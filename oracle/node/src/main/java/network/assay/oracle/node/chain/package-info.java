@@ -1,4 +1,4 @@
-/** What the node needs of the chain, as a port, and that port over contracts/client. */
+/** The node's interface to the chain, and its implementation on top of contracts/client. */
 @NullMarked
 package network.assay.oracle.node.chain;
 

@@ -12,11 +12,11 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.challenge.ChallengeDraws;
 import network.assay.oracle.node.error.Refusal;
 
-/** What a device must show of the other oracles before this one goes on. */
+/** Checks the oracles' nonces and reveals that a device forwards in a GPU challenge. */
 final class AnswerRules {
   private AnswerRules() {}
 
-  /** One part of each oracle's message. */
+  /** Extracts one field from each oracle's message. */
   static <T> Map<Address, Bytes32> each(Map<Address, T> of, Function<T, Bytes32> part) {
     Map<Address, Bytes32> parts = new HashMap<>();
     of.forEach((oracle, one) -> parts.put(oracle, part.apply(one)));
@@ -24,10 +24,10 @@ final class AnswerRules {
   }
 
   /**
-   * Refuses a commitment whose seed does not follow from a quorum's nonces of this challenge.
+   * Rejects a commitment unless its seed is derived from a quorum's nonces for this challenge.
    *
-   * @param self this oracle
-   * @param own its nonce
+   * @param self this oracle's address
+   * @param own this oracle's nonce
    */
   static void requireNonces(
       Committee committee,
@@ -62,7 +62,7 @@ final class AnswerRules {
         && other.profile().equals(own.profile());
   }
 
-  /** Refuses a draw that is not made of every secret that was committed to. */
+  /** Rejects the reveals unless every oracle's secret is present and matches its commitment. */
   static void requireReveals(Attempt.Answer answer, Map<Address, ChallengeReveal> reveals) {
     long slot = answer.commit().slot();
     Address device = answer.commit().device();

@@ -10,12 +10,12 @@ import network.assay.contracts.protocol.ClassProfile;
 import network.assay.contracts.protocol.Signature;
 
 /**
- * One device in one slot.
+ * The state of one device's GPU challenge in one slot.
  *
- * @param drawSeed this oracle's secret until the device has committed
- * @param startedMs when the slot began here, monotonic
- * @param answer what the device committed to; empty before
- * @param judged openings that were looked at
+ * @param drawSeed this oracle's seed, kept secret until the device has committed
+ * @param startedMs the monotonic time at which this oracle saw the slot begin
+ * @param answer the device's commitment, or empty until it arrives
+ * @param judged the number of openings submitted so far
  */
 record Attempt(
     ClassProfile profile,
@@ -27,10 +27,10 @@ record Attempt(
     int judged) {
 
   /**
-   * The device's commitment as it came.
+   * The commitment received from the device.
    *
-   * @param drawCommits of all oracles whose nonces made the seed
-   * @param cameMs monotonic
+   * @param drawCommits the draw commitments of the oracles whose nonces formed the seed
+   * @param cameMs the monotonic time of arrival
    */
   record Answer(ChallengeCommit commit, Map<Address, Bytes32> drawCommits, long cameMs) {
     Answer {

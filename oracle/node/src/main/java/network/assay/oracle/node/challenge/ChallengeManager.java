@@ -26,19 +26,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Challenges devices of the configured classes: a nonce when their slot begins, the own part of the
- * draw once they have committed, a signed result when they have opened.
+ * Runs GPU challenges for devices of the configured classes. It issues a nonce when a slot begins,
+ * reveals this oracle's draw seed after the device commits, and then checks the opening.
  *
- * <p>Nothing is durable: a restart ends the running slot's attempts without a result, which costs a
- * device nothing but waiting. From any thread.
+ * <p>This class is thread-safe and persists nothing. A restart drops the current slot's attempts
+ * without a result, so their devices only have to wait for another slot.
  */
 public final class ChallengeManager {
   private static final Logger LOG = LoggerFactory.getLogger(ChallengeManager.class);
 
-  /** Devices in one slot; more come in another one. */
+  /** The limit per slot. Further devices must wait for another slot. */
   private static final int ATTEMPTS_MAX = 10_000;
 
-  /** A broken connection is no lie; a check costs a second or two of this machine. */
+  /** Allows retries after a broken connection, but few: each check takes one or two seconds. */
   private static final int OPENINGS_MAX = 3;
 
   private final Chain chain;
@@ -52,12 +52,12 @@ public final class ChallengeManager {
   private long begunMs;
 
   /**
-   * A desk.
+   * Creates the manager.
    *
-   * @param profiles of the classes that are challenged, one each
-   * @param random a secure one
-   * @param clockMs monotonic
-   * @param checksAtOnce of rows; labels of memory, which are timed, are looked at at once
+   * @param profiles one profile for each device class that is challenged
+   * @param random a cryptographically secure generator
+   * @param clockMs a monotonic clock
+   * @param checksAtOnce the limit on concurrent row checks; the timed memory checks never wait
    */
   public ChallengeManager(
       Chain chain,
@@ -74,7 +74,7 @@ public final class ChallengeManager {
     this.checks = new Semaphore(checksAtOnce);
   }
 
-  /** A newer block: slots begin with blocks, and everybody who waits is told at once. */
+  /** Processes a new block. If it begins a slot, all waiting devices are woken at once. */
   public synchronized void block(Chain.Head head) {
     slots
         .beforeSkippedStart(head, profiles)
@@ -90,9 +90,9 @@ public final class ChallengeManager {
   }
 
   /**
-   * Waits until a slot begins in which this device is drawn.
+   * Waits until a slot begins in which this device is selected.
    *
-   * @throws Refusal where none does in time, or nobody challenges such devices
+   * @throws Refusal on a timeout, or if the device is inactive or its class has no profile
    */
   Attempt await(Address device, long patienceMs) throws InterruptedException {
     Bytes32 deviceClass =
@@ -138,7 +138,7 @@ public final class ChallengeManager {
         .orElse(false);
   }
 
-  /** One nonce a device and slot, however often it is asked for. */
+  /** Starts an attempt. Repeated requests by a device in one slot get the same nonce. */
   private Attempt begin(Address device, ClassProfile profile) {
     long slot = number(profile);
     Attempt before = attempts.get(device);
@@ -186,11 +186,10 @@ public final class ChallengeManager {
   }
 
   /**
-   * Takes a commitment, whose signature was checked, and answers with this oracle's part of the
-   * draw.
+   * Records a commitment whose signature the caller has verified, and reveals the draw seed.
    *
-   * @param nonces signed ones, by oracle
-   * @param cameMs when its bytes were here
+   * @param nonces the verified nonces, keyed by the oracle that signed each
+   * @param cameMs the monotonic time at which the commitment arrived
    */
   synchronized ChallengeReveal commit(
       ChallengeCommit commit, Map<Address, ChallengeNonce> nonces, long cameMs) {
@@ -224,9 +223,9 @@ public final class ChallengeManager {
   }
 
   /**
-   * Judges an opening as it comes.
+   * Checks an opening while it is being uploaded.
    *
-   * @param reveals signed ones, by oracle
+   * @param reveals the verified reveals, keyed by the oracle that signed each
    */
   ChallengeResult judge(Address device, Map<Address, ChallengeReveal> reveals, InputStream opening)
       throws IOException {
@@ -235,7 +234,8 @@ public final class ChallengeManager {
         attempt
             .answer()
             .orElseThrow(() -> Refusal.notNow("NOT_COMMITTED", "Send the commitment first."));
-    AnswerRules.requireReveals(answer, reveals); // only the device has them: so it is the device
+    // Only the device has the reveals, so this authenticates it.
+    AnswerRules.requireReveals(answer, reveals);
     countOpening(device);
     Bytes32 randomness =
         ChallengeDraws.randomness(

@@ -29,7 +29,7 @@ import network.assay.contracts.wire.SignedStruct;
 import network.assay.oracle.node.chain.Domains;
 import network.assay.oracle.node.error.Refusal;
 
-/** Open to devices that the chain knows; runs on virtual threads, which may wait. */
+/** The gRPC service for registered devices' GPU challenges. Calls block on virtual threads. */
 public final class ChallengeService extends OracleChallengeGrpc.OracleChallengeImplBase {
   private static final long PATIENCE_MS = 20_000;
 
@@ -39,7 +39,7 @@ public final class ChallengeService extends OracleChallengeGrpc.OracleChallengeI
   private final LongSupplier clockMs;
 
   /**
-   * @param clockMs the desk's
+   * @param clockMs the same monotonic clock that the {@code ChallengeManager} uses
    */
   public ChallengeService(
       ChallengeManager desk, Domains domains, EcdsaSigner key, LongSupplier clockMs) {
@@ -106,7 +106,7 @@ public final class ChallengeService extends OracleChallengeGrpc.OracleChallengeI
     return byOracle(reveals, ChallengeReveal.TYPE, ChallengeReveal::fromWords);
   }
 
-  /** Oracles' structs by who signed them; one whose signature is nobody's is refused. */
+  /** Decodes the structs and keys them by signer. Rejects the request if a signature is invalid. */
   private <T extends TypedStruct> Map<Address, T> byOracle(
       List<SignedStruct> structs, StructType type, Function<byte[], T> reader) {
     if (structs.size() > Committee.SIZE_MAX) {

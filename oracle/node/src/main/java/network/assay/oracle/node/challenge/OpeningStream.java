@@ -7,8 +7,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An opening as a stream: chunks are asked for one at a time, so that a device never fills more
- * than this oracle's reading takes.
+ * Presents an uploaded opening as an input stream. Chunks are requested one at a time, so that a
+ * device cannot send faster than this oracle reads.
  */
 final class OpeningStream extends InputStream {
   private static final long PATIENCE_S = 30;
@@ -21,13 +21,13 @@ final class OpeningStream extends InputStream {
   private boolean ended;
 
   /**
-   * @param next asks for another chunk
+   * @param next requests the next chunk from the device
    */
   OpeningStream(Runnable next) {
     this.next = next;
   }
 
-  /** A chunk came; at most one is on its way at a time. */
+  /** Queues a received chunk. At most one chunk is in flight at a time. */
   void put(byte[] data) {
     boolean isNew = data.length == 0 || chunks.offer(data);
     if (!isNew) {
@@ -71,7 +71,7 @@ final class OpeningStream extends InputStream {
       if (taken == null) {
         throw new IOException("The upload of the opening timed out after " + PATIENCE_S + " s.");
       }
-      ended = taken.length == 0; // END: no other is put here
+      ended = taken.length == 0; // END is the only empty chunk that is queued.
       chunk = taken;
       at = 0;
       if (!ended) {

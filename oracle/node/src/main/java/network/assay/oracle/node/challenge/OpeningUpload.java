@@ -12,8 +12,8 @@ import network.assay.contracts.wire.SignedStruct;
 import network.assay.oracle.node.error.Refusal;
 
 /**
- * One opening on its way. A virtual thread reads it as it comes; gRPC calls the methods one after
- * another, and a chunk is asked for when the last one was taken.
+ * Receives the upload of one opening, which a virtual thread checks as it arrives. gRPC calls the
+ * methods sequentially, and a chunk is requested only after the previous one was consumed.
  */
 final class OpeningUpload implements StreamObserver<ChallengeChunk> {
   private static final int CHUNK_BYTES_MAX = 256 * 1024;

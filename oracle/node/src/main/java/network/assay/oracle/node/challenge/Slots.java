@@ -9,20 +9,20 @@ import network.assay.contracts.protocol.ClassProfile;
 import network.assay.oracle.node.chain.Chain;
 
 /**
- * Which slot runs for each class, and the hash of its first block. A slot whose first block was not
- * seen (after a start, or a gap) has no beacon, and nobody is challenged in it here.
+ * Tracks each device class's current slot and its beacon, the hash of its first block. If this node
+ * missed that block (after a start or a gap), it challenges no device in that slot.
  */
 final class Slots {
-  /** A slot that runs; {@code beacon} where its first block was seen. */
+  /** A current slot. {@code beacon} is empty if this node missed the slot's first block. */
   record Slot(long number, Optional<Bytes32> beacon) {}
 
   private final Map<Bytes32, Slot> running = new HashMap<>();
   private Chain.Head last = new Chain.Head(-1, 0);
 
   /**
-   * A newer block.
+   * Processes a new block.
    *
-   * @return whether a slot began with it
+   * @return whether it is the first block of a slot
    */
   boolean block(Chain.Head head, Iterable<ClassProfile> profiles) {
     boolean follows = head.block() == last.block() + 1;
@@ -42,7 +42,7 @@ final class Slots {
     return began;
   }
 
-  /** The last block, if a slot began in the blocks that were skipped since, or with this one. */
+  /** Returns the last block seen, if blocks were skipped and a slot has begun since then. */
   Optional<Chain.Head> beforeSkippedStart(Chain.Head head, List<ClassProfile> profiles) {
     boolean crosses =
         profiles.stream()

@@ -1,4 +1,4 @@
-/** GPU challenges as this oracle runs them: slots, its clock, its part of the draw, its result. */
+/** The oracle's side of GPU challenges: slots, timing, draw seeds and signed results. */
 @NullMarked
 package network.assay.oracle.node.challenge;
 

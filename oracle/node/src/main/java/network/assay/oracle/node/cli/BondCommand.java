@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** The stake behind a node's key: shows it, and moves it. */
+/** Shows and changes the stake of an oracle key. */
 @Command(
     name = "bond",
     mixinStandardHelpOptions = true,

@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** Jobs whose right verdict is known: who signs another did not verify. */
+/** Orders jobs with known verdicts, to expose oracles that sign without verifying. */
 @Command(
     name = "canary",
     mixinStandardHelpOptions = true,
@@ -90,7 +90,7 @@ public final class CanaryCommand implements Runnable {
     }
   }
 
-  /** What {@code send} answers, and {@code check} reads. */
+  /** The JSON report that {@code send} prints and {@code check} reads. */
   public record Answer(List<Canary> canaries) {}
 
   @Override
@@ -215,7 +215,7 @@ public final class CanaryCommand implements Runnable {
     }
   }
 
-  /** Of one run: the next one reads from the chain what there is. */
+  /** Creates a temporary transaction journal. The next run reads its state from the chain. */
   private static Path journal() {
     try {
       return Files.createTempFile("assay-canary", ".db");
@@ -272,7 +272,7 @@ public final class CanaryCommand implements Runnable {
             });
   }
 
-  /** Whoever was heard once was there. */
+  /** Returns the exit code. A member counts as heard if it was right on at least one job. */
   public static int code(List<Canary> canaries) {
     Map<Address, Set<Standing>> standings =
         canaries.stream()

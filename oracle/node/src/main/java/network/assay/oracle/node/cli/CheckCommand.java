@@ -7,7 +7,7 @@ import network.assay.oracle.node.preflight.Preflight;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Names what is missing before money is at stake. */
+/** Checks a node's setup and lists its problems, before any funds are at risk. */
 @Command(
     name = "check",
     mixinStandardHelpOptions = true,

@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The way out: of the committee, then of the stake, then the money to the wallet. */
+/** Leaves the committee, unbonds the stake and withdraws it to a wallet. */
 @Command(
     name = "exit",
     mixinStandardHelpOptions = true,
@@ -100,7 +100,7 @@ public final class ExitCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** What is still to be done, in order; empty where all is out. */
+  /** Returns the remaining steps in order, or an empty list if the exit is complete. */
   static List<String> plan(BondState now, Address recipient) {
     List<String> plan = new ArrayList<>();
     if (now.seated()) {

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Says what became of one job or one height, who saw what, and why. */
+/** Shows how a job or a height was decided, and what each oracle observed. */
 @Command(
     name = "explain",
     mixinStandardHelpOptions = true,

@@ -13,7 +13,7 @@ import network.assay.oracle.node.operate.OperatorFile;
 import network.assay.oracle.node.operate.StartMarker;
 import tools.jackson.databind.JsonNode;
 
-/** The operator's own running node, found by its data folder. */
+/** An HTTP client for the operator's running node, whose URL it reads from the data folder. */
 public final class NodeClient implements AutoCloseable {
   private static final int ANSWER_BYTES_MAX = 8 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -27,7 +27,7 @@ public final class NodeClient implements AutoCloseable {
     this.file = file;
   }
 
-  /** Throws {@link OracleProblem} where none was ever started. */
+  /** Creates a client. Throws {@link OracleProblem} if the node was never started. */
   public static NodeClient of(OracleConfig config) {
     try {
       return new NodeClient(config.dataFolder(), OperatorFile.read(config.dataFolder()));
@@ -45,7 +45,7 @@ public final class NodeClient implements AutoCloseable {
     return post(path, HttpRequest.BodyPublishers.noBody(), type);
   }
 
-  /** What only the operator may read, as it is. */
+  /** Fetches the raw bytes of a resource that requires the operator's token. */
   public byte[] bytes(String path, int bytesMax) {
     HttpRequest request =
         HttpRequest.newBuilder(at(path))

@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Which node is meant, and who reads the answer: options of every command that looks into one. */
+/** The options shared by commands that inspect a node: its configuration and output format. */
 final class NodeOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();
@@ -32,7 +32,7 @@ final class NodeOptions {
     return OracleConfig.read(config, System.getenv());
   }
 
-  /** Answers a program with the whole, a person with what forPeople writes. */
+  /** Prints the result as JSON with --json, and otherwise as text with {@code forPeople}. */
   <T> void print(T answer, Consumer<PrintWriter> forPeople) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {

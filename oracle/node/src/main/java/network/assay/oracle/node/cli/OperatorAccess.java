@@ -29,10 +29,10 @@ import network.assay.oracle.node.config.OracleConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chain and the two keys that a command about an oracle's stake needs.
+ * Opens the chain connection and the two keys that the stake commands need.
  *
- * @param operatorKey none: only looking is possible
- * @param timeoutS for each transaction
+ * @param operatorKey the operator's key file, or null for read-only use
+ * @param timeoutS the timeout for each transaction
  */
 record OperatorAccess(
     Path config, @Nullable Path operatorKey, @Nullable Path operatorPassword, int timeoutS) {
@@ -44,7 +44,7 @@ record OperatorAccess(
     return look(BondService::state);
   }
 
-  /** Asks the chain without sending anything. */
+  /** Runs a read-only query, which sends no transaction. */
   <T> T look(Function<BondService, T> question) {
     return ask(session -> question.apply(service(session, new RecipientOption())));
   }
@@ -62,9 +62,9 @@ record OperatorAccess(
   /**
    * The open resources of a command.
    *
-   * @param config the node's
-   * @param key the oracle's
-   * @param operator zero if no operator key was given
+   * @param config the node's configuration
+   * @param key the oracle's signing key
+   * @param operator the operator's address, or zero if no operator key was given
    */
   record Session(
       OracleConfig config,
@@ -82,7 +82,7 @@ record OperatorAccess(
     }
   }
 
-  /** The same with who sends the operator's transactions. */
+  /** Runs an action with a session and a sender for the operator's transactions. */
   <T> T act(BiFunction<Session, TransactionSender, T> deed) {
     OracleConfig settings = settings();
     EcdsaSigner oracle = ConfiguredFiles.key(settings);
@@ -123,7 +123,7 @@ record OperatorAccess(
         RpcConfig.of(settings.rpcUrls(), ConfiguredFiles.deployment(settings).chainId()));
   }
 
-  /** Two senders of one key would take each other's nonces: the node sends with its own. */
+  /** Opens the operator's key. It must differ from the node's, or their nonces would collide. */
   private EcdsaSigner operator(Address oracle) {
     Path file = operatorKey;
     if (file == null) {

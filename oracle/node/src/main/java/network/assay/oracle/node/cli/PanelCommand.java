@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** What a key with stake is drawn for, beside its committee: to judge a verdict again. */
+/** Commands for an oracle that is selected for an appeal panel, which reviews a verdict. */
 @Command(
     name = "panel",
     mixinStandardHelpOptions = true,
@@ -99,7 +99,7 @@ public final class PanelCommand implements Runnable {
     }
   }
 
-  /** How a command comes to a ruling; throws where it does not. */
+  /** A subcommand's way of deciding an appeal. It throws if it cannot reach a ruling. */
   interface Member {
     Ruling rule(OperatorAccess.Session session, ManualVotes votes, Appeal appeal);
   }

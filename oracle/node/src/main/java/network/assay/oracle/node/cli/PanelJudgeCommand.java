@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Votes where a program can see what is right. */
+/** Verifies an appealed job automatically, and votes if the outcome is clear. */
 @Command(
     name = "judge",
     mixinStandardHelpOptions = true,

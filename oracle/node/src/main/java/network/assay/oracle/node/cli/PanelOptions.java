@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Who sends a vote. */
+/** The options that give the key of the account that sends a panel vote. */
 final class PanelOptions {
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** A person's vote, where no program can see what is right. */
+/** Casts a vote that the operator decided by hand, for appeals that software cannot judge. */
 @Command(
     name = "vote",
     mixinStandardHelpOptions = true,

@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** For a node whose chain was reorganised deeper than it can follow. */
+/** Rebuilds a stopped node's chain state after a reorganisation too deep to roll back. */
 @Command(
     name = "refollow",
     mixinStandardHelpOptions = true,

@@ -7,7 +7,7 @@ import network.assay.oracle.node.peer.PeerLinks;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Tells the running node where its peers listen now. */
+/** Sends the configured peer addresses to the running node. */
 @Command(
     name = "reload",
     mixinStandardHelpOptions = true,

@@ -17,7 +17,7 @@ import network.assay.oracle.node.operate.OperatorStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Shows how the running node does. */
+/** Shows the status of the running node. */
 @Command(
     name = "status",
     mixinStandardHelpOptions = true,

@@ -96,7 +96,7 @@ public final class UpCommand implements Callable<Integer> {
     out.flush();
   }
 
-  /** Whatever stopped the node may also block its shutdown, which therefore has a time limit. */
+  /** Exits with an error. The shutdown has a timeout, as the failure may also block it. */
   private static void exit(String reason, CountDownLatch closed) {
     String message =
         "The node cannot go on, and must be restarted (systemd: Restart=always). " + reason;
@@ -115,7 +115,7 @@ public final class UpCommand implements Callable<Integer> {
   private OracleNode start(OracleConfig settings) {
     try (StartMarker _ = StartMarker.write(settings.dataFolder())) {
       LoggingSystem logging = startLogging(settings.logFormat());
-      // It asks each endpoint alone, which is worth a warning only in the node itself.
+      // Preflight tests each endpoint alone. Suppress the warning about a single endpoint.
       logging.setLogLevel(RPC, LogLevel.ERROR);
       check(settings);
       logging.setLogLevel(RPC, LogLevel.INFO);
@@ -123,7 +123,7 @@ public final class UpCommand implements Callable<Integer> {
     }
   }
 
-  /** Refuses where a start could only lose; what is merely missing is said. */
+  /** Runs the preflight checks, prints every problem, and refuses to start on a fatal one. */
   private void check(OracleConfig settings) {
     List<Finding> found =
         Preflight.beforeStart(settings, isNewest()).stream().filter(one -> !one.isGood()).toList();
@@ -135,7 +135,7 @@ public final class UpCommand implements Callable<Integer> {
     }
   }
 
-  /** JSON lines have the members of Logstash's layout: @timestamp, level, logger_name, message. */
+  /** Starts logging. JSON uses Logstash's fields: @timestamp, level, logger_name, message. */
   private static LoggingSystem startLogging(String format) {
     if (format.equals("json")) {
       System.setProperty("CONSOLE_LOG_STRUCTURED_FORMAT", "logstash");
@@ -150,7 +150,7 @@ public final class UpCommand implements Callable<Integer> {
     return logging;
   }
 
-  /** The process ends when this returns: by then the node has stopped, or takes too long for it. */
+  /** Waits up to 15 seconds for the node to stop. The process exits when this returns. */
   private static void await(CountDownLatch closed) {
     try {
       boolean inTime = closed.await(15, TimeUnit.SECONDS);

@@ -34,31 +34,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One {@link Seat} for each epoch in which this node is a member, and what their effects mean for
- * the rest of the node. On the event loop.
+ * Keeps one {@link Seat} for each epoch in which this node is a committee member, and applies the
+ * seats' effects to the rest of the node. Runs on the event loop.
  */
 public final class CommitteeManager {
   private static final Logger LOG = LoggerFactory.getLogger(CommitteeManager.class);
 
-  /** Asks a member for a decision, off the loop. */
+  /** Fetches a height's decision from another member. Called outside the event loop. */
   @FunctionalInterface
   public interface DecisionSource {
     Optional<Decision> ask(long epoch, int index, long seq);
   }
 
-  /** Told when the committee wants a job judged anew. */
+  /** Called when the committee asks this oracle to verify a job again. */
   @FunctionalInterface
   public interface Again {
     void judgeAgain(Turn turn, long jobId, int attempt);
   }
 
-  /** Told when a height was decided here whose report was on chain already. */
+  /** Called when this node learns the decision of a height that is already reported on chain. */
   @FunctionalInterface
   public interface LateDecision {
     void reported(Turn turn, long epoch, long seq);
   }
 
-  /** What the node gives to every seat. */
+  /** The dependencies that all seats share. */
   public record Parts(
       EventLoop loop,
       Chain chain,
@@ -90,14 +90,14 @@ public final class CommitteeManager {
   }
 
   /**
-   * Something that cannot happen while at most f lie and the store is intact; null while there is
-   * none.
+   * The last violated consensus invariant, or null. It means that more than f oracles are faulty or
+   * that the database is damaged.
    */
   public @Nullable String alarm() {
     return alarm;
   }
 
-  /** Height being decided in the newest epoch; from any thread. */
+  /** The height being decided in the newest epoch. Thread-safe. */
   public long height() {
     return height;
   }
@@ -111,8 +111,8 @@ public final class CommitteeManager {
   }
 
   /**
-   * When the last committee ends that this node sits in; from any thread. Empty where that is the
-   * current one, and where it sits in none.
+   * Returns when this node's last committee expires. The result is empty if the node is in the
+   * current committee or in none. Thread-safe.
    */
   public Optional<Instant> answersUntil() {
     long untilS = answersUntilS;
@@ -121,14 +121,14 @@ public final class CommitteeManager {
         : Optional.of(Instant.ofEpochSecond(untilS));
   }
 
-  /** The chain takes no report of this epoch any more. */
+  /** Whether the chain has stopped accepting this epoch's reports. */
   private boolean isOver(long ofEpoch) {
     return parts.chain().answersUntilS(ofEpoch) < parts.chain().head().timestampS();
   }
 
   /**
-   * Takes this node's seat in an epoch, restored from the store; does nothing where it has none,
-   * sits already, or the epoch is over.
+   * Restores this node's seat in an epoch from the database and starts it. Does nothing if the node
+   * is not a member, the seat exists already, or the epoch is over.
    */
   public void sit(Turn turn, Committee committee) {
     int self = committee.indexOf(parts.key().address());
@@ -142,7 +142,7 @@ public final class CommitteeManager {
     shown();
   }
 
-  /** Empty where the epoch is over: whatever comes for it comes too late. */
+  /** Returns this node's seat in the committee, or empty if its epoch is over. */
   private Optional<Seat> seat(Turn turn, Committee committee) {
     sit(turn, committee);
     Optional<Seat> seat = Optional.ofNullable(seats.get(committee.epoch()));
@@ -152,14 +152,14 @@ public final class CommitteeManager {
     return seat;
   }
 
-  /** This node's own judgement. */
+  /** Submits this node's own verdict on a job to consensus. */
   public void observe(Turn turn, long epochOfJob, PackedVerdict verdict, Bytes32 leafHash) {
     seat(turn, parts.chain().committee(epochOfJob))
         .ifPresent(seat -> seat.observe(turn, verdict, leafHash));
     shown();
   }
 
-  /** A message over the authenticated connection of member {@code from}. */
+  /** Handles a message from the authenticated connection of member {@code from}. */
   public void message(Turn turn, Committee committee, int from, PeerMessage message) {
     seen.note(message);
     seat(turn, committee).ifPresent(seat -> seat.message(turn, from, message));
@@ -176,8 +176,8 @@ public final class CommitteeManager {
   }
 
   /**
-   * The chain shows the report of this height for good. Others may have decided and sent it before
-   * this node has heard of the decision: then it is found with the decision.
+   * Records that a height's report is final on chain. If this node has not received the decision
+   * yet, it finds the report when the decision arrives.
    */
   public void reported(Turn turn, long ofEpoch, long seq) {
     CommitteeStore.markReported(turn.tx(), ofEpoch, seq);
@@ -187,12 +187,12 @@ public final class CommitteeManager {
     }
   }
 
-  /** Told again of reports that were on chain before their decision was here. */
+  /** Sets the listener for decisions that arrive after their report is on chain. */
   public void onLateDecision(LateDecision listener) {
     this.lateDecision = listener;
   }
 
-  /** No verdict of this job is needed any more, and this node judges it no more. */
+  /** Discards the consensus state of a job that needs no further verdict. */
   public void forget(Turn turn, long ofEpoch, long jobId) {
     CommitteeStore.forgetObservations(turn.tx(), ofEpoch, List.of(jobId));
     seen.forget(jobId);
@@ -214,7 +214,7 @@ public final class CommitteeManager {
         });
   }
 
-  /** What an effect means outside its seat. */
+  /** Carries out an effect that concerns the node outside the seat. */
   private void outward(Turn turn, Committee committee, Effect effect) {
     long ofEpoch = committee.epoch();
     switch (effect) {
@@ -268,7 +268,7 @@ public final class CommitteeManager {
     parts.metrics().count("heights_decided");
     LateDecision listener = lateDecision;
     if (listener != null && parts.chain().reportStands(turn.tx(), outcome.epoch(), outcome.seq())) {
-      // Not now: the machine is in the middle of this decision.
+      // Deferred, because the state machine is still processing this decision.
       parts.loop().after(0, later -> listener.reported(later, outcome.epoch(), outcome.seq()));
     }
   }
@@ -301,7 +301,7 @@ public final class CommitteeManager {
               parts.metrics().count("reports_sent");
             }
           } catch (ChainException e) {
-            // Its machine sets the next turn itself; until then this counts as a missed one.
+            // The state machine schedules the retry. This attempt only counts as unsent.
             parts.metrics().count("reports_unsent");
             LOG.warn(
                 "report {} of epoch {} not sent: {}",
@@ -312,7 +312,7 @@ public final class CommitteeManager {
         });
   }
 
-  /** A seat whose effects could not be carried out in full. */
+  /** Creates the exception that halts the node when a seat cannot apply all its effects. */
   static HaltException halt(String what, RuntimeException cause) {
     return new HaltException(what + ": " + cause.getMessage(), cause);
   }

@@ -20,9 +20,9 @@ import network.assay.oracle.report.ListPart;
 import network.assay.oracle.report.Listed;
 import network.assay.oracle.report.PeerMessage;
 
-/** Between entries of signed lists and the parts of those lists in which they travel. */
+/** Converts entries of signed lists to and from the list parts that are sent to peers. */
 final class ListCodec {
-  /** An observation that travels alone: itself, its path in a full list, signature and framing. */
+  /** The maximum size of an observation sent alone, with Merkle path, signature and framing. */
   static final int ENTRY_BYTES_MAX = Observation.SIZE + 8 * Bytes32.SIZE + Signature.SIZE + 48;
 
   private ListCodec() {}
@@ -51,15 +51,15 @@ final class ListCodec {
   }
 
   private static ByteString string(Bytes written) {
-    return UnsafeByteOperations.unsafeWrap(written.toArray()); // a copy that nobody else has
+    return UnsafeByteOperations.unsafeWrap(written.toArray()); // Safe: the array is a private copy.
   }
 
-  /** At least one. */
+  /** Decodes the commitments, and rejects a message that has none. */
   static List<Listed<ObservationCommit>> commits(ObservationLists lists) {
     return some(decode(bounded(lists), ObservationCommit.SIZE, ObservationCommit::read));
   }
 
-  /** At least one. */
+  /** Decodes the revealed observations, and rejects a message that has none. */
   static List<Listed<Observation>> reveals(ObservationLists lists) {
     return some(observations(lists));
   }
@@ -75,7 +75,7 @@ final class ListCodec {
     return kept(bounded(lists));
   }
 
-  /** Of this node's own file: as many as it once wrote. */
+  /** Decodes observations without a limit on their number, for data that this node stored. */
   static List<Listed<Observation>> kept(ObservationLists lists) {
     return decode(lists, Observation.SIZE, Observation::read);
   }

@@ -11,22 +11,22 @@ import network.assay.contracts.protocol.consensus.Observation;
 import network.assay.contracts.wire.ObservationLists;
 import network.assay.oracle.report.Signed;
 
-/** Who signed what was kept of a height. */
+/** Recovers the signers of the observations and votes that are stored for a height. */
 public final class Observers {
   private Observers() {}
 
-  /** An observation and whoever signed it; empty where the signature is none. */
+  /** An observation and its signer, which is empty if the signature is invalid. */
   public record Seen(Observation observation, Optional<Address> signer) {}
 
-  /** What {@link SeenObservations} kept of a job. */
+  /** Returns a job's observations from the bytes that {@link SeenObservations} produced. */
   public static List<Seen> read(byte[] kept, long jobId, Eip712Domain domain) {
     return read(parse(kept), jobId, domain);
   }
 
   /**
-   * The same out of what travelled.
+   * Returns a job's observations from lists in their wire format.
    *
-   * @throws network.assay.contracts.protocol.ProtocolException where it is malformed
+   * @throws network.assay.contracts.protocol.ProtocolException if the lists are malformed
    */
   public static List<Seen> read(ObservationLists lists, long jobId, Eip712Domain domain) {
     return ListCodec.kept(lists).stream()
@@ -44,7 +44,7 @@ public final class Observers {
     }
   }
 
-  /** The same part of it as it may travel: each entry stands alone, with its list's signature. */
+  /** Extracts one job's observations for export. Each keeps its proof and list signature. */
   public static ObservationLists about(byte[] kept, long jobId) {
     return ListCodec.encode(
         ListCodec.kept(parse(kept)).stream().filter(one -> one.entry().jobId() == jobId).toList());

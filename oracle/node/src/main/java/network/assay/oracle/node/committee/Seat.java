@@ -28,12 +28,12 @@ import network.assay.oracle.report.TimerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's {@link CommitteeMember} of one epoch. Whatever the machine wants persisted goes into
- * the running turn's transaction, and whatever it wants sent leaves after that transaction: so
- * nothing is said that a restart would not know.
+ * Runs this node's {@link CommitteeMember} state machine for one epoch. Its writes go into the
+ * current turn's transaction, and its messages are sent only after the commit. The node therefore
+ * never sends anything that it would forget in a restart.
  */
 final class Seat {
-  /** Takes the effects that concern the rest of the node. */
+  /** Handles the effects that concern the rest of the node. */
   @FunctionalInterface
   interface Outward {
     void carryOut(Turn turn, Committee committee, Effect effect);
@@ -48,7 +48,7 @@ final class Seat {
 
   private Set<Address> removedKeys = Set.of();
 
-  /** The turn whose input the machine is working on: its claims are written there. */
+  /** The turn that the state machine is processing. Claims are written in its transaction. */
   private @Nullable Turn current;
 
   Seat(CommitteeView view, CommitteeManager.Parts parts, Turn turn, Outward outward) {
@@ -86,8 +86,8 @@ final class Seat {
   }
 
   /**
-   * The claim is written in the transaction before which no signature leaves; a failed commit stops
-   * the node with the signature still inside.
+   * Reserves a height for one digest in the turn's transaction. Signatures are sent only after the
+   * commit, and a failed commit stops the node, so no signature leaves without its claim.
    */
   private SignOnce.Claim claim(long epoch, long seq, Bytes32 digest) {
     Bytes32 owner = CommitteeStore.claim(current().tx(), epoch, seq, digest);
@@ -134,7 +134,7 @@ final class Seat {
     }
   }
 
-  /** Nothing that this seat waits for happens any more. */
+  /** Cancels all timers of this seat. */
   void end() {
     timers.clear();
   }
@@ -156,8 +156,8 @@ final class Seat {
   }
 
   /**
-   * The machine's state is ahead of the store until its effects are carried out: where that fails,
-   * nothing may go on.
+   * Runs one step of the state machine and applies its effects. A failure halts the node, because
+   * the machine's state would then be ahead of the database.
    */
   private void input(Turn turn, Supplier<List<Effect>> step) {
     try {

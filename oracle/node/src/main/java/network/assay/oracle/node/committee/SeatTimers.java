@@ -11,14 +11,14 @@ import network.assay.oracle.node.loop.Turn;
 import network.assay.oracle.report.TimerId;
 
 /**
- * The timers of one {@link Seat}; setting one again moves it. Each job has several, so those that
- * one turn sets to one time are one event of the loop. On the event loop.
+ * The timers of one {@link Seat}. Setting a timer again reschedules it. Timers that one turn sets
+ * to the same time share one loop event, as each job has several. Runs on the event loop.
  */
 final class SeatTimers {
   /**
-   * A node whose last words are still on their way gathers longer for the next, so many times as
-   * long at most: were it to speak on, a busy committee would be kept from deciding by all that it
-   * hears.
+   * How often a batch of commitments or reveals is postponed, at most, while a quorum has not
+   * received the previous messages. Without this backpressure, a busy committee would be too loaded
+   * with messages to decide.
    */
   private static final int UNHEARD_MAX = 20;
 
@@ -31,7 +31,7 @@ final class SeatTimers {
   private final Map<Alarm, List<TimerId>> waiting = new HashMap<>();
 
   /**
-   * @param heard whether a quorum has what this node said last
+   * @param heard whether a quorum has received this node's latest messages
    */
   SeatTimers(EventLoop loop, BooleanSupplier heard, BiConsumer<Turn, TimerId> due) {
     this.loop = loop;
@@ -65,7 +65,7 @@ final class SeatTimers {
     }
   }
 
-  /** None of those that are set comes due. */
+  /** Cancels all timers. */
   void clear() {
     newest.clear();
   }

@@ -10,15 +10,15 @@ import network.assay.oracle.report.Listed;
 import network.assay.oracle.report.PeerMessage;
 
 /**
- * What other oracles revealed of jobs that are not decided yet, kept so that an operator can be
- * told afterwards who saw what. On the event loop. No verdict depends on it: signatures are checked
- * by whoever reads it.
+ * Collects other oracles' revealed observations of undecided jobs, so that an operator can later
+ * see what each oracle observed. Runs on the event loop. No verdict depends on this data, and its
+ * signatures are checked only when it is read.
  */
 final class SeenObservations {
-  /** A node that is told of more undecided jobs than this forgets the oldest. */
+  /** Beyond this number of undecided jobs, the oldest are evicted. */
   private static final int JOBS_MAX = 20_000;
 
-  /** Two attempts of the largest committee. */
+  /** Enough for two attempts by the largest committee. */
   private static final int PER_JOB_MAX = 64;
 
   private final Map<Long, OfJob> byJob = BoundedMap.fifo(JOBS_MAX);
@@ -36,7 +36,7 @@ final class SeenObservations {
   private static final class OfJob {
     final List<Listed<Observation>> all = new ArrayList<>();
 
-    /** A bit for each salt, by its hash: what has a new one is compared with nothing. */
+    /** A 64-bit filter of the salts' hashes. An unset bit skips the search for duplicates. */
     private long salts;
 
     void add(Listed<Observation> one) {
@@ -50,7 +50,7 @@ final class SeenObservations {
     }
   }
 
-  /** The observations of the outcome's jobs, as {@link Observers#read} has them back. */
+  /** Removes the observations of the outcome's jobs, encoded for {@link Observers#read}. */
   byte[] take(Outcome outcome) {
     List<Listed<Observation>> out = new ArrayList<>();
     for (Outcome.Entry entry : outcome.entries()) {

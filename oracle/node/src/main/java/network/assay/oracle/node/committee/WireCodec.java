@@ -27,11 +27,11 @@ import network.assay.oracle.report.PreparedCertificate;
 import network.assay.oracle.report.Signed;
 
 /**
- * Between oracle/report's messages and those of {@code assay.v1}. Reading bounds every list before
- * it is walked and refuses with {@link ProtocolException}; it believes nothing.
+ * Converts consensus messages to and from the {@code assay.v1} wire format. Decoding treats input
+ * as untrusted: it bounds every list first, and throws {@link ProtocolException}.
  */
 public final class WireCodec {
-  /** A message with the epoch it speaks of, which it carries in its own signed words. */
+  /** A decoded message and the epoch that its content names. */
   public record Addressed(long epoch, PeerMessage message) {}
 
   private WireCodec() {}
@@ -128,7 +128,7 @@ public final class WireCodec {
     return Wire.struct(signed.body(), signed.signature());
   }
 
-  /** Empty for a body that is not the committee's business: evidence and its passing on. */
+  /** Decodes a consensus message. Returns empty for other kinds, such as relayed evidence. */
   public static Optional<Addressed> decode(network.assay.contracts.wire.PeerMessage message) {
     return switch (message.getBodyCase()) {
       case OBSERVATION_COMMITS -> {
@@ -237,7 +237,7 @@ public final class WireCodec {
   }
 
   /**
-   * The largest message of a committee of n with quorum q: a full proposal with all its
+   * Returns the maximum message size for a committee of {@code n}: a full proposal with all its
    * justification.
    */
   public static int bytesMax(int n, int quorum) {

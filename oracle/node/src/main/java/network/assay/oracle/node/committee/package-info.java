@@ -1,6 +1,6 @@
 /**
- * Drives oracle/report's machines: their effects become durable records, messages, timers and
- * transactions.
+ * Runs the consensus state machines of oracle/report, and turns their effects into database
+ * records, messages, timers and transactions.
  */
 @NullMarked
 package network.assay.oracle.node.committee;

@@ -19,7 +19,7 @@ import network.assay.oracle.verify.attest.x509.Cert;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The rules for hardware that a configuration names, read and checked. */
+/** Loads and validates the attestation rules that a configuration names. */
 public final class AttestationLoader {
   private static final Logger LOG = LoggerFactory.getLogger(AttestationLoader.class);
 
@@ -29,10 +29,10 @@ public final class AttestationLoader {
   private AttestationLoader() {}
 
   /**
-   * The vendors' roots and the policy; the simulator's root only with its whole sentence, and never
-   * beside the vendors': a network believes real machines or none.
+   * Loads the trusted roots and the policy. A simulator's root needs the exact confirmation
+   * sentence and replaces the vendors' roots, so real and simulated TEEs are never mixed.
    *
-   * @throws ConfigProblem in one sentence
+   * @throws ConfigProblem if the settings or their files are invalid
    */
   public static HardwareRules open(OracleConfig.Attestation config, long chainId) {
     try {
@@ -81,7 +81,7 @@ public final class AttestationLoader {
     return simulated;
   }
 
-  /** The pinned roots, and for TPM keys alone those that the configuration names. */
+  /** Returns the pinned vendor roots, plus the configured roots, which apply only to TPM keys. */
   private static TrustAnchors withTpmRoots(OracleConfig.Attestation config) {
     TrustAnchors production = TrustAnchors.production();
     TrustAnchors.Builder builder = TrustAnchors.builder();

@@ -119,7 +119,7 @@ public record OracleConfig(
         "'healthListen' must be on loopback. Use 'managementListen' for remote probes and metrics.");
   }
 
-  /** A host and a port. To listen on port 0 picks a free one. */
+  /** A host and a port. Listening on port 0 selects a free port. */
   @JsonClassDescription("host:port, such as 127.0.0.1:7701")
   public record Listen(String host, int port) {
     @JsonCreator(mode = JsonCreator.Mode.PROPERTIES)
@@ -351,7 +351,7 @@ public record OracleConfig(
     }
   }
 
-  /** The upkeep that committee members do in turns. */
+  /** Settings of the keeper task, whose due transactions committee members send in turns. */
   public record Keeper(
       @Help(
               value = "length of one oracle's turn; identical on all oracles",
@@ -362,7 +362,7 @@ public record OracleConfig(
               orElse = "4000; 0 with test dollars")
           Optional<@Range(min = 0, max = 1_000_000) Long> coinPriceDollars) {}
 
-  /** The intake of readings, and the agreement on each hour. */
+  /** Settings for receiving devices' readings and agreeing on the hourly reports. */
   public record Telemetry(
       @Help("plain HTTP; must be public, three ports above ingressListen") Listen listen,
       @Help("the telemetry address of each peer where it is not two ports above its peerListen")

@@ -7,7 +7,7 @@ import network.assay.oracle.node.metrics.Metrics;
 import network.assay.oracle.node.peer.PeerLinks;
 import network.assay.oracle.node.peer.PeerProgress;
 
-/** The running parts that health, status and the read interface look at. */
+/** The running components that the health check, the status and the read-only API query. */
 public record EngineState(
     OracleParts parts,
     EventLoop loop,

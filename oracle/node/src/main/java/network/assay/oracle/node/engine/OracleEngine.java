@@ -56,13 +56,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One running oracle: wires the parts, starts them in order, stops them in the other. Decides
- * nothing.
+ * A running oracle. It wires the components, starts them in order and stops them in reverse order.
+ * It contains no decision logic.
  */
 public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
   private static final Logger LOG = LoggerFactory.getLogger(OracleEngine.class);
 
-  /** Longer than any turn on a busy machine: who shares a store makes room after it. */
+  /** A loop this slow counts as hung, and a node of a failover pair yields to its standby. */
   private static final long LOOP_HANGS_MS = 30_000;
 
   private final OracleParts parts;
@@ -228,10 +228,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
     return new Servers.HostPort(listen.host(), listen.port());
   }
 
-  /**
-   * Starts everything. What the node did before is taken up as soon as the chain's first block is
-   * here.
-   */
+  /** Starts a node. It resumes its stored work when the first block arrives. */
   public static OracleEngine start(OracleParts parts) throws IOException {
     return start(parts, Optional.empty());
   }
@@ -265,8 +262,8 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
   }
 
   /**
-   * Oracles may rotate while this one is away, so every epoch seen on chain is learned, and each
-   * seat taken that is due. Reports may have been accepted meanwhile.
+   * Catches up with what happened while the node was down: loads every epoch's committee, marks the
+   * reports that were accepted, and restores the node's seats and open jobs.
    */
   private void begin(Turn turn) {
     Chain chain = parts.chain();
@@ -320,7 +317,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
       openings.onHead(turn, head);
     } catch (ChainException e) {
       LOG.debug(
-          "not yet: {}", e.getMessage()); // the block with the first committee is still to come
+          "not yet: {}", e.getMessage()); // The first committee is not on chain yet.
     }
   }
 
@@ -368,27 +365,26 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
     return metrics;
   }
 
-  /** What this oracle knows of a job. */
+  /** Returns this oracle's record of a job. */
   public JobView job(long jobId) {
     return views.of(jobId);
   }
 
   /**
-   * Takes a verdict whose evidence was judged outside this node into the committee's log. Effects:
-   * this oracle stands by it from now on.
+   * Submits a verdict that was reached outside this node to consensus, as this oracle's own.
    *
-   * @return false where the node is busy or stopping: nothing was taken
+   * @return false if the node is busy or stopping, in which case nothing was submitted
    */
   public boolean observe(long epoch, PackedVerdict verdict, Bytes32 leafHash) {
     return loop.offer(turn -> committees.observe(turn, epoch, verdict, leafHash));
   }
 
-  /** Health, epoch, height, peers. */
+  /** Returns the node's health, epoch, height and number of connected peers. */
   public OracleStatus status() {
     return health.status();
   }
 
-  /** The responses that wait for their re-run. */
+  /** Returns the number of inference responses that are waiting for an audit. */
   public int auditBacklog() {
     return inference.map(InferenceAudits::backlog).orElse(0);
   }
@@ -397,32 +393,32 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
     return inference.map(InferenceAudits::waits);
   }
 
-  /** What a stop means for inference, if this node audits any. It asks the peers. */
+  /** Asks the peers how stopping this node would affect audits. Empty if it audits nothing. */
   public Optional<StopCost> stopCost() {
     return inference.map(InferenceAudits::stopCost);
   }
 
-  /** For the operator's tools and the read interface. */
+  /** Exposes the running components to the operator's commands and the read-only API. */
   public EngineState inside() {
     return inside;
   }
 
-  /** Why this node decides nothing more until it is started again; null while it does. */
+  /** Returns the failure that halted the event loop until a restart, or null if it runs. */
   public @Nullable Throwable haltedBy() {
     return loop.haltedBy();
   }
 
-  /** Whether the one thread that decides does so. */
+  /** Whether the event loop is running, that is, neither halted nor hung. */
   public boolean isDeciding() {
     return loop.haltedBy() == null && loop.sinceLastTurnMs() < LOOP_HANGS_MS;
   }
 
-  /** Further readings that belong to this node's health; each answers from memory. */
+  /** Adds a check to this node's health. The supplier must not block or do I/O. */
   public void watch(String name, Supplier<HealthReading> reading) {
     health.watch(name, reading);
   }
 
-  /** The same for a fault with which the node keeps working. */
+  /** Adds a health check for a fault that does not stop the node from working. */
   public void warn(String name, Supplier<HealthReading> reading) {
     health.warn(name, reading);
   }

@@ -21,11 +21,11 @@ import network.assay.oracle.node.store.SharedStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * UP only on positive evidence: a fresh chain, a loop that turns, 2f peers, no alarm, no missed
- * duty.
+ * Computes the node's health. It is UP only if the chain is current, the event loop runs, 2f peers
+ * are connected, and there is neither an alarm nor a missed duty.
  */
 final class OracleHealth {
-  /** An event loop that has not turned for so long hangs: it turns once a second when idle. */
+  /** After this time without a turn, the loop counts as hung. An idle loop runs every second. */
   private static final long LOOP_STALE_MS = 10_000;
 
   private final OracleParts parts;

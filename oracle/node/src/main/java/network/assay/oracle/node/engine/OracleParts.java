@@ -18,11 +18,11 @@ import network.assay.oracle.verify.attest.job.HardwareRules;
 import network.assay.oracle.verify.opening.OpeningWindow;
 
 /**
- * What one engine is made of, opened and checked.
+ * The opened and validated dependencies of an engine.
  *
- * @param hardware what is asked of hardware evidence; none: no order for ATTESTED gets a verdict
- * @param peers by signing key; may contain the node itself
- * @param challenges classes whose cards are challenged, one profile each
+ * @param hardware the rules for TEE evidence; without them, ATTESTED jobs get no verdict
+ * @param peers the oracles' endpoints by signing key, possibly including this node
+ * @param challenges one profile for each GPU class that is challenged
  */
 public record OracleParts(
     EcdsaSigner key,

@@ -1,6 +1,6 @@
 package network.assay.oracle.node.error;
 
-/** Something that went wrong for a reason that the operator can read in one sentence. */
+/** A failure whose message is shown to the operator as it is. */
 public final class OracleProblem extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

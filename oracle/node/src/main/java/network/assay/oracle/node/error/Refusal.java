@@ -8,14 +8,11 @@ import java.util.function.Supplier;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.oracle.node.loop.LoopBusyException;
 
-/**
- * A request that this oracle refuses: an upper-case reason for programs, a sentence for people, a
- * status for gRPC.
- */
+/** A rejected request, with an upper-case reason code, a readable message and a gRPC status. */
 public final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Trailer that carries the reason alone. */
+  /** The gRPC trailer that carries the reason code. */
   public static final Metadata.Key<String> REASON =
       Metadata.Key.of("assay-reason", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -28,17 +25,17 @@ public final class Refusal extends RuntimeException {
     this.reason = reason;
   }
 
-  /** The request itself is wrong; the same bytes will be refused again. */
+  /** The request is invalid, so retrying it unchanged will fail again. */
   public static Refusal invalid(String reason, String sentence) {
     return new Refusal(Status.Code.INVALID_ARGUMENT, reason, sentence);
   }
 
-  /** Right as it is, but not at this moment or for this state. */
+  /** The request is valid, but not in the current state. */
   public static Refusal notNow(String reason, String sentence) {
     return new Refusal(Status.Code.FAILED_PRECONDITION, reason, sentence);
   }
 
-  /** Too much at once. */
+  /** A limit on load or concurrency was reached. */
   public static Refusal busy(String reason, String sentence) {
     return new Refusal(Status.Code.RESOURCE_EXHAUSTED, reason, sentence);
   }
@@ -65,7 +62,7 @@ public final class Refusal extends RuntimeException {
     }
   }
 
-  /** What a gRPC caller sees of any failure; an unexpected one says nothing of our inside. */
+  /** Converts a failure to a gRPC status. Unexpected failures reveal no internal details. */
   public static StatusRuntimeException toStatus(Throwable failure) {
     return switch (failure) {
       case Refusal refusal -> status(refusal.code, refusal.reason, refusal.getMessage());

@@ -28,12 +28,11 @@ import network.assay.oracle.verify.work.RevealedDraw;
 import network.assay.oracle.verify.work.SignedOpening;
 
 /**
- * A job's evidence as an oracle of its committee hands it to a panel that judges again: the bundle,
- * then the certificate, the draws and the openings as oracles tell each other of them, each message
- * behind its length.
+ * A job's evidence as a committee member exports it for an appeal panel: the bundle, followed by
+ * the certificate, draws and openings as length-prefixed peer messages.
  *
- * <p>Whoever hands it over may lie. He can leave things out, and add nothing: the bundle is what a
- * quorum acknowledged, the draws are signed by members, the openings are the device's.
+ * <p>The sender is untrusted. It can omit parts but cannot forge any: a quorum acknowledged the
+ * bundle, members signed the draws, and the device signed the openings.
  */
 @SuppressWarnings("ArrayRecordComponent") // opaque bytes, hashed once
 public record AppealEvidence(
@@ -41,7 +40,7 @@ public record AppealEvidence(
     AckCertificate certificate,
     List<SignedWords> reveals,
     List<OpeningMessage> openings) {
-  /** A bundle, and all openings that an oracle keeps. */
+  /** The size limit: one bundle and as many openings as an oracle stores. */
   public static final int BYTES_MAX =
       EvidenceBundle.BYTES_MAX + (OpenedRows.OPENINGS_MAX + 1) * SignedOpening.BYTES_MAX;
 
@@ -50,7 +49,7 @@ public record AppealEvidence(
     openings = List.copyOf(openings);
   }
 
-  /** What this node has of a job; empty where it saw no certificate of it, or forgot its bundle. */
+  /** Loads a job's evidence. Returns empty if this node lacks the certificate or the bundle. */
   public static Optional<AppealEvidence> of(Connection tx, long jobId) {
     try {
       Optional<byte[]> stored = EvidenceStore.certificate(tx, jobId);
@@ -73,7 +72,7 @@ public record AppealEvidence(
     }
   }
 
-  /** As a file. */
+  /** Encodes the evidence in its file format. */
   public byte[] toBytes() {
     return EvidenceFiles.write(bundle, certificate, signedReveals(), openings);
   }
@@ -83,7 +82,7 @@ public record AppealEvidence(
   }
 
   /**
-   * The case for a verifier, with these draws.
+   * Builds the verifier's input with the given draws.
    *
    * @throws ProtocolException if a quorum of this committee never acknowledged this bundle
    */
@@ -102,7 +101,7 @@ public record AppealEvidence(
         List.of());
   }
 
-  /** Reads a hostile file. */
+  /** Parses an untrusted evidence file. */
   public static AppealEvidence read(byte[] file) {
     ByteArrayInputStream in = new ByteArrayInputStream(file);
     AckCertificate certificate = AckCertificate.getDefaultInstance();
@@ -134,19 +133,19 @@ public record AppealEvidence(
   }
 
   /**
-   * What a verifier makes of it.
+   * The result of verifying the evidence.
    *
-   * @param draws of distinct oracles that the device opened whole
-   * @param wanted draws without which the committee itself decides nothing
+   * @param draws the number of oracles whose draws the device opened completely
+   * @param wanted the number of opened draws that the committee needs for a verdict
    */
   public record Judged(Assessment assessment, int draws, int wanted) {}
 
   /**
-   * Judges it as the committee does. A missing opening is held against nobody: it may be missing in
-   * this file alone.
+   * Verifies the evidence as the committee does. A missing opening does not count against the
+   * provider, because it may be missing only from this file.
    *
-   * @param job as the committee had it
-   * @throws ProtocolException where a quorum of this committee never acknowledged this bundle
+   * @param job the job's state when the committee judged it
+   * @throws ProtocolException if a quorum of this committee never acknowledged this bundle
    */
   public Judged judge(Judge judge, ChainJob job, Committee committee, Domains domains) {
     Bytes32 bundleHash = EvidenceBundle.hash(bundle);
@@ -173,7 +172,7 @@ public record AppealEvidence(
     return new Judged(judge.assess(evidence), draws.size(), wanted);
   }
 
-  /** Which draws an opening answers; one that the device did not sign answers none. */
+  /** Returns a test for the draw seeds that an opening covers. An invalid one covers none. */
   private static Predicate<Bytes32> opened(
       OpeningMessage message, CaseFacts facts, Domains domains) {
     try {

@@ -3,12 +3,12 @@ package network.assay.oracle.node.evidence;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 
-/** Where a certified bundle is fetched from that this node does not have: the other members. */
+/** Fetches a certified bundle that this node lacks from the other committee members. */
 @FunctionalInterface
 public interface BundleSource {
   /**
-   * Asks members one after another until bytes with this hash came. Blocks; at most {@code
-   * EvidenceBundle.BYTES_MAX} bytes are taken of each.
+   * Asks the members in turn until one returns the bundle with this hash. Blocks, and reads at most
+   * {@code EvidenceBundle.BYTES_MAX} bytes from each.
    */
   Optional<byte[]> fetch(long epoch, long jobId, Bytes32 bundleHash);
 }
