@@ -21,7 +21,8 @@ import network.assay.oracle.verify.attest.xml.XmlSignature;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a manifest: its XML signature, its signer's chain to the pinned root, and what it expects.
+ * Checks an NVIDIA reference integrity manifest (RIM): its XML signature, its signer's chain to the
+ * pinned root, and its reference measurements.
  */
 public final class RimCheck {
   private static final int NVDEC0_INDEX = 35;
@@ -29,14 +30,14 @@ public final class RimCheck {
   private final LinkCache links;
   private final LruCache<String, Read> recent = new LruCache<>(256);
 
-  /** A manifest as it was read, and whether its first certificate's key signed it. */
+  /** A parsed manifest or its parse error, and whether its first certificate's key signed it. */
   private record Read(
       @Nullable Rim rim, boolean signed, List<Cert> chain, @Nullable AttestException refusal) {}
 
   /**
-   * A manifest whose signature and chain were looked at.
+   * A manifest with the result of its signature and chain checks.
    *
-   * @param problem the first thing wrong with it, as a claim's end ("signature", "chain"), or empty
+   * @param problem the suffix of the first failed claim ("signature" or "chain"), or empty
    */
   record Checked(
       Rim rim,
@@ -47,7 +48,7 @@ public final class RimCheck {
       @Nullable Instant until,
       List<Cert> path) {}
 
-  /** A check that shares its memory of signatures. */
+  /** Creates a check that uses the given cache of verified certificate signatures. */
   public RimCheck(LinkCache links) {
     this.links = links;
   }
@@ -76,9 +77,9 @@ public final class RimCheck {
   }
 
   /**
-   * Checks one manifest alone, for conformance and for stores of collateral.
+   * Checks a manifest without a report, for conformance tests and collateral stores.
    *
-   * @throws AttestException if it is no manifest
+   * @throws AttestException if the bytes are not a manifest
    */
   public Claims alone(byte[] raw, List<Cert> roots, Instant at) {
     Read read = readNow(raw);
@@ -139,13 +140,12 @@ public final class RimCheck {
   }
 
   /**
-   * Looks for the manifest of a version, checks it, and claims what was found. Where several have
-   * that version, the one that is signed and matches counts; each is NVIDIA's word for that
-   * version.
+   * Finds and checks the manifest for a version, and records the results as claims. If NVIDIA has
+   * published several for the version, a validly signed one that matches the report is preferred.
    *
    * @param claim "rim.driver" or "rim.vbios"
-   * @param ids the manifest's official ids, for the store
-   * @return the manifest, where one is signed
+   * @param ids the manifest's official ids, used to look it up in the store
+   * @return the manifest, or empty if none has a valid signature and chain
    */
   Optional<Rim> find(
       String claim,
@@ -207,7 +207,7 @@ public final class RimCheck {
     return mismatches(checked.rim(), report, true).isEmpty() ? 2 : 1;
   }
 
-  /** Indexes at which the device measured something else than the manifest expects, or nothing. */
+  /** Returns the indexes whose measurement is missing or differs from the manifest. */
   static List<Integer> mismatches(Rim rim, SpdmReport report, boolean nvdec0) {
     List<Integer> found = new ArrayList<>();
     rim.measurements()

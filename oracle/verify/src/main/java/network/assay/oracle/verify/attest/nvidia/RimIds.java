@@ -5,11 +5,11 @@ import java.util.Locale;
 import java.util.Optional;
 import network.assay.oracle.verify.attest.Family;
 
-/** Ids under which NVIDIA's service has the manifests of a report. */
+/** Derives from a report the ids under which NVIDIA's service publishes its manifests. */
 public final class RimIds {
   private RimIds() {}
 
-  /** Both of a GPU, or the one of a switch; empty for a report that does not name its versions. */
+  /** Returns the driver and VBIOS manifest ids for the versions that the report names. */
   public static List<String> of(SpdmReport report, String chip) {
     OpaqueData opaque = report.opaque();
     java.util.ArrayList<String> ids = new java.util.ArrayList<>();
@@ -39,7 +39,7 @@ public final class RimIds {
     return List.of("NV_GPU_DRIVER_GH100_" + version);
   }
 
-  /** A switch's report does not name its board; there is one. */
+  /** A switch's report does not name its board. Only one board exists, so its id is fixed. */
   static List<String> vbios(Family family, OpaqueData opaque, String version) {
     String plain = version.replace(".", "").toUpperCase(Locale.ROOT);
     if (family == Family.NVIDIA_SWITCH) {

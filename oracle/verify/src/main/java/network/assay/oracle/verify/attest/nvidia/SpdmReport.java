@@ -14,10 +14,9 @@ import org.jspecify.annotations.Nullable;
  * (P-384, SHA-384) over all before them. Integers are little-endian. Every length must fit exactly.
  */
 public final class SpdmReport {
-  /** Largest report read: a record of 255 blocks and the longest opaque data stay far below. */
+  /** The size limit of a report, well above 255 blocks plus the longest opaque data. */
   public static final int BYTES_MAX = 128 << 10;
 
-  /** Length of the request. */
   public static final int REQUEST_BYTES = 37;
 
   /** Length of a nonce, in request and response. */
@@ -60,7 +59,7 @@ public final class SpdmReport {
     opaque = OpaqueData.parse(Arrays.copyOfRange(raw, opaqueAt + 2, opaqueAt + 2 + opaqueBytes));
   }
 
-  /** Whether bytes look like a report; says nothing of what is in it. */
+  /** Returns whether the bytes have a report's header. The content is not validated. */
   public static boolean looksLike(byte[] raw) {
     return raw.length >= SHORTEST
         && (raw[0] & 0xF0) == 0x10
@@ -131,22 +130,22 @@ public final class SpdmReport {
     return new AttestException("MALFORMED_REPORT", got, want);
   }
 
-  /** The nonce of the request: what the verifier asked the device with. */
+  /** Returns the nonce that the verifier sent to the device in the request. */
   public byte[] requestNonce() {
     return Arrays.copyOfRange(raw, 4, 4 + NONCE_BYTES);
   }
 
-  /** The bytes that the signature covers: request and response, but for the signature itself. */
+  /** Returns the signed bytes: the request and the response without its signature. */
   public byte[] signed() {
     return Arrays.copyOf(raw, raw.length - SIGNATURE_BYTES);
   }
 
-  /** r and s, 48 bytes each. */
+  /** Returns the ECDSA signature as r and s, 48 bytes each. */
   public byte[] signature() {
     return Arrays.copyOfRange(raw, raw.length - SIGNATURE_BYTES, raw.length);
   }
 
-  /** Named fields behind the measurements. */
+  /** Returns the vendor-defined fields that follow the measurements. */
   public OpaqueData opaque() {
     return opaque;
   }

@@ -6,22 +6,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a policy asks of one family.
+ * A policy's rules for one family of evidence.
  *
- * @param grade what accepted evidence of it is worth
- * @param tcbStatuses the vendor's words that are accepted; empty accepts none
- * @param advisoriesTolerated names of advisories that may stand beside such a status; empty
- *     optional: any, since the status was accepted knowing them
- * @param tcbEvaluationMin smallest TCB evaluation data number of DCAP collateral
- * @param accept what is accepted; empty denies. An empty optional compares nothing and says so
- * @param ageMaxS longest time since the evidence says it was made; empty: not asked
- * @param nonceRequired whether evidence without a nonce of ours is denied
- * @param reportDataRequired whether evidence without report data of ours is denied
- * @param expiredRimSigners whether a manifest's signer may have expired since; NVIDIA's SDK refuses
- *     that
+ * @param grade the grade given to accepted evidence of this family
+ * @param tcbStatuses the accepted TCB statuses, as the vendor names them; an empty set accepts none
+ * @param advisoriesTolerated the security advisories allowed with an accepted status; if absent,
+ *     all are allowed
+ * @param tcbEvaluationMin the minimum TCB evaluation data number of DCAP collateral
+ * @param accept the accepted reference values. An empty list denies all evidence. If absent,
+ *     measurements are not compared, and a claim reports that.
+ * @param ageMaxS the maximum age of the evidence by its own timestamp; if absent, unlimited
+ * @param nonceRequired whether evidence without the verifier's nonce is denied
+ * @param reportDataRequired whether evidence without the expected report data is denied
+ * @param expiredRimSigners whether a manifest's signer may have expired; NVIDIA's SDK refuses that
  * @param revocationRequired whether NVIDIA's certificates need OCSP responses
- * @param debugAllowed only with the whole sentence of {@link PolicyDocument#DEBUG_SENTENCE}
- * @param limits numbers that the family's verifier compares; absent ones have its strict default
+ * @param debugAllowed whether debug mode passes; set only by {@link PolicyDocument#DEBUG_SENTENCE}
+ * @param limits numeric limits for the family's verifier; an absent one has a strict default
  */
 public record FamilyRules(
     PlatformGrade grade,
@@ -37,7 +37,7 @@ public record FamilyRules(
     boolean debugAllowed,
     Map<String, Long> limits) {
 
-  /** Statuses that need no judgement of a particular enclave or machine. */
+  /** The TCB statuses that are acceptable without reviewing a particular enclave or machine. */
   public static final Set<String> STATUSES = Set.of("UpToDate", "SWHardeningNeeded");
 
   /** The limit for the number of GPU reports that must accompany a host. */
@@ -46,7 +46,6 @@ public record FamilyRules(
   /** With a value above 0, a host's GPUs and switches must form one protected board. */
   public static final String WHOLE_BOARD = "board.required";
 
-  /** Copies. */
   public FamilyRules {
     tcbStatuses = Set.copyOf(tcbStatuses);
     advisoriesTolerated = advisoriesTolerated.map(Set::copyOf);

@@ -6,8 +6,8 @@ import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.snp.SnpLimits;
 
 /**
- * Names of facts that a policy may ask for, by family. A misspelt name would otherwise deny
- * everything, and nobody would see why.
+ * The names of the facts that a policy may require, by family. Without this check, a misspelt name
+ * would deny all evidence with no visible reason.
  */
 final class KnownFacts {
   private KnownFacts() {}
@@ -26,7 +26,7 @@ final class KnownFacts {
     return "of " + of(family).pattern().replace("[0-9]{1,2}", "N").replace("|", ", ");
   }
 
-  /** Patterns are compiled once; they see names out of a policy, never out of evidence. */
+  /** Returns the pattern of a family's fact names. It is applied only to policies, not evidence. */
   static Pattern of(Family family) {
     return switch (family) {
       case SGX -> SGX;

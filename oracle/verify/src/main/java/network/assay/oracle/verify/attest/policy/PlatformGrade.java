@@ -5,30 +5,28 @@ import java.util.Optional;
 import network.assay.oracle.verify.attest.Family;
 
 /**
- * How much a family's evidence is worth on this network, where the one who is paid owns the machine
- * and has as long as he likes with it. Ordered from nothing to most.
+ * How far a family's evidence can be trusted, given that the provider usually owns the machine and
+ * has unlimited physical access to it. Ordered from weakest to strongest.
  */
 public enum PlatformGrade {
-  /** Says nothing about who runs what by itself (a bare event log, another verifier's word). */
+  /** Proves nothing by itself, such as a bare event log or another verifier's result. */
   NONE,
   /**
-   * What booted, as a part that stands beside the processor recorded it: its bus and reset line are
-   * in the owner's hands (TPM).
+   * Boot measurements recorded by a chip outside the CPU (TPM). The machine's owner controls that
+   * chip's bus and reset line.
    */
   BOOT,
   /**
-   * Memory encrypted by the processor itself. Holds against the owner's software; published
-   * interposers on the memory bus have read such memory with the case open (SGX, TDX, SNP).
+   * The CPU encrypts memory (SGX, TDX, SNP). This protects against the owner's software, but
+   * published attacks have read such memory with an interposer on the memory bus.
    */
   PROCESSOR,
-  /** The same within one package whose memory has no bus to tap (GPUs with on-package memory). */
+  /** Like PROCESSOR, but with no external memory bus to tap (GPUs with on-package memory). */
   PACKAGE,
-  /**
-   * The machine is not in the provider's hands: a cloud operator runs and vouches for it (Nitro).
-   */
+  /** A cloud operator, not the provider, controls the machine and attests to it (Nitro). */
   OPERATOR;
 
-  /** The grade that a policy uses where it says nothing else. */
+  /** Returns the family's default grade, which a policy may override. */
   public static PlatformGrade ofFamily(Family family) {
     return switch (family) {
       case NITRO -> OPERATOR;
@@ -39,12 +37,12 @@ public enum PlatformGrade {
     };
   }
 
-  /** The word in documents. */
+  /** Returns the grade's name in policy documents. */
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** The grade of a word. */
+  /** Returns the grade with the given label, or empty if there is none. */
   public static Optional<PlatformGrade> ofLabel(String label) {
     for (PlatformGrade grade : values()) {
       if (grade.label().equals(label)) {

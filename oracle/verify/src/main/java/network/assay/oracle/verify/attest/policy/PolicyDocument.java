@@ -15,19 +15,18 @@ import network.assay.oracle.verify.attest.Policy;
  * A relying party's policy. The format is in docs/reference/attestation-policy.md; parsed by {@link
  * PolicyParser}.
  *
- * @param name for people; shown in claims
- * @param id SHA-256 of the document's bytes, lower-case hex; of the name where there is no document
- * @param gradeMin families that are worth less are denied
+ * @param name a human-readable name, shown in claims
+ * @param id the SHA-256 of the document in lower-case hex, or of the name if there is no document
+ * @param gradeMin the minimum grade; families with a lower grade are denied
  * @param families rules by family; a family that is not named is denied
  */
 public record PolicyDocument(
     String name, String id, PlatformGrade gradeMin, Map<Family, FamilyRules> families) {
 
-  /** The only value that lets debug evidence pass: nobody types it by accident. */
+  /** The only value that allows debug evidence. It is long so that nobody sets it by accident. */
   public static final String DEBUG_SENTENCE =
       "accept evidence in debug mode, whose memory the host can read";
 
-  /** Copies. */
   public PolicyDocument {
     EnumMap<Family, FamilyRules> copy = new EnumMap<>(Family.class);
     copy.putAll(families);
@@ -35,9 +34,9 @@ public record PolicyDocument(
   }
 
   /**
-   * What the command line asks where it is given no policy: signatures, chains, TCB status, debug,
-   * freshness and revocation of every family; measurements are compared with nothing, which a claim
-   * says. Never used by an oracle.
+   * Returns the command line's default policy, which oracles never use. It checks signatures,
+   * chains, TCB status, debug mode, freshness and revocation for every family. It does not compare
+   * measurements, and a claim reports that.
    */
   public static PolicyDocument commandLineDefault() {
     EnumMap<Family, FamilyRules> families = new EnumMap<>(Family.class);
@@ -67,14 +66,14 @@ public record PolicyDocument(
   }
 
   /**
-   * Tools ask SNP for a report at VMPL 1 by default, and it is genuine; whether such software may
-   * speak for the guest is for a policy to say, and where one is given it is 0 unless it says so.
+   * Allows every VMPL, because common tools request SNP reports at VMPL 1 by default and those are
+   * genuine. An explicit policy allows only VMPL 0 unless it sets a higher limit.
    */
   private static Map<String, Long> limits(Family family) {
     return family == Family.SNP ? Map.of("vmpl.max", 3L) : Map.of();
   }
 
-  /** The part that families' verifiers read while they work. */
+  /** Returns the subset of this policy that the family verifiers need. */
   public Policy toPolicy() {
     EnumMap<Family, Policy.Rules> rules = new EnumMap<>(Family.class);
     families.forEach((family, asked) ->
@@ -89,7 +88,7 @@ public record PolicyDocument(
     return new Policy(rules);
   }
 
-  /** A TPM's key is believed because the policy names it: its verifier must know before. */
+  /** Collects the TPM attestation keys named in the policy, which the TPM verifier then trusts. */
   private static Map<String, Set<String>> named(FamilyRules asked) {
     Set<String> keys = new TreeSet<>();
     for (Reference reference : asked.accept().orElse(List.of())) {

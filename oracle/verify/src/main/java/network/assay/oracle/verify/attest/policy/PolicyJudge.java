@@ -18,17 +18,17 @@ import network.assay.oracle.verify.attest.Family;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns what a family's verifier found into one finding: its claims, of which the policy may waive
- * two kinds by name, and the policy's own claims after them.
+ * Applies a policy to a verifier's appraisal. The finding combines the verifier's claims with the
+ * policy's own. A policy may waive expired manifest signers and missing revocation data.
  */
 public final class PolicyJudge {
   private PolicyJudge() {}
 
   /**
-   * Judges an appraisal.
+   * Applies the policy to an appraisal.
    *
-   * @param expectations what the verifier was asked to look for
-   * @return the same appraisal with the policy's claims and the finding that all of them lead to
+   * @param expectations the values that the verifier was asked to check
+   * @return the appraisal with the policy's claims added and its finding recomputed
    */
   public static Appraisal judge(
       Appraisal appraisal, PolicyDocument policy, Expectations expectations, Instant at) {
@@ -72,7 +72,7 @@ public final class PolicyJudge {
     claims.addAll(List.of(claim));
   }
 
-  /** Two things a policy may let pass; the claim stays, and says that it was let pass. */
+  /** Marks a claim as waived if the policy allows an expired signer or missing revocation data. */
   private static Claim waived(Claim claim, FamilyRules rules) {
     String name = claim.name();
     boolean expired =
@@ -89,7 +89,7 @@ public final class PolicyJudge {
         : claim;
   }
 
-  /** A family that cannot tell is not asked; its own claims say what it can show. */
+  /** Applies the debug rule only if the evidence reports debug mode; some families cannot. */
   private static void debug(Facts facts, FamilyRules rules, Claims claims) {
     if (!facts.debug().equals(Optional.of(true))) {
       return;
@@ -163,7 +163,7 @@ public final class PolicyJudge {
     }
   }
 
-  /** ISO 8601, or milliseconds since 1970. */
+  /** Parses an ISO 8601 instant or milliseconds since 1970. */
   private static Instant time(String text) {
     return text.indexOf('T') > 0 ? Instant.parse(text) : Instant.ofEpochMilli(Long.parseLong(text));
   }
@@ -193,7 +193,7 @@ public final class PolicyJudge {
             : "all values of one reference in the policy, which has " + accepted.size());
   }
 
-  /** Refuses a policy that an oracle must not use: one that compares a family with nothing. */
+  /** Refuses a policy that skips measurement checks for any family. Oracles must not use one. */
   public static void requireComparing(PolicyDocument policy) {
     policy
         .families()

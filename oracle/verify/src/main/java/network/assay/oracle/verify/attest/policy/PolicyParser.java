@@ -15,16 +15,16 @@ import network.assay.oracle.verify.attest.Hashes;
 import network.assay.oracle.verify.attest.json.StrictJson;
 import tools.jackson.databind.JsonNode;
 
-/** Reads a policy. Unknown keys, unknown families, and values of another type are refused. */
+/** Parses a policy. Unknown keys, unknown families and values of the wrong type are refused. */
 public final class PolicyParser {
-  /** Longest document: a thousand references fit. */
+  /** The size limit of a policy document, enough for a thousand references. */
   public static final int BYTES_MAX = 1 << 20;
 
   private static final String REASON = "POLICY";
   private static final int REFERENCES_MAX = 1024;
   private static final int VALUES_MAX = 1024;
 
-  /** What stands in place of a list of references where nothing is to be compared. */
+  /** The value of {@code accept} that turns off the comparison of measurements. */
   public static final String NOT_COMPARED = "not compared with anything";
 
   private static final Set<String> TOP = Set.of("version", "name", "gradeMin", "families");
@@ -47,9 +47,9 @@ public final class PolicyParser {
   private PolicyParser() {}
 
   /**
-   * Parses a document.
+   * Parses a policy document.
    *
-   * @throws AttestException named POLICY
+   * @throws AttestException with the reason POLICY if the document is invalid
    */
   public static PolicyDocument parse(byte[] json) {
     JsonNode root = StrictJson.parse(json, BYTES_MAX, REASON);
@@ -131,7 +131,7 @@ public final class PolicyParser {
                         key + " \"" + label + "\"", "none, boot, processor, package or operator")));
   }
 
-  /** No key denies like an empty list: only the whole sentence compares nothing. */
+  /** A missing key denies all evidence. Only {@link #NOT_COMPARED} turns the comparison off. */
   private static Optional<List<Reference>> accept(JsonNode node, Family family) {
     JsonNode list = node.get("accept");
     if (list == null) {

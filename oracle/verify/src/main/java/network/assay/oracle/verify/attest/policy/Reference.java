@@ -9,28 +9,27 @@ import network.assay.oracle.verify.attest.Facts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that is accepted: every fact that it names must be as it says. A build of a workload is
- * one reference; a policy has several where several builds are accepted.
+ * A set of reference values, such as the measurements of one build of a workload. Evidence matches
+ * only if every listed fact matches. A policy has one reference per accepted build.
  *
- * @param name for people
- * @param facts name of a measurement or identity → what is expected; never empty
+ * @param name a human-readable name
+ * @param facts the expected value for each measurement or identity name; never empty
  */
 public record Reference(String name, Map<String, Expected> facts) {
 
-  /** What one fact must be. */
+  /** The condition that one fact must meet. */
   public sealed interface Expected {
 
-    /** Whether a fact that was read is as expected. */
+    /** Returns whether the value from the evidence meets this condition. */
     boolean matches(String got);
   }
 
   /**
-   * One of these values.
+   * Matches any of the given values.
    *
-   * @param values lower-case; an empty set matches nothing
+   * @param values the values in lower case; an empty set matches nothing
    */
   public record OneOf(Set<String> values) implements Expected {
-    /** Copies. */
     public OneOf {
       values = Collections.unmodifiableSet(new TreeSet<>(values));
     }
@@ -46,7 +45,7 @@ public record Reference(String name, Map<String, Expected> facts) {
     }
   }
 
-  /** A whole number that is at least this. */
+  /** Matches an integer that is at least {@code min}. */
   public record AtLeast(long min) implements Expected {
     @Override
     public boolean matches(String got) {
@@ -72,7 +71,7 @@ public record Reference(String name, Map<String, Expected> facts) {
     facts = Collections.unmodifiableMap(new LinkedHashMap<>(facts));
   }
 
-  /** The first fact that is not as expected, in words, or null where all are. */
+  /** Describes the first fact that does not match, or returns null if all match. */
   @Nullable String mismatch(Facts read) {
     for (Map.Entry<String, Expected> wanted : facts.entrySet()) {
       String got = fact(read, wanted.getKey());

@@ -1,6 +1,6 @@
 /**
- * What a relying party accepts, as a typed document: it turns what a family's verifier found into
- * one finding. Keys that this version does not know are refused, and what is not named is denied.
+ * Parses a relying party's attestation policy and applies it to a verifier's appraisal. Unknown
+ * keys are refused, and evidence that the policy does not list is denied.
  */
 @NullMarked
 package network.assay.oracle.verify.attest.policy;

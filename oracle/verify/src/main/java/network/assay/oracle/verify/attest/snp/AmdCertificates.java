@@ -12,31 +12,31 @@ import network.assay.oracle.verify.attest.Hashes;
 import network.assay.oracle.verify.attest.x509.Cert;
 
 /**
- * All certificates that a report came with or that collateral has for it. None is believed for
- * being here. Parsed ones are kept by the hash of their bytes, so that a chip's key is read once.
+ * Collects candidate certificates for an SNP report from the evidence and the collateral. They are
+ * untrusted until their chain is verified. Parsed certificates are cached by their hash.
  */
 final class AmdCertificates {
-  /** A bundle from AMD's service has three, a table up to 16, a folder of many chips more. */
+  /**
+   * AMD's bundles hold 3 certificates, a host's table up to 16, and a folder of many chips more.
+   */
   private static final int CERTS_MAX = 96;
 
   private static final int PER_ITEM_MAX = 8;
   private static final int CERT_BYTES_MIN = 256;
   private static final int BUNDLE_BYTES_MAX = 64 << 10;
 
-  /**
-   * A chip's certificate with its issuers; larger ones are read anew, so that nobody fills memory.
-   */
+  /** Fits a chip's certificate and its issuers. Larger inputs are not cached, to bound memory. */
   private static final int KEPT_BYTES_MAX = 8 << 10;
 
-  /** ASK and ASVK of each product: known so that they need not be sent, believed by no one. */
+  /** Each product's ASK and ASVK, built in so that evidence may omit them. Not trust anchors. */
   private static final List<Cert> INTERMEDIATES = intermediates();
 
   private final LruCache<String, List<Cert>> parsed;
 
   /**
-   * A reader that keeps what it parsed.
+   * Creates a collector with an LRU cache of parsed certificates.
    *
-   * @param cacheMax how many items it keeps; the one used longest ago goes first
+   * @param cacheMax the maximum number of cache entries
    */
   AmdCertificates(int cacheMax) {
 
@@ -48,7 +48,7 @@ final class AmdCertificates {
     return INTERMEDIATES;
   }
 
-  /** Everything readable: what collateral has for this chip first, then what came along. */
+  /** Returns all parsable certificates, starting with the collateral's for this chip. */
   List<Cert> gather(
       SnpReport report, List<byte[]> delivered, List<byte[]> attachments, Collateral collateral) {
     List<Cert> found = new ArrayList<>();
@@ -74,12 +74,12 @@ final class AmdCertificates {
     return found;
   }
 
-  /** A host's table in a file of its own, as Linux hands it out ("auxblob"). */
+  /** Adds the certificates of a separate table file, which Linux exposes as "auxblob". */
   private void addTable(List<Cert> found, byte[] raw) {
     try {
       CertTable.contents(raw).forEach(entry -> add(found, entry));
     } catch (AttestException e) {
-      // Something else that begins so; a missing certificate is said below.
+      // Not a certificate table after all. A missing certificate is reported later.
     }
   }
 
@@ -112,7 +112,7 @@ final class AmdCertificates {
     try {
       fresh = Cert.parseAll(raw, PER_ITEM_MAX);
     } catch (AttestException e) {
-      // Not mine to judge: attachments may be anything, and a certificate that is missing is said.
+      // Attachments need not be certificates. A missing certificate is reported later.
       return List.of();
     }
     if (raw.length <= KEPT_BYTES_MAX) {

@@ -6,9 +6,9 @@ import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.wire.ByteReader;
 
 /**
- * The table of certificates that a host hands out with an extended report (GHCB specification,
- * 56421): entries of 24 bytes, GUID, offset, length, ended by a zero entry; offsets count from the
- * table's start. The host may write what it likes into it.
+ * Parses the certificate table that a host returns with an extended report (GHCB specification,
+ * 56421). Each 24-byte entry holds a GUID, an offset from the table's start and a length. An
+ * all-zero entry ends the table. The host controls the content, so it is untrusted.
  */
 final class CertTable {
   /** VCEK or VLEK, ASK, ARK, CRL, and room for what a vendor adds. */
@@ -16,15 +16,15 @@ final class CertTable {
 
   private static final int ENTRY_BYTES = 24;
 
-  /** A certificate of AMD's has some 1,400 bytes, a list of revoked ones some more. */
+  /** An AMD certificate has about 1,400 bytes, and a revocation list somewhat more. */
   private static final int CONTENT_BYTES_MAX = 64 << 10;
 
-  /** Some pages of 4 kB. */
+  /** A real table takes only a few 4 kB pages. */
   private static final int TABLE_BYTES_MAX = 256 << 10;
 
   private CertTable() {}
 
-  /** Whether bytes begin with an entry of a certificate within them; cheap. */
+  /** Cheaply tests whether the bytes start with a table entry whose range is in bounds. */
   static boolean looksLike(byte[] raw) {
     if (raw.length < 3 * ENTRY_BYTES || raw.length > TABLE_BYTES_MAX || raw[0] == 0x30) {
       return false;
@@ -36,7 +36,7 @@ final class CertTable {
     return offset >= 2 * ENTRY_BYTES && length > 0 && offset + length <= raw.length;
   }
 
-  /** Every entry's bytes, whatever it calls itself: the chain decides what it is worth. */
+  /** Returns the content of every entry. GUIDs are ignored, because the chain check decides. */
   static List<byte[]> contents(byte[] table) {
     List<byte[]> found = new ArrayList<>();
     ByteReader reader = new ByteReader(table, "certificate table");

@@ -7,15 +7,14 @@ import network.assay.oracle.verify.attest.x509.Cert;
 import network.assay.oracle.verify.attest.x509.Der;
 
 /**
- * The certificate of a key that signs reports, with what AMD writes into it (57230, "VCEK and VLEK
- * certificate extensions", arc 1.3.6.1.4.1.3704.1). What is absent stays absent: a missing level is
- * not level 0.
+ * The certificate of a key that signs reports, with AMD's extensions (57230, "VCEK and VLEK
+ * certificate extensions", arc 1.3.6.1.4.1.3704.1). A missing TCB level is not treated as 0.
  *
- * @param vlek whether it is a VLEK, which stands for a cloud provider and not for a chip
- * @param product by the certificate's product name; empty if that is absent or unknown
- * @param tcb the levels as a TCB version, if all of the product's are there
- * @param hardwareId of the chip, as long as the product has it; a VLEK has none
- * @param providerId of the cloud provider; a VCEK has none
+ * @param vlek whether it is a VLEK, which identifies a cloud provider rather than a chip
+ * @param product the product named in the certificate; empty if absent or unknown
+ * @param tcb the TCB version; empty unless all of the product's levels are present
+ * @param hardwareId the chip's id, whose length depends on the product; empty for a VLEK
+ * @param providerId the cloud provider's id; empty for a VCEK
  */
 record EndorsementKey(
     Cert cert,
@@ -28,16 +27,16 @@ record EndorsementKey(
   private static final String VCEK = "SEV-VCEK";
   private static final String VLEK = "SEV-VLEK";
 
-  /** Whether a certificate is of one of the two kinds, by its common name. */
+  /** Returns whether the certificate's common name marks it as a VCEK or a VLEK. */
   static boolean isOne(Cert cert) {
     String name = cert.commonName();
     return name.equals(VCEK) || name.equals(VLEK);
   }
 
   /**
-   * Reads what the certificate says.
+   * Parses the certificate's AMD extensions.
    *
-   * @throws AttestException if an extension is there and is not of its type
+   * @throws AttestException if an extension is malformed
    */
   static EndorsementKey of(Cert cert) {
     boolean vlek = cert.commonName().equals(VLEK);
@@ -95,7 +94,7 @@ record EndorsementKey(
     return new String(contents, StandardCharsets.US_ASCII);
   }
 
-  /** Bare, as the service issues it today, or wrapped in an OCTET STRING, as it once did. */
+  /** Reads the chip id. AMD issues it as raw bytes, or in older certificates as an OCTET STRING. */
   private static byte[] hardwareId(byte[] value, SnpProduct product) {
     int wanted = product.chipIdBytes();
     if (value.length == wanted) {
@@ -110,12 +109,12 @@ record EndorsementKey(
     return inner;
   }
 
-  /** Words for claims. */
+  /** Returns the key type's name for use in messages. */
   String title() {
     return vlek ? VLEK : VCEK;
   }
 
-  /** First part of the names of claims about it. */
+  /** Returns the prefix of the names of claims about this key. */
   String claim() {
     return vlek ? "vlek" : "vcek";
   }

@@ -1,40 +1,40 @@
 package network.assay.oracle.verify.attest.snp;
 
 /**
- * POLICY of a guest: what its owner lets the host do.
+ * The POLICY field of an SNP report, with which a guest's owner restricts the host.
  *
- * @param bits the eight bytes
+ * @param bits the 64-bit field
  */
 public record GuestPolicy(long bits) {
   private static final long RESERVED_ONE = 1L << 17;
   private static final long KNOWN = (1L << 26) - 1;
 
-  /** Smallest firmware ABI that may run the guest: major × 256 + minor. */
+  /** Returns the minimum firmware ABI version for the guest, as major × 256 + minor. */
   public int abi() {
     return (int) bits & 0xffff;
   }
 
-  /** Whether the host may run two threads a core. */
+  /** Whether the host may enable simultaneous multithreading. */
   public boolean smt() {
     return bit(16);
   }
 
-  /** Whether the guest may be tied to a migration agent, which then can read it. */
+  /** Whether the guest may be associated with a migration agent, which can read its memory. */
   public boolean migrateMa() {
     return bit(18);
   }
 
-  /** Whether the host may decrypt the guest's memory: never in production. */
+  /** Whether the host may decrypt the guest's memory, which is unsafe in production. */
   public boolean debug() {
     return bit(19);
   }
 
-  /** Whether the guest stays on one socket. */
+  /** Whether the guest is restricted to one CPU socket. */
   public boolean singleSocket() {
     return bit(20);
   }
 
-  /** Whether the bit that must be one is, and no bit beyond the known ones is set. */
+  /** Whether the reserved bit 17 is set, as required, and no unknown bit is set. */
   public boolean wellFormed() {
     return (bits & RESERVED_ONE) != 0 && (bits & ~KNOWN) == 0;
   }

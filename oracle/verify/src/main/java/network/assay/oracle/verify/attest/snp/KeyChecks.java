@@ -21,8 +21,8 @@ import network.assay.oracle.verify.attest.x509.EcKey;
 import network.assay.oracle.verify.attest.x509.LinkCache;
 
 /**
- * Whether the key is AMD's, stands for this report's chip (or provider) and TCB, and signed it. The
- * cheap comparisons come before the signatures; claims are made in the order of their weight.
+ * Checks that an endorsement key chains to AMD's root, matches the report's chip (or cloud
+ * provider) and TCB, and signed the report. Cheap comparisons run before signature checks.
  */
 record KeyChecks(
     SnpReport report,
@@ -38,7 +38,7 @@ record KeyChecks(
   /** AMD's ASKs and ASVKs allow no CA below them; the leaf has no keyUsage at all. */
   private static final Chains.Rules RULES = Chains.Rules.strict();
 
-  /** Whether the key was made for this report: product, chip and TCB. */
+  /** Returns whether the key matches the report's product, chip and TCB version. */
   static boolean fits(SnpReport report, EndorsementKey key) {
     Claims claims = new Claims();
     matches(claims, report, key);
@@ -132,7 +132,7 @@ record KeyChecks(
     }
   }
 
-  /** A VCEK hangs under the ASK and a VLEK under the ASVK: one must not pass for the other. */
+  /** Checks that the ASK issued a VCEK and the ASVK a VLEK, so neither can pass as the other. */
   private void issuer(Claims claims, Chains.Valid good, SnpProduct product) {
     String want = (key.vlek() ? "SEV-VLEK-" : "SEV-") + product.title();
     String got = good.path().get(1).commonName();
@@ -155,8 +155,7 @@ record KeyChecks(
       }
       return;
     }
-    // A product's keys and those lent to providers may have lists of their own: all that hold
-    // count.
+    // VCEKs and VLEKs may have separate revocation lists, so every valid list is applied.
     List<Crl> holding = new ArrayList<>();
     Chains.@org.jspecify.annotations.Nullable Invalid first = null;
     for (Collateral.Item item : lists.subList(0, Math.min(lists.size(), LISTS_MAX))) {
@@ -172,7 +171,7 @@ record KeyChecks(
     revoked(claims, good, holding);
   }
 
-  /** Adds a list to those that hold, or says why it does not. */
+  /** Adds the item's CRL to {@code holding} if it is valid, and otherwise returns the reason. */
   private Optional<Chains.Invalid> list(
       Collateral.Item item, Chains.Valid good, List<Crl> holding) {
     try {
@@ -190,7 +189,7 @@ record KeyChecks(
   private static void revoked(Claims claims, Chains.Valid good, List<Crl> lists) {
     String revoked = "";
     for (Cert cert : good.path().subList(0, good.path().size() - 1)) {
-      // Every VCEK has serial number 0: only a list that names it says anything about it.
+      // Every VCEK has serial number 0, so a list revokes a VCEK only by listing 0.
       BigInteger serial = cert.serial();
       if (lists.stream().anyMatch(crl -> crl.revokes(serial))) {
         revoked = cert.commonName() + " " + serial;

@@ -8,7 +8,7 @@ import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.Hashes;
 import network.assay.oracle.verify.attest.Policy;
 
-/** What a report says, against what is asked. Worth something only beside a good signature. */
+/** Checks a report's fields against the policy and expectations, but not its signature. */
 final class ReportChecks {
   private static final long CIPHERTEXT_HIDING = 1L << 4;
 
@@ -117,7 +117,7 @@ final class ReportChecks {
     prefixed(claims, "nonce", field, expectations.nonce());
   }
 
-  /** The wanted bytes, then zeros: what is left of the field must not carry something else. */
+  /** Checks that the field is the expected bytes padded with zeros, so it carries no other data. */
   private static void prefixed(Claims claims, String name, byte[] field, Optional<byte[]> wanted) {
     if (wanted.isEmpty()) {
       claims.holds(name, Hashes.hex(field), "any value (not required)");

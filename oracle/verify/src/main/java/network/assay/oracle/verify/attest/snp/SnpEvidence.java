@@ -8,19 +8,18 @@ import java.util.List;
 import network.assay.oracle.verify.attest.AttestException;
 
 /**
- * A report with what came along in the same bytes: alone, with a table of certificates behind it
- * (as an extended request or a cloud provider hands it out), behind the 32 bytes of a guest
- * message, or the report alone as hex digits.
+ * An SNP report and any certificates delivered with it. The input may be a bare report in binary or
+ * hex, a report followed by a certificate table, or a guest message with a 32-byte header.
  *
- * @param certificates contents of the table's entries
+ * @param certificates the contents of the table's entries
  */
 record SnpEvidence(SnpReport report, List<byte[]> certificates) {
-  /** Status, size, 24 reserved: MSG_REPORT_RSP. */
+  /** The size of the MSG_REPORT_RSP header: status, report size and 24 reserved bytes. */
   private static final int MESSAGE_HEADER = 0x20;
 
   private static final int HEX_MAX = 2 * SnpReport.BYTES + 64;
 
-  /** Whether bytes may be such a thing: cheap, and right about every real report. */
+  /** Cheaply tests whether the bytes may be SNP evidence. Every real report passes. */
   static boolean looksLike(byte[] raw) {
     if (raw.length < SnpReport.BYTES) {
       return false;
@@ -34,7 +33,7 @@ record SnpEvidence(SnpReport report, List<byte[]> certificates) {
     }
     boolean small = raw[at] > 0 && raw[at] < 16 && raw[at + 1] == 0 && raw[at + 2] == 0;
     boolean algorithm = raw[at + 0x34] == 1 && raw[at + 0x35] == 0 && raw[at + 0x36] == 0;
-    // Bit 17 of every guest policy is one.
+    // Bit 17 of the guest policy is always set.
     return small && raw[at + 3] == 0 && algorithm && (raw[at + 0x0a] & 2) != 0;
   }
 
@@ -51,9 +50,9 @@ record SnpEvidence(SnpReport report, List<byte[]> certificates) {
   }
 
   /**
-   * Takes the bytes apart.
+   * Parses the evidence.
    *
-   * @throws AttestException if there is no report in them, or a table that does not hold together
+   * @throws AttestException if it holds no report, or its certificate table is malformed
    */
   static SnpEvidence read(byte[] raw) {
     if (looksHex(raw)) {
@@ -70,7 +69,7 @@ record SnpEvidence(SnpReport report, List<byte[]> certificates) {
     byte[] table = Arrays.copyOfRange(raw, SnpReport.BYTES, raw.length);
     SnpReport report = SnpReport.of(Arrays.copyOf(raw, SnpReport.BYTES));
     if (zeros(table)) {
-      // A buffer that was larger than the report, or a host that has no certificates to give.
+      // The buffer was larger than the report, or the host supplied no certificates.
       return new SnpEvidence(report, List.of());
     }
     return new SnpEvidence(report, new ArrayList<>(CertTable.contents(table)));
@@ -85,7 +84,7 @@ record SnpEvidence(SnpReport report, List<byte[]> certificates) {
     return true;
   }
 
-  /** What stands behind the report in a message is room, and must be empty. */
+  /** Parses a guest message. Its status, reserved bytes and trailing padding must be zero. */
   private static SnpEvidence message(byte[] raw) {
     for (int i = 0; i < raw.length; i++) {
       boolean header = i < 4 || (i >= 8 && i < MESSAGE_HEADER);

@@ -4,7 +4,7 @@ import java.util.Optional;
 import network.assay.oracle.verify.attest.Facts;
 import network.assay.oracle.verify.attest.Hashes;
 
-/** What a report tells, for policies and people. */
+/** Extracts the facts of an SNP report, for policy checks and for display. */
 final class SnpFacts {
   private SnpFacts() {}
 

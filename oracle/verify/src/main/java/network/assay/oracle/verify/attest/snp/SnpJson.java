@@ -12,10 +12,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A report whose fields were written apart as JSON: by Rust libraries (a structure of numbers, byte
- * lists, and TCB versions by component) and by Go's (a protobuf message: numbers, base64, TCB
- * versions as one number). Put together again, byte for byte; what is not as the chip signed it,
- * its signature refuses.
+ * Rebuilds a binary SNP report from its fields in JSON. It reads the format of Rust libraries
+ * (numbers, byte arrays, TCB versions by component) and of Go's (protobuf JSON: numbers, base64,
+ * TCB versions as one number). Any difference from the original bytes fails the signature check.
  */
 public final class SnpJson {
   private static final int LITTLE = 8;
@@ -34,7 +33,7 @@ public final class SnpJson {
     return name.replace("_", "").toLowerCase(Locale.ROOT);
   }
 
-  /** The report, if an object has the fields of one; cheap where it has not. */
+  /** Returns the binary report, or empty if the object does not hold a valid set of fields. */
   public static Optional<byte[]> report(JsonNode object) {
     if (!object.isObject() || !object.has("measurement") || !object.has("signature")) {
       return Optional.empty();
@@ -64,7 +63,7 @@ public final class SnpJson {
     bytes(0x140, 32, "reportid");
     bytes(0x160, 32, "reportidma");
     bytes(0x1a0, 64, "chipid");
-    // Reserved for a library that is older than the report: what it keeps is what came.
+    // A library older than the report keeps the newer fields in its reserved ranges.
     ifSized(0x188, 24, "reserved1");
     ifSized(0x1f8, 168, "reserved4");
   }
@@ -97,7 +96,7 @@ public final class SnpJson {
     }
   }
 
-  /** r and s of 72 bytes each, or all 512 bytes at once. */
+  /** Copies the signature, given as r and s of 72 bytes each or as one 512-byte value. */
   private void signature() {
     JsonNode node = members.get("signature");
     if (node == null) {
@@ -126,7 +125,7 @@ public final class SnpJson {
     raw[0x18a] = (byte) (value & 0xf);
   }
 
-  /** One number, or components, which lie otherwise where there is an FMC. */
+  /** Copies a TCB version, given as a number or by component. An FMC level changes the layout. */
   private void tcb(int at, String name) {
     JsonNode node = members.get(name);
     if (node == null || node.isNull()) {
@@ -149,7 +148,7 @@ public final class SnpJson {
     put(at + 7, 1, integer(node.get("microcode")));
   }
 
-  /** An object of three numbers, or three members. */
+  /** Copies a firmware version, given as an object of three numbers or as three fields. */
   private void firmware(int at, String name) {
     JsonNode node = members.get(name);
     String[] parts = {"build", "minor", "major"};
@@ -168,7 +167,7 @@ public final class SnpJson {
         return;
       }
     }
-    // Go's messages leave zeros out.
+    // Go's messages omit fields whose value is zero.
   }
 
   private void optional(int at, String name) {
@@ -203,7 +202,7 @@ public final class SnpJson {
     System.arraycopy(bytes, 0, raw, at, width);
   }
 
-  /** A number, its digits, or hex behind 0x. */
+  /** Parses a JSON number, a decimal string or a 0x-prefixed hex string; null if invalid. */
   private static @Nullable BigInteger integer(@Nullable JsonNode node) {
     if (node != null && node.isIntegralNumber()) {
       return node.bigIntegerValue();
@@ -221,7 +220,7 @@ public final class SnpJson {
     }
   }
 
-  /** A list of byte values, hex, or base64. */
+  /** Parses an array of byte values, a hex string or a base64 string; null if invalid. */
   private static byte @Nullable [] bytes(@Nullable JsonNode node, int width) {
     if (node != null && node.isString()) {
       return text(node.stringValue(), width);
@@ -240,7 +239,7 @@ public final class SnpJson {
     return found;
   }
 
-  /** Zeros in base64 are hex digits, too: the length that is wanted tells. */
+  /** Decodes hex or base64. The length decides, because base64 zeros ("AAAA") are valid hex. */
   private static byte @Nullable [] text(String text, int width) {
     String digits = text.startsWith("0x") ? text.substring(2) : text;
     try {

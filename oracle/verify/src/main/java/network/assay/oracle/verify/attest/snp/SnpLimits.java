@@ -10,15 +10,15 @@ import network.assay.oracle.verify.attest.Hashes;
 import network.assay.oracle.verify.attest.Policy;
 
 /**
- * What a policy asks of SNP beyond measurements. {@code abi.min} is major × 256 + minor. A TCB
+ * A policy's SNP limits other than measurements. {@code abi.min} is major × 256 + minor. A TCB
  * floor applies to all processors ({@code tcb.snp.min}) or to one model ({@code
- * genoa-x.tcb.snp.min}), and the higher one counts.
+ * genoa-x.tcb.snp.min}). If both are set, the higher one applies.
  */
 public record SnpLimits(Map<String, Long> limits) {
   private static final List<String> COMPONENTS =
       List.of("fmc", "bootloader", "tee", "snp", "microcode");
 
-  /** By CPUID family, model and stepping. Each has its own sequence of microcode levels. */
+  /** Model names by CPUID family, model and stepping. Each has its own microcode levels. */
   private static final Map<String, String> VARIANTS =
       Map.of(
           "190102", "milan-x", "191102", "genoa-x", "19a002", "bergamo", "1a1000", "turin-dense");
@@ -51,17 +51,17 @@ public record SnpLimits(Map<String, Long> limits) {
     return new SnpLimits(rules.limits());
   }
 
-  /** Highest VMPL; 0 where nothing is said: less privileged software is not what was measured. */
+  /** The highest accepted VMPL. The default is 0, as less privileged software is not measured. */
   long vmplMax() {
     return limits.getOrDefault("vmpl.max", 0L);
   }
 
-  /** Whether two threads a core are accepted; they are where nothing is said: clouds run so. */
+  /** Whether SMT is accepted. It is by default, because cloud hosts enable it. */
   boolean smtAllowed() {
     return limits.getOrDefault("smt.allowed", 1L) != 0;
   }
 
-  /** Whether a migration agent is accepted; never where nothing is said. */
+  /** Whether a migration agent is accepted. It is refused by default. */
   boolean migrateMaAllowed() {
     return limits.getOrDefault("migrate-ma.allowed", 0L) != 0;
   }

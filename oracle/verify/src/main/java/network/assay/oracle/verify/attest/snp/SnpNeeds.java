@@ -3,14 +3,14 @@ package network.assay.oracle.verify.attest.snp;
 import java.util.Arrays;
 import network.assay.oracle.verify.attest.compose.Need;
 
-/** What a report's verifier will ask for. */
+/** Determines which collateral is needed to verify an SNP report. */
 public final class SnpNeeds {
   private SnpNeeds() {}
 
   /**
-   * Reads a report in any of its forms.
+   * Returns the collateral needed for a report in any supported format.
    *
-   * @throws network.assay.oracle.verify.attest.AttestException if it is none
+   * @throws network.assay.oracle.verify.attest.AttestException if the bytes are not a report
    */
   public static Need of(byte[] raw) {
     SnpReport report = SnpEvidence.read(raw).report();

@@ -5,15 +5,15 @@ import java.util.Optional;
 import network.assay.oracle.verify.attest.Anchor;
 
 /**
- * A line of processors with one AMD root key. It decides how a TCB version is laid out and how long
- * a chip's identifier is; a line that is not here is unknown, and unknown is refused.
+ * An AMD processor line with its own root key. The line determines the layout of a TCB version and
+ * the length of a chip id. Reports from other lines are refused.
  */
 public enum SnpProduct {
   /** Third generation: family 19h, models 00h–0Fh. */
   MILAN("Milan", Anchor.AMD_MILAN, 64, false),
-  /** Fourth generation, Bergamo and Siena with it: family 19h, models 10h–1Fh and A0h–AFh. */
+  /** Fourth generation, with Bergamo and Siena: family 19h, models 10h–1Fh and A0h–AFh. */
   GENOA("Genoa", Anchor.AMD_GENOA, 64, false),
-  /** Fifth generation, dense parts with it: family 1Ah, models 00h–11h. */
+  /** Fifth generation, including Turin Dense: family 1Ah, models 00h–11h. */
   TURIN("Turin", Anchor.AMD_TURIN, 8, true);
 
   private final String title;
@@ -28,32 +28,32 @@ public enum SnpProduct {
     this.fmc = fmc;
   }
 
-  /** As AMD writes it in certificates. */
+  /** Returns the product's name as it appears in AMD's certificates. */
   public String title() {
     return title;
   }
 
-  /** As keys of collateral write it. */
+  /** Returns the lower-case name under which the product's collateral is stored. */
   public String key() {
     return title.toLowerCase(Locale.ROOT);
   }
 
-  /** The root that this line's keys lead to. */
+  /** Returns the trust anchor of this product's certificate chains. */
   public Anchor anchor() {
     return anchor;
   }
 
-  /** How much of CHIP_ID identifies the chip; the rest is zero. */
+  /** Returns how many leading bytes of CHIP_ID identify the chip. The rest are zero. */
   public int chipIdBytes() {
     return chipIdBytes;
   }
 
-  /** Whether the TCB version has the FMC component, which moves all others. */
+  /** Whether the TCB version has an FMC component, which changes its byte layout. */
   public boolean hasFmc() {
     return fmc;
   }
 
-  /** By combined CPUID family and model, as report version 3 and later carry them. */
+  /** Finds the product by the CPUID family and model in a report of version 3 or later. */
   public static Optional<SnpProduct> ofCpuid(int family, int model) {
     if (family == 0x19) {
       if (model <= 0x0f) {
@@ -65,7 +65,7 @@ public enum SnpProduct {
     return family == 0x1a && model <= 0x11 ? Optional.of(TURIN) : Optional.empty();
   }
 
-  /** By the certificate's product name: the line, or the line with a stepping ("Milan-B0"). */
+  /** Finds the product by its name in a certificate, which may include a stepping ("Milan-B0"). */
   public static Optional<SnpProduct> ofName(String name) {
     int dash = name.indexOf('-');
     String line = dash < 0 ? name : name.substring(0, dash);

@@ -5,18 +5,18 @@ import java.util.Optional;
 import network.assay.oracle.verify.attest.AttestException;
 
 /**
- * An ATTESTATION_REPORT, {@value #BYTES} bytes, little-endian throughout. Only its shape is read
- * here; what it says is judged by {@link SnpVerifier}. Offsets are those of publication 56860,
- * table "ATTESTATION_REPORT structure".
+ * An SNP ATTESTATION_REPORT of {@value #BYTES} little-endian bytes. This class only reads the
+ * fields; {@link SnpVerifier} verifies them. The offsets are from AMD's publication 56860, table
+ * "ATTESTATION_REPORT structure".
  */
 public final class SnpReport {
-  /** The whole report with its signature. */
+  /** The length of a report, including its signature. */
   public static final int BYTES = 0x4a0;
 
-  /** What the signature covers: everything before it. */
+  /** The length of the signed part, which is everything before the signature. */
   public static final int SIGNED_BYTES = 0x2a0;
 
-  /** The only signature algorithm there is: ECDSA over P-384 with SHA-384. */
+  /** The only defined signature algorithm: ECDSA over P-384 with SHA-384. */
   public static final int ECDSA_P384_SHA384 = 1;
 
   private static final int COMPONENT_BYTES = 72;
@@ -29,9 +29,9 @@ public final class SnpReport {
   }
 
   /**
-   * Takes the bytes as a report.
+   * Wraps a copy of the bytes as a report.
    *
-   * @throws AttestException if they are not exactly as many as a report has
+   * @throws AttestException if the length is not {@value #BYTES}
    */
   public static SnpReport of(byte[] raw) {
     if (raw.length != BYTES) {
@@ -40,7 +40,6 @@ public final class SnpReport {
     return new SnpReport(raw.clone());
   }
 
-  /** VERSION. */
   public long version() {
     return u32(0x00);
   }
@@ -51,7 +50,7 @@ public final class SnpReport {
     return version >= 2 && version <= 5;
   }
 
-  /** GUEST_SVN. */
+  /** GUEST_SVN, the guest's security version number. */
   public long guestSvn() {
     return u32(0x04);
   }
@@ -71,17 +70,16 @@ public final class SnpReport {
     return range(0x20, 16);
   }
 
-  /** VMPL that the report was requested for; some use all-ones for "by the hypervisor". */
+  /** The VMPL for which the report was requested. All ones means that the host requested it. */
   public long vmpl() {
     return u32(0x30);
   }
 
-  /** SIGNATURE_ALGO. */
   public long signatureAlgorithm() {
     return u32(0x34);
   }
 
-  /** CURRENT_TCB: what runs now, and no certificate speaks of it. */
+  /** CURRENT_TCB, the running TCB version. No certificate attests to it. */
   public long currentTcb() {
     return u64(0x38);
   }
@@ -91,12 +89,12 @@ public final class SnpReport {
     return u64(0x40);
   }
 
-  /** AUTHOR_KEY_EN. */
+  /** AUTHOR_KEY_EN, which is set if the report holds an author key's digest. */
   public boolean authorKey() {
     return (u32(0x48) & 1) != 0;
   }
 
-  /** MASK_CHIP_KEY: the host switched signing off. */
+  /** MASK_CHIP_KEY, which is set if the host has disabled report signing. */
   public boolean maskChipKey() {
     return (u32(0x48) & 2) != 0;
   }
@@ -111,7 +109,7 @@ public final class SnpReport {
     return range(0x50, 64);
   }
 
-  /** MEASUREMENT of what was launched, 48 bytes. */
+  /** MEASUREMENT, the 48-byte launch digest of the guest. */
   public byte[] measurement() {
     return range(0x90, 48);
   }
@@ -131,22 +129,22 @@ public final class SnpReport {
     return range(0x110, 48);
   }
 
-  /** REPORT_ID, 32 bytes, the same for this guest's life. */
+  /** REPORT_ID, 32 bytes, constant for the guest's lifetime. */
   public byte[] reportId() {
     return range(0x140, 32);
   }
 
-  /** REPORT_ID_MA of the migration agent; all ones where there is none. */
+  /** REPORT_ID_MA, the migration agent's report id, or all ones if there is no agent. */
   public byte[] migrationReportId() {
     return range(0x160, 32);
   }
 
-  /** REPORTED_TCB: the one the signing key was derived for. */
+  /** REPORTED_TCB, the TCB version for which the signing key was derived. */
   public long reportedTcb() {
     return u64(0x180);
   }
 
-  /** The product by CPUID, from version 3 on. */
+  /** Returns the product for the report's CPUID; empty if unknown or before version 3. */
   public Optional<SnpProduct> product() {
     return version() < 3
         ? Optional.empty()
@@ -163,7 +161,7 @@ public final class SnpReport {
             || (model >= 0xc0 && model <= 0xc7));
   }
 
-  /** CPUID family, model and stepping as hex; zeros before version 3. */
+  /** The CPUID family, model and stepping, one byte each. They are zero before version 3. */
   public byte[] cpuid() {
     return range(0x188, 3);
   }
@@ -173,32 +171,32 @@ public final class SnpReport {
     return range(0x1a0, 64);
   }
 
-  /** COMMITTED_TCB: what the firmware can no longer be rolled back below. */
+  /** COMMITTED_TCB, the TCB version below which the firmware cannot be rolled back. */
   public long committedTcb() {
     return u64(0x1e0);
   }
 
-  /** Current firmware as major × 2^16 + minor × 2^8 + build, which orders as versions do. */
+  /** The current firmware version, packed for comparison as major × 2^16 + minor × 2^8 + build. */
   public int currentVersion() {
     return version(0x1e8);
   }
 
-  /** Committed firmware, as {@link #currentVersion}. */
+  /** The committed firmware version, packed like {@link #currentVersion}. */
   public int committedVersion() {
     return version(0x1ec);
   }
 
-  /** LAUNCH_TCB: what ran when the guest was launched or imported. */
+  /** LAUNCH_TCB, the TCB version at the time the guest was launched or imported. */
   public long launchTcb() {
     return u64(0x1f0);
   }
 
-  /** Mitigation vectors of launch and now, from version 5 on; 0 before. */
+  /** Returns the launch and current mitigation vectors. Both are 0 before version 5. */
   public long[] mitigations() {
     return version() < 5 ? new long[] {0, 0} : new long[] {u64(0x1f8), u64(0x200)};
   }
 
-  /** A copy of what is signed. */
+  /** Returns a copy of the signed bytes. */
   public byte[] signed() {
     return range(0, SIGNED_BYTES);
   }
@@ -214,8 +212,8 @@ public final class SnpReport {
   }
 
   /**
-   * Whether both components fit P-384: 72 bytes are kept for each, of which the upper 24 say
-   * nothing, and behind them all is zero.
+   * Returns whether r and s fit P-384. Each has a 72-byte field whose upper 24 bytes must be zero,
+   * as must all bytes after the two fields.
    */
   public boolean signatureWellFormed() {
     return zero(SIGNED_BYTES + 48, SIGNED_BYTES + COMPONENT_BYTES)
@@ -223,7 +221,7 @@ public final class SnpReport {
         && zero(SIGNATURE_END, BYTES);
   }
 
-  /** First reserved range of this version that is not zero, in words; nothing where all are. */
+  /** Describes the first reserved range that is not zero, or returns empty if all are zero. */
   public Optional<String> reservedInUse() {
     if (!zero(0x4c, 0x50)) {
       return Optional.of("bytes 4Ch to 4Fh");

@@ -19,22 +19,22 @@ import network.assay.oracle.verify.attest.x509.Cert;
 import network.assay.oracle.verify.attest.x509.LinkCache;
 
 /**
- * Verifies SEV-SNP reports. The order of the claims is their weight: what the report is, who signed
- * it, whether that key stands for this chip and TCB, the signature, and then what the report says.
+ * Verifies SEV-SNP reports. Claims are recorded in order of importance: the report's format, the
+ * signing key and its match with the chip and TCB, the signature, and then the report's content.
  */
 public final class SnpVerifier implements FamilyVerifier {
-  /** A thousand chips' keys with their issuers; some 5 MB. */
+  /** Enough for the certificate chains of a thousand chips, about 5 MB. */
   private static final int CACHE_MAX = 1024;
 
   private final AmdCertificates certificates;
   private final LinkCache links;
 
-  /** A verifier that remembers certificates it has read and signatures it has checked. */
+  /** Creates a verifier with its own cache of verified certificate signatures. */
   public SnpVerifier() {
     this(new LinkCache(CACHE_MAX));
   }
 
-  /** A verifier that shares what it knows of certificates' signatures. */
+  /** Creates a verifier that uses the given cache of verified certificate signatures. */
   public SnpVerifier(LinkCache links) {
     this.links = links;
     this.certificates = new AmdCertificates(CACHE_MAX);
@@ -81,7 +81,7 @@ public final class SnpVerifier implements FamilyVerifier {
     return Appraisal.of(Family.SNP, claims, facts.build());
   }
 
-  /** What the bytes alone show; only a report of known shape is looked at further. */
+  /** Checks the report's format, and returns whether verification can continue. */
   private static boolean shape(SnpReport report, Claims claims) {
     if (report.isVenice()) {
       claims.missing(
@@ -121,7 +121,7 @@ public final class SnpVerifier implements FamilyVerifier {
     return claims.noneFails();
   }
 
-  /** The key that the report names by kind; of several, the one made for its chip and TCB. */
+  /** Selects a key of the report's type (VCEK or VLEK), preferring one for its chip and TCB. */
   private static Optional<EndorsementKey> keyFor(SnpReport report, List<Cert> certs) {
     List<EndorsementKey> keys = new ArrayList<>();
     for (Cert cert : certs) {
@@ -139,7 +139,7 @@ public final class SnpVerifier implements FamilyVerifier {
     try {
       return Optional.of(EndorsementKey.of(cert));
     } catch (AttestException e) {
-      // An extension of another type: as good as a certificate that is not there.
+      // A certificate with a malformed extension is treated as missing.
       return Optional.empty();
     }
   }

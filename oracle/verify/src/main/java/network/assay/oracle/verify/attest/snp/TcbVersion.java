@@ -1,22 +1,22 @@
 package network.assay.oracle.verify.attest.snp;
 
 /**
- * A TCB version: security patch levels, one a component. Never compared as one number: a high level
- * of one component must not make up for a low one of another.
+ * A TCB version, with one security patch level per component. Versions are compared by component,
+ * so that a high level in one cannot make up for a low level in another.
  *
  * @param fmc level of the FMC, Turin and later; 0 before
  * @param bootloader level of the PSP's boot loader
  * @param tee level of the PSP's operating system
  * @param snp level of the SNP firmware
  * @param microcode lowest level of any core
- * @param reserved whether bytes that must be zero are
+ * @param reserved whether all reserved bytes are zero
  */
 public record TcbVersion(
     int fmc, int bootloader, int tee, int snp, int microcode, boolean reserved) {
 
   /**
-   * Reads the eight bytes as the product lays them out: Milan and Genoa BL, TEE, four reserved,
-   * SNP, microcode; Turin FMC, BL, TEE, SNP, three reserved, microcode.
+   * Decodes the eight bytes in the product's layout. Milan and Genoa use BL, TEE, four reserved
+   * bytes, SNP, microcode. Turin uses FMC, BL, TEE, SNP, three reserved bytes, microcode.
    */
   public static TcbVersion of(long raw, SnpProduct product) {
     if (product.hasFmc()) {
@@ -36,7 +36,7 @@ public record TcbVersion(
         && microcode >= other.microcode;
   }
 
-  /** Whether every component is the other's. */
+  /** Whether all components are equal. The reserved bytes are ignored. */
   public boolean same(TcbVersion other) {
     return atLeast(other) && other.atLeast(this);
   }

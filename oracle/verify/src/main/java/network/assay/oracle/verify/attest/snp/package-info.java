@@ -1,6 +1,6 @@
 /**
- * AMD SEV-SNP attestation reports, as AMD's firmware ABI specification (publication 56860) and its
- * VCEK and VLEK certificate interface (57230) lay them down.
+ * Verifies AMD SEV-SNP attestation reports, as defined by AMD's firmware ABI specification
+ * (publication 56860) and its VCEK and VLEK certificate interface (57230).
  */
 @NullMarked
 package network.assay.oracle.verify.attest.snp;

@@ -24,8 +24,8 @@ import network.assay.oracle.verify.attest.x509.LinkCache;
 import network.assay.oracle.verify.attest.x509.Pem;
 
 /**
- * Why a quote's key is believed where no paravisor report vouches for it: a certificate to a pinned
- * root, or a policy that names the key itself. Without either it is anybody's key.
+ * Establishes trust in a TPM quote's attestation key (AK) when no paravisor report attests it. The
+ * key needs either a certificate chain to a trusted root or an entry in the policy.
  */
 final class AttestationKey {
   private static final int CERTS_MAX = 16;
@@ -34,10 +34,10 @@ final class AttestationKey {
   private static final String CONFIGURE =
       "its maker's root by --roots, by an oracle's attestation.tpmRoots, or the key by a policy's ak";
 
-  /** Issuers that clouds publish: known so that they need not be sent, believed by no one. */
+  /** Cloud providers' intermediate CAs, built in so that evidence may omit them. Not anchors. */
   private static final List<Cert> KNOWN = known();
 
-  /** AK certificates of clouds sign and do nothing else; some of their CAs carry no keyUsage. */
+  /** Cloud AK certificates only allow signing, and some of their CAs have no keyUsage. */
   private static final Chains.Rules RULES =
       new Chains.Rules(Cert.KEY_DIGITAL_SIGNATURE, Set.of(), Set.of(), false, true);
 
@@ -54,7 +54,7 @@ final class AttestationKey {
     }
   }
 
-  /** Certificates among these bytes; what is none is passed over. */
+  /** Parses the certificates among the inputs and skips everything else. */
   static List<Cert> certificates(List<byte[]> raws) {
     List<Cert> found = new ArrayList<>();
     for (byte[] raw : raws) {
@@ -72,7 +72,7 @@ final class AttestationKey {
     return der || (sized && raw[0] == '-' && raw[1] == '-');
   }
 
-  /** NV indexes are as large as they were defined: zeros stand behind the certificate in them. */
+  /** Parses certificates after stripping the zeros that pad them to the size of an NV index. */
   private static List<Cert> readable(byte[] raw) {
     List<Cert> found = new ArrayList<>();
     try {
@@ -80,7 +80,7 @@ final class AttestationKey {
         found.add(Cert.parse(unpadded(der)));
       }
     } catch (AttestException e) {
-      // Something else that begins so; a missing certificate is said below.
+      // Not a certificate after all. A missing certificate is reported later.
       return List.of();
     }
     return found;
@@ -113,8 +113,8 @@ final class AttestationKey {
   }
 
   /**
-   * A certificate of a key that the processor vouches for: nothing hangs on it, but one that is
-   * expired, altered, revoked or of other use contradicts the rest.
+   * Checks the certificate of a key that the CPU already attests. The certificate is optional, but
+   * one that is expired, altered, revoked or issued for another use fails the claim.
    */
   static void beside(
       Claims claims,
@@ -181,7 +181,7 @@ final class AttestationKey {
     }
     switch (Chains.verify(leaf.get(), pool(certs), roots, at, RULES, links)) {
       case Chains.Invalid unknown when unknown.reason().equals("UNKNOWN_ISSUER") ->
-          // Nothing is wrong with it, as far as anybody here can see, and nobody vouches for it.
+          // An unknown issuer means missing collateral, not an invalid certificate.
           claims.missing("ak.chain", "a certificate of " + unknown.got() + ", or " + CONFIGURE);
       case Chains.Invalid bad ->
           claims.fails(
@@ -194,7 +194,7 @@ final class AttestationKey {
     }
   }
 
-  /** Every list that is there must be in force and name no certificate of the chain. */
+  /** Checks that each issuer's CRL, if present, is valid and does not revoke the chain. */
   private static void revocation(
       Claims claims,
       Facts.Builder facts,
@@ -221,7 +221,7 @@ final class AttestationKey {
     }
   }
 
-  /** The certificate whose key made the quote: found by the signature, not by what it says. */
+  /** Finds the certificate whose key verifies the quote's signature, ignoring subject names. */
   private static Optional<Cert> leaf(TpmEvidence evidence, List<Cert> certs) {
     if (evidence.quotes().isEmpty()) {
       return Optional.empty();

@@ -14,10 +14,10 @@ import network.assay.oracle.verify.attest.wire.ByteReader;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What Azure's guest tools write as JSON. Version 0 has no version and arrays of numbers, SNP with
- * {@code quote}, {@code report} and a PEM {@code vcek}, TDX with {@code tpm_quote}, {@code
- * hcl_report} and {@code td_quote}; versions 1 and 2 have hex and base64url and name their version.
- * A quote alone, as JSON or in the tools' binary form, is read too.
+ * Parses the JSON evidence written by Azure's guest tools. Version 0 has no version field and
+ * encodes bytes as arrays of numbers. Its fields are {@code quote}, {@code report} and a PEM {@code
+ * vcek} for SNP, and {@code tpm_quote}, {@code hcl_report} and {@code td_quote} for TDX. Versions 1
+ * and 2 use hex and base64url. A bare quote is also accepted, in JSON or binary form.
  */
 final class AzureEvidence {
   private static final int BYTES_MAX = 1 << 20;
@@ -27,7 +27,7 @@ final class AzureEvidence {
 
   private AzureEvidence() {}
 
-  /** Whether bytes are an object that names a quote. */
+  /** Returns whether the bytes look like a JSON object with the fields of a TPM quote. */
   static boolean looksLikeJson(byte[] raw) {
     int at = 0;
     while (at < raw.length && (raw[at] == ' ' || raw[at] == '\n' || raw[at] == '\r')) {
@@ -56,7 +56,7 @@ final class AzureEvidence {
         .ifPresent(version -> {
           throw new AttestException(REASON, "version " + version, "none, 1 or 2");
         });
-    // Members beside these are the tools' own and say nothing that anybody here believes.
+    // Any other fields are specific to the tools and are ignored.
     HclReport hcl = HclReport.read(bytes(either(node, "hcl_report", "report"), "report"));
     boolean snp = hcl.hardware() == HclReport.Hardware.SNP;
     JsonNode hardware = either(node, snp ? "vcek" : "td_quote", snp ? "vcek" : "td_quote");
@@ -68,7 +68,7 @@ final class AzureEvidence {
         .vouched(Optional.of(hcl), Optional.of(beside));
   }
 
-  /** Whether an object is in one of the guest tools' own forms. */
+  /** Returns whether the object is in one of the formats of Azure's guest tools. */
   private static boolean known(JsonNode node) {
     JsonNode registers = node.get("pcrs");
     boolean alone = node.has("message") && registers != null && registers.isArray();
@@ -99,7 +99,7 @@ final class AzureEvidence {
         values);
   }
 
-  /** An array of numbers, hex digits, or base64url without padding. */
+  /** Decodes bytes given as an array of numbers, as hex, or as unpadded base64url. */
   private static byte[] bytes(JsonNode node, String what) {
     if (node.isString() && node.stringValue().length() <= 2 * PART_MAX) {
       return decoded(node.stringValue(), what);
@@ -128,7 +128,7 @@ final class AzureEvidence {
     }
   }
 
-  /** Whether bytes are a length, an RSA signature, a length and a quote, little-endian. */
+  /** Tests for an RSA signature followed by a quote, each with a little-endian length prefix. */
   static boolean looksLikeBinary(byte[] raw) {
     if (raw.length < 400 || raw.length > 4096 || raw[2] != 0 || raw[3] != 0 || raw[7] != 0) {
       return false;
@@ -141,7 +141,7 @@ final class AzureEvidence {
         && TpmQuote.looksLike(java.util.Arrays.copyOfRange(raw, at, raw.length));
   }
 
-  /** Signature, quote and 24 registers of 32 bytes, each list with its length in eight bytes. */
+  /** Parses a signature, a quote and 24 PCRs of 32 bytes. Each part has an 8-byte count prefix. */
   static SignedQuote readBinary(byte[] raw) {
     ByteReader in = new ByteReader(raw, "binary quote");
     byte[] signature = in.bytes(in.u64le());

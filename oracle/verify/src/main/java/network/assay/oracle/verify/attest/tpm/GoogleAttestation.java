@@ -9,20 +9,20 @@ import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.eventlog.HashAlgorithm;
 
 /**
- * The Attestation message of go-tpm-tools (proto/attest.proto): 1 AK public area, 2 quotes (1
- * quote, 2 signature, 3 registers of one bank), 3 event log, 6 AK certificate, 7 its issuers.
+ * Parses the Attestation message of go-tpm-tools (proto/attest.proto). Its fields are: 1 AK public
+ * area, 2 quotes (1 quote, 2 signature, 3 PCRs), 3 event log, 6 AK certificate, 7 its issuers.
  */
 final class GoogleAttestation {
   private static final int QUOTES_MAX = 5;
   private static final int PCRS_MAX = 24;
 
-  // Reports of the processor below, as their own tools' messages and not as bytes.
+  // These fields hold the CPU's report as a nested protobuf message, not as raw bytes.
   private static final int SNP_ATTESTATION = 8;
   private static final int TDX_ATTESTATION = 9;
 
   private GoogleAttestation() {}
 
-  /** Whether bytes begin like one: field 1 with a public area of RSA or ECC. */
+  /** Returns whether the bytes start with field 1 holding an RSA or ECC public area. */
   static boolean looksLike(byte[] raw) {
     int at = raw.length > 8 && raw[0] == 0x0a ? ((raw[1] & 0x80) == 0 ? 2 : 3) : -1;
     return at > 0

@@ -6,12 +6,12 @@ import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.eventlog.TdxRegisters;
 
-/** The processor's report or quote under a cloud's vTPM, for asking services. */
+/** Extracts the CPU's report or quote from vTPM evidence, so its collateral can be fetched. */
 public final class HardwareBelow {
   private HardwareBelow() {}
 
   /**
-   * What vouches for the vTPM's key; empty where that is a certificate.
+   * Returns the CPU evidence that attests the vTPM's key, or empty if there is none.
    *
    * @throws network.assay.oracle.verify.attest.AttestException if the evidence is unusable
    */

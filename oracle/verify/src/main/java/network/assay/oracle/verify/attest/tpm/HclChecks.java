@@ -21,11 +21,11 @@ import network.assay.oracle.verify.attest.TrustAnchors;
 import network.assay.oracle.verify.attest.eventlog.TdxRegisters;
 
 /**
- * That the processor itself vouches for the vTPM's key: the hash of the paravisor's runtime data
- * stands in the hardware report, and that report verifies by its own family's rules.
+ * Checks that the CPU attests the vTPM's key. The hardware report must contain the hash of the
+ * paravisor's runtime data, and must verify under its own family's rules.
  *
  * @param beside the VCEK of an SNP report with its issuers, or the TD quote
- * @param verifiers of SNP and TDX
+ * @param verifiers the verifiers for SNP and TDX
  */
 record HclChecks(HclReport hcl, List<byte[]> beside, List<FamilyVerifier> verifiers) {
   private static final int SNP_REPORT_DATA = 0x50;
@@ -82,9 +82,7 @@ record HclChecks(HclReport hcl, List<byte[]> beside, List<FamilyVerifier> verifi
     return attachments;
   }
 
-  /**
-   * The TD quote repeats the TDREPORT's data; without it a TDREPORT is no evidence to outsiders.
-   */
+  /** Finds the TD quote and checks its report data. A TDREPORT cannot be verified remotely. */
   private Optional<Evidence> tdx(Claims claims, Evidence evidence) {
     Optional<byte[]> quote =
         Stream.concat(beside.stream(), evidence.attachments().stream())

@@ -13,16 +13,16 @@ import network.assay.oracle.verify.attest.x509.VerifyKey;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The report that Azure's paravisor leaves in the vTPM's NV index 0x01400001: header "HCLA" of 32
- * bytes, 1,184 bytes of hardware report, then what it vouches for: length, version, report type,
- * hash, and JSON whose hash stands in the hardware report's data.
+ * The report that Azure's paravisor stores in the vTPM's NV index 0x01400001. It has a 32-byte
+ * "HCLA" header, a 1,184-byte hardware report, and the runtime data: length, version, report type,
+ * hash algorithm and JSON. The hardware report's data field holds the hash of that JSON.
  *
  * @param hardware the hardware report's kind
  * @param hardwareReport an SNP report, or a TDREPORT of 1,024 bytes
- * @param runtimeData the JSON, as it is hashed
- * @param runtimeHash its hash, by the algorithm that the header names
+ * @param runtimeData the exact JSON bytes that are hashed
+ * @param runtimeHash the JSON's hash, by the algorithm that the header names
  * @param attestationKey the vTPM's key, "HCLAkPub"
- * @param userData 64 bytes that the guest put in, where the JSON has them
+ * @param userData the 64 bytes supplied by the guest, if the JSON has them
  */
 record HclReport(
     Hardware hardware,
@@ -40,13 +40,13 @@ record HclReport(
   private static final int FIXED_BYTES = 20;
   private static final String REASON = "HCL_REPORT";
 
-  /** What the processor signs. */
+  /** The TEE type of the hardware report. */
   enum Hardware {
     SNP,
     TDX
   }
 
-  /** Whether bytes begin like one. */
+  /** Returns whether the bytes start with "HCLA" and are long enough for a report. */
   static boolean looksLike(byte[] raw) {
     return raw.length > 32 + HARDWARE_BYTES + FIXED_BYTES
         && raw[0] == 'H'
@@ -56,9 +56,9 @@ record HclReport(
   }
 
   /**
-   * Reads a report; the NV index is padded with zeros.
+   * Parses a report, which may be padded with zeros to the size of the NV index.
    *
-   * @throws AttestException if it does not hold together, or is of another kind of hardware
+   * @throws AttestException if it is malformed or for unsupported hardware
    */
   static HclReport read(byte[] raw) {
     ByteReader in = new ByteReader(raw, "HCL report");
@@ -123,7 +123,7 @@ record HclReport(
     throw new AttestException(REASON, "hash " + id, "1 SHA-256, 2 SHA-384, 3 SHA-512");
   }
 
-  /** The one key of that name; two would let a reader take the other one. */
+  /** Returns the key "HCLAkPub". A duplicate is refused, as another parser might pick it. */
   private static VerifyKey key(JsonNode node) {
     JsonNode keys = node.get("keys");
     VerifyKey found = null;
@@ -169,7 +169,7 @@ record HclReport(
     }
   }
 
-  /** Whether a hardware report's 64 bytes of data are this hash and then zeros. */
+  /** Returns whether the 64-byte report data is the runtime hash padded with zeros. */
   boolean boundBy(byte[] reportData) {
     byte[] padded = Arrays.copyOf(runtimeHash, reportData.length);
     return runtimeHash.length <= reportData.length

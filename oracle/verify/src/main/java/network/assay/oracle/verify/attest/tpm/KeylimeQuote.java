@@ -5,13 +5,13 @@ import java.util.Base64;
 import java.util.List;
 import network.assay.oracle.verify.attest.AttestException;
 
-/** Keylime's text of a quote: "r", then message, signature and registers in base64, by colons. */
+/** Parses Keylime's quote format: "r", then message:signature:PCRs, each in base64. */
 final class KeylimeQuote {
   private static final int BYTES_MAX = 64 << 10;
 
   private KeylimeQuote() {}
 
-  /** Whether bytes begin like one. */
+  /** Returns whether the bytes start with "r" and a TPM quote's header in base64. */
   static boolean looksLike(byte[] raw) {
     if (raw.length < 64 || raw.length > BYTES_MAX || raw[0] != 'r') {
       return false;
@@ -20,9 +20,9 @@ final class KeylimeQuote {
   }
 
   /**
-   * Reads it.
+   * Parses a quote in Keylime's format.
    *
-   * @throws AttestException if a part is missing or no base64
+   * @throws AttestException if a part is missing or is not base64
    */
   static TpmEvidence read(byte[] raw) {
     String text = new String(raw, StandardCharsets.ISO_8859_1).strip();

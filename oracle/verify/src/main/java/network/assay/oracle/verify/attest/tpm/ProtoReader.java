@@ -6,7 +6,7 @@ import java.util.Optional;
 import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.wire.ByteReader;
 
-/** One protobuf message (wire format, proto3) out of hostile bytes: fields by number, in order. */
+/** Parses one untrusted proto3 message, and gives access to its fields by number. */
 final class ProtoReader {
   private static final int FIELDS_MAX = 512;
 
@@ -27,7 +27,7 @@ final class ProtoReader {
   /**
    * Reads all fields of a message.
    *
-   * @throws AttestException if one does not fit, has number 0 or a wire type that is not used
+   * @throws AttestException if a field is truncated, or has an invalid number or wire type
    */
   static ProtoReader read(byte[] raw) {
     ByteReader in = new ByteReader(raw, "protobuf message");
@@ -75,7 +75,7 @@ final class ProtoReader {
         .toList();
   }
 
-  /** Contents of the only field of that number. */
+  /** Returns the contents of a field that may occur at most once. */
   Optional<byte[]> one(int number) {
     List<byte[]> found = all(number);
     if (found.size() > 1) {
@@ -84,7 +84,7 @@ final class ProtoReader {
     return found.stream().findFirst();
   }
 
-  /** A number; 0 where the field is absent, as proto3 has it. */
+  /** Returns a varint field's value, or the proto3 default 0 if the field is absent. */
   long number(int number) {
     List<Field> found = fields.stream().filter(field -> field.number() == number).toList();
     if (found.size() > 1 || (found.size() == 1 && found.getFirst().wireType() != 0)) {
@@ -93,7 +93,6 @@ final class ProtoReader {
     return found.isEmpty() ? 0 : found.getFirst().varint();
   }
 
-  /** How many fields there are. */
   int size() {
     return fields.size();
   }

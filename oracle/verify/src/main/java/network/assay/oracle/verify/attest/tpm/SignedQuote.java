@@ -10,14 +10,14 @@ import java.util.Set;
 import network.assay.oracle.verify.attest.eventlog.HashAlgorithm;
 
 /**
- * A quote with its signature and the register values that it is said to be of.
+ * A TPM quote with its signature and the PCR values that it allegedly covers.
  *
  * @param values bank → index → value
  */
 record SignedQuote(
     TpmQuote quote, TpmSignature signature, Map<HashAlgorithm, Map<Integer, byte[]>> values) {
 
-  /** With values of one bank: the first that is selected and has digests of their length. */
+  /** Assigns the PCR values to the only selected bank, or to the first with their digest length. */
   static SignedQuote ofOneBank(TpmQuote quote, TpmSignature signature, Map<Integer, byte[]> pcrs) {
     Map<HashAlgorithm, Map<Integer, byte[]>> values = new EnumMap<>(HashAlgorithm.class);
     int length = pcrs.values().stream().findFirst().map(value -> value.length).orElse(0);
@@ -36,7 +36,7 @@ record SignedQuote(
         .toList();
   }
 
-  /** Whether something is selected, and no bank twice. */
+  /** Returns whether the quote selects at least one PCR and lists no bank twice. */
   boolean sound() {
     Set<HashAlgorithm> seen = EnumSet.noneOf(HashAlgorithm.class);
     for (TpmQuote.Selection selection : quote.selections()) {
@@ -52,7 +52,7 @@ record SignedQuote(
     return values.getOrDefault(bank, Map.of());
   }
 
-  /** Whether the values are those that were quoted: all there, in the bank's size, same digest. */
+  /** Whether all selected PCRs have values of the right size that hash to the quoted digest. */
   boolean pcrsQuoted() {
     ByteArrayOutputStream joined = new ByteArrayOutputStream();
     for (TpmQuote.Selection selection : quote.selections()) {
@@ -68,7 +68,7 @@ record SignedQuote(
     return Arrays.equals(digest, quote.pcrDigest());
   }
 
-  /** Whether every value that was handed in is covered by the quote. */
+  /** Returns whether the quote covers every supplied PCR value. */
   boolean nothingBeside() {
     for (Map.Entry<HashAlgorithm, Map<Integer, byte[]>> bank : values.entrySet()) {
       boolean covered =
