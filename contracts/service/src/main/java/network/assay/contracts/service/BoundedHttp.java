@@ -14,18 +14,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * HTTP with a bound on the answer's size and on the whole exchange's time, body included. No
- * redirects.
+ * An HTTP client that limits the response's size and the total time, including reading the body. It
+ * follows no redirects.
  */
 public final class BoundedHttp implements AutoCloseable {
   private final HttpClient client;
   private final Duration timeout;
   private final int bytesMax;
 
-  /**
-   * @param timeout for a whole exchange
-   * @param bytesMax of an answer's body
-   */
+  /** Creates a client with a total timeout per request and a size limit per response body. */
   public BoundedHttp(Duration timeout, int bytesMax) {
     this.client =
         HttpClient.newBuilder()
@@ -36,14 +33,14 @@ public final class BoundedHttp implements AutoCloseable {
     this.bytesMax = bytesMax;
   }
 
-  /** Status and body. */
+  /** An HTTP response's status and body. */
   public record Answer(int status, Body body) {
     public boolean isOk() {
       return status >= 200 && status < 300;
     }
   }
 
-  /** Bytes that nobody changes. */
+  /** An immutable response body. */
   public static final class Body {
     private final byte[] bytes;
 
@@ -69,9 +66,9 @@ public final class BoundedHttp implements AutoCloseable {
   }
 
   /**
-   * One exchange.
+   * Sends a request and reads the whole response.
    *
-   * @throws IOException where nobody answers in time, or with more than bytesMax
+   * @throws IOException on a connection failure, a timeout or a body larger than bytesMax
    */
   public Answer send(HttpRequest request) throws IOException {
     return send(request, timeout);

@@ -1,9 +1,6 @@
 package network.assay.contracts.service;
 
-/**
- * The process must not start with these settings. The message is one sentence for the person who
- * wrote them.
- */
+/** An invalid configuration that prevents startup. The message is one sentence for the user. */
 public final class ConfigProblem extends RuntimeException {
   public ConfigProblem(String message, Throwable cause) {
     super(message, cause);

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A setting that a running process takes over when it changes, such as where others listen. What
- * cannot be read changes nothing: the process goes on with what it has, and says so.
+ * A setting that is reloaded while the process runs, such as the addresses of peers. If a reload
+ * fails, the previous value stays in use, and the failure is logged.
  */
 public final class FollowedSetting<T> {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedSetting.class);
@@ -21,11 +21,11 @@ public final class FollowedSetting<T> {
   private volatile String trouble = "";
 
   /**
-   * The owner calls {@link #refresh} periodically.
+   * Creates the setting. The caller must call {@link #refresh} periodically.
    *
-   * @param taken what the process works with now
-   * @param source reads the setting anew; values are compared by equals
-   * @param taker is given each other value; where it throws, it has taken nothing
+   * @param taken the value that is currently in use
+   * @param source reads the latest value, which is compared using equals
+   * @param taker applies a changed value, and must change nothing if it throws
    */
   public FollowedSetting(String name, T taken, Supplier<T> source, Consumer<T> taker) {
     this.name = name;
@@ -53,7 +53,7 @@ public final class FollowedSetting<T> {
     }
   }
 
-  /** DEGRADED while the source cannot be read: the next start would fail. */
+  /** DEGRADED while reloading fails, because a restart would fail too. */
   public HealthReading health() {
     String reason = trouble;
     return reason.isEmpty()

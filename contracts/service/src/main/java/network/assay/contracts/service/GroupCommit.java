@@ -12,12 +12,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Commits together what comes at the same time: while one transaction is flushed, the next ones
- * gather. Who runs something returns when it is durable. Where one of several fails, each is tried
- * alone, so that nobody suffers for another's.
+ * Batches concurrent writes into one database transaction. Writes that arrive during a commit form
+ * the next batch. If a batch fails, its writes are retried one by one, so that one bad write does
+ * not fail the others.
  *
- * @param <T> what is written
- * @param <R> what came of it
+ * @param <T> the item to write
+ * @param <R> the result of writing one item
  */
 public final class GroupCommit<T, R> {
   private record Waiting<T, R>(T what, CompletableFuture<R> done) {}
@@ -26,18 +26,18 @@ public final class GroupCommit<T, R> {
   private final Function<List<T>, List<R>> write;
   private final Queue<Waiting<T, R>> waiting = new ArrayDeque<>();
 
-  /** Whether somebody writes, and will see what waits by then; guarded by {@link #waiting}. */
+  /**
+   * Whether a thread is committing, and so will handle queued items. Guarded by {@link #waiting}.
+   */
   private boolean writing;
 
-  /**
-   * @param write one transaction: durable when it returns one answer for each, in their order
-   */
+  /** Creates a batcher. {@code write} commits a batch and returns one result per item, in order. */
   public GroupCommit(int togetherMax, Function<List<T>, List<R>> write) {
     this.togetherMax = togetherMax;
     this.write = write;
   }
 
-  /** Durable when this returns; throws what the writing threw. */
+  /** Blocks until the item is durably written. Rethrows the write's exception. */
   public R run(T what) {
     Waiting<T, R> mine = new Waiting<>(what, new CompletableFuture<>());
     boolean first;
@@ -59,7 +59,7 @@ public final class GroupCommit<T, R> {
     }
   }
 
-  /** Who came first writes; what gathered meanwhile is another thread's: he has his answer. */
+  /** Commits one batch. A new thread takes any further items, so that the caller can return. */
   private void commit() {
     together(next());
     synchronized (waiting) {
@@ -86,7 +86,7 @@ public final class GroupCommit<T, R> {
       for (int i = 0; i < batch.size(); i++) {
         batch.get(i).done.complete(results.get(i));
       }
-    } catch (RuntimeException | Error e) { // else those who wait would do so for ever
+    } catch (RuntimeException | Error e) { // Catch errors too, or the callers would wait forever.
       if (batch.size() == 1 || isOutage(e)) {
         batch.forEach(each -> each.done.completeExceptionally(e));
       } else {

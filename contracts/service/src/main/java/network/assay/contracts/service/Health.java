@@ -11,8 +11,8 @@ import network.assay.contracts.client.HealthReading.Level;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a process does: the worst of its components. Unknown is never healthy: no component, none
- * that answers, or one that throws is DOWN.
+ * A process's health, which is the worst of its components' readings. Unknown is never healthy: it
+ * is DOWN if there are no components, or if one returns null or throws.
  */
 public final class Health {
 
@@ -20,9 +20,9 @@ public final class Health {
   public record Component(String name, Level level, String reason) {}
 
   /**
-   * All of them.
+   * The readings of all components.
    *
-   * @param level the worst component's
+   * @param level the worst level among them
    */
   public record Report(Level level, List<Component> components) {
     public Report {
@@ -36,7 +36,7 @@ public final class Health {
 
   private final Map<String, Supplier<HealthReading>> components = new LinkedHashMap<>();
 
-  /** Adds a component; a name is used once. The supplier must answer at once, from memory. */
+  /** Adds a component under a unique name. The supplier must not block or do I/O. */
   public synchronized Health add(String name, Supplier<HealthReading> reading) {
     if (components.putIfAbsent(name, reading) != null) {
       throw new IllegalArgumentException("the component " + name + " reports its health already");

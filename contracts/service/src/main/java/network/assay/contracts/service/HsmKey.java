@@ -25,24 +25,23 @@ import org.xipki.pkcs11.wrapper.StaticLogger;
 import org.xipki.pkcs11.wrapper.TokenException;
 
 /**
- * A secp256k1 key that never leaves its hardware, by PKCS#11 2.40 ({@code CKM_ECDSA} over our
- * digests). What hardware returns is made what the chain takes: s in the lower half, and v found by
- * recovery.
+ * A secp256k1 key in a hardware security module (HSM), used through PKCS#11 2.40 ({@code
+ * CKM_ECDSA}). Signatures are converted to Ethereum's form: low s, and v found by recovery.
  */
 public final class HsmKey implements EcdsaSigner {
   /**
-   * Where a key is, as an operator writes it in place of a key file.
+   * The location of an HSM key, as an operator writes it in a key file instead of the key.
    *
-   * @param pkcs11 the vendor's library
-   * @param token label of the token
-   * @param key label of the private key
+   * @param pkcs11 the path of the vendor's library
+   * @param token the token's label
+   * @param key the private key's label
    */
   public record Place(String pkcs11, String token, String key) {}
 
   private static final int SIGNATURE_BYTES = 64;
 
   static {
-    StaticLogger.setLogger(new HsmLog()); // it speaks as soon as a library is opened
+    StaticLogger.setLogger(new HsmLog()); // The wrapper logs as soon as a library is opened.
   }
 
   /** PKCS#11 allows one initialisation of a library, and one login to a token, in a process. */
@@ -65,8 +64,8 @@ public final class HsmKey implements EcdsaSigner {
   /**
    * Logs in and finds the key.
    *
-   * @throws ConfigProblem where library, token or key are not there, the PIN is wrong, or the key
-   *     is none of secp256k1
+   * @throws ConfigProblem if the library, token or key is missing, the PIN is wrong, or the key is
+   *     not a secp256k1 key
    */
   public static HsmKey open(Place at, String pin) {
     try {
@@ -117,7 +116,7 @@ public final class HsmKey implements EcdsaSigner {
     throw new ConfigProblem("No token is labelled " + at.token() + ". Check the label.");
   }
 
-  /** Two signatures have one possible signer in common; so no public key need be kept beside it. */
+  /** Derives the address as the only signer common to two signatures, without a public key. */
   private Address find() throws TokenException {
     Set<Address> signers = signers(Keccak.hashUtf8("who signs this?"));
     signers.retainAll(signers(Keccak.hashUtf8("and this?")));
@@ -138,7 +137,7 @@ public final class HsmKey implements EcdsaSigner {
     try {
       return token.sign(ecdsa, handle, digest.toArray());
     } catch (TokenException e) {
-      // The wrapper logs in again after a lost session, but a key's handle ends with its login.
+      // The wrapper logs in again after a lost session, which invalidates the key's handle.
       handle = findHandle(token, at);
       return token.sign(ecdsa, handle, digest.toArray());
     }
@@ -160,7 +159,7 @@ public final class HsmKey implements EcdsaSigner {
     return address;
   }
 
-  /** Throws {@link IllegalStateException} where the hardware refuses or is away. */
+  /** Throws {@link IllegalStateException} if the HSM refuses to sign or is unavailable. */
   @Override
   public Signature sign(Bytes32 digest) {
     try {

@@ -4,8 +4,8 @@ import org.slf4j.LoggerFactory;
 import org.xipki.pkcs11.wrapper.Logger;
 
 /**
- * What the wrapper of PKCS#11 says goes to our log. Without, it prints each login to standard
- * output, into what a command answers.
+ * Redirects the PKCS#11 wrapper's messages to our log. By default the wrapper prints each login to
+ * standard output, which would corrupt a command's output.
  */
 final class HsmLog implements Logger {
   private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(HsmKey.class);
@@ -20,7 +20,7 @@ final class HsmLog implements Logger {
     LOG.warn(format, arguments);
   }
 
-  /** Each library, session and login: for who looks for a fault. */
+  /** Logs at debug level, because the wrapper reports every library, session and login. */
   @Override
   public void info(String format, Object... arguments) {
     LOG.debug(format, arguments);

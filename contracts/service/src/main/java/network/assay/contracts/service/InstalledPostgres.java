@@ -15,28 +15,28 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A PostgreSQL server that this machine's own packages installed. Whoever wants a certain one puts
- * its folder first on the PATH.
+ * A PostgreSQL installation on this machine. To choose among several, put its directory first on
+ * the PATH.
  *
- * @param programs folder of {@code postgres} and {@code initdb}
- * @param version major version; folders of data belong to one
+ * @param programs the directory of {@code postgres} and {@code initdb}
+ * @param version the major version; a data directory works with only one major version
  */
 public record InstalledPostgres(Path programs, int version) {
-  /** The oldest that its makers still mend. */
+  /** The oldest supported major version, chosen by PostgreSQL's own support period. */
   public static final int OLDEST = 14;
 
   private static final Pattern VERSION = Pattern.compile("postgres \\(PostgreSQL\\) (\\d{1,4}).*");
 
   private static final Pattern FOLDER = Pattern.compile("(pgsql-|postgresql@)?\\d{2}");
 
-  /** Debian and Ubuntu, Red Hat, Homebrew: their servers are not on the PATH. */
+  /** Where Debian, Ubuntu, Red Hat and Homebrew install the server, outside the PATH. */
   private static final List<String> PACKAGES =
       List.of("/usr/lib/postgresql", "/usr", "/opt/homebrew/opt", "/usr/local/opt");
 
   /**
-   * The first on the PATH, or else the newest of the system's packages.
+   * Returns the first supported server on the PATH, or else the newest system package.
    *
-   * @throws ConfigProblem where there is none: it says what to install
+   * @throws ConfigProblem if there is none; the message names the package to install
    */
   public static InstalledPostgres any() {
     return find(version -> version >= OLDEST)
@@ -47,9 +47,9 @@ public record InstalledPostgres(Path programs, int version) {
   }
 
   /**
-   * The one that can read data of this major version.
+   * Returns the installation that can read data of this major version.
    *
-   * @throws ConfigProblem where it is not installed (any more)
+   * @throws ConfigProblem if that version is not installed
    */
   public static InstalledPostgres reading(int version) {
     return find(found -> found == version)
@@ -60,8 +60,8 @@ public record InstalledPostgres(Path programs, int version) {
   }
 
   /**
-   * A command line of one of its programs. PostgreSQL refuses to run as root: in a user name space
-   * of its own it is nobody, and the files that it makes still belong to whoever started it.
+   * Returns the command line for one of PostgreSQL's programs. PostgreSQL refuses to run as root,
+   * so root runs it in a new user namespace. The files that it creates still belong to root.
    */
   public List<String> command(String program) {
     List<String> command = new ArrayList<>();
@@ -86,7 +86,7 @@ public record InstalledPostgres(Path programs, int version) {
         .map(Path::of);
   }
 
-  /** Newest first: the folders are named after versions. */
+  /** Lists the packages' bin directories, newest first. Their parents are named by version. */
   private static Stream<Path> inPackages() {
     return PACKAGES.stream()
         .flatMap(root ->
@@ -97,7 +97,7 @@ public record InstalledPostgres(Path programs, int version) {
                 .map(name -> Path.of(root, name, "bin")));
   }
 
-  /** Links, such as one on the PATH, are followed to where the other programs are. */
+  /** Inspects a directory, following a symbolic link to the actual installation. */
   private static Optional<InstalledPostgres> in(Path folder) {
     try {
       Path programs = folder.resolve("postgres").toRealPath().getParent();

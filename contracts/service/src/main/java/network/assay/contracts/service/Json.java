@@ -29,20 +29,18 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
 /**
- * The one way in which our processes read and write JSON. Bytes, addresses, hashes and signatures
- * are lower-case 0x hexadecimal; amounts (BigInteger) decimal strings, never numbers, for most
- * readers hold numbers as doubles. Reading is strict: unknown or repeated members, nulls and
- * missing members of a record, and anything after the value are refused; an absent {@code Optional}
- * is empty. Depth and sizes are bounded.
+ * The JSON format that all Assay processes use. Bytes, addresses, hashes and signatures are
+ * lower-case 0x-prefixed hexadecimal. Amounts (BigInteger) are decimal strings, because most
+ * parsers read numbers as doubles.
+ *
+ * <p>Parsing is strict: it rejects unknown, duplicate, null or missing fields, and trailing
+ * content. An absent {@code Optional} field is empty. Depth and sizes are limited.
  */
 public final class Json {
-  /** Nothing of ours nests deeper than a dozen levels. */
+  /** Our own documents nest at most a dozen levels deep. */
   private static final int DEPTH_MAX = 32;
 
-  /**
-   * The largest thing that travels as JSON is a receipt or a page of jobs; evidence travels as
-   * bytes.
-   */
+  /** The largest JSON documents are receipts and pages of jobs. Evidence is sent as binary. */
   private static final int TEXT_CHARS_MAX = 4 << 20;
 
   /** 2^256 has 78 digits. */
@@ -53,7 +51,7 @@ public final class Json {
 
   private Json() {}
 
-  /** Ours, shared and immutable; {@code rebuild()} it where a framework wants more. */
+  /** The shared, immutable mapper. Use {@code rebuild()} to extend it for a framework. */
   public static JsonMapper mapper() {
     return MAPPER;
   }
@@ -100,21 +98,21 @@ public final class Json {
     return new BigInteger(text);
   }
 
-  /** Compact text. */
+  /** Serializes a value as compact JSON. */
   public static String write(Object value) {
     return MAPPER.writeValueAsString(value);
   }
 
-  /** Indented text for people and for files that people read. */
+  /** Serializes a value as indented JSON with a final newline. */
   public static String writePretty(Object value) {
     return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value) + "\n";
   }
 
   /**
-   * Reads a value of the type.
+   * Parses JSON as the given type.
    *
-   * @param what names the text in the message, such as "the offer"
-   * @throws JsonProblem where it is anything else
+   * @param what the document's name in error messages, such as "the offer"
+   * @throws JsonProblem if the text is malformed or does not match the type
    */
   public static <T> T read(String text, Class<T> type, String what) {
     return read(() -> MAPPER.readValue(text, type), what);
@@ -138,7 +136,7 @@ public final class Json {
     }
   }
 
-  /** The trouble in a sentence: where, and what was got and wanted. */
+  /** Describes a parse error in one sentence, with the path of the offending field. */
   private static String describe(String what, JacksonException e) {
     String at =
         e instanceof DatabindException bind && !bind.getPath().isEmpty() ? " at " + path(bind) : "";
@@ -221,10 +219,7 @@ public final class Json {
         });
   }
 
-  /**
-   * For files that people write: comments and a comma too many are forgiven, everything else as
-   * above.
-   */
+  /** Returns a mapper for hand-written files, which also allows comments and trailing commas. */
   public static JsonMapper forPeople() {
     return builder(
             JsonFactory.builder()

@@ -1,9 +1,6 @@
 package network.assay.contracts.service;
 
-/**
- * A text is not the JSON that was wanted. The message says where, what was got and what was wanted,
- * in one sentence.
- */
+/** Malformed or unexpected JSON. The message gives the location and the problem in one sentence. */
 public final class JsonProblem extends RuntimeException {
   public JsonProblem(String message, Throwable cause) {
     super(message, cause);

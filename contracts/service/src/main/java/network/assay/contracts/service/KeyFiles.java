@@ -12,8 +12,8 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Secp256k1;
 
 /**
- * secp256k1 keys in files of mode 600: Ethereum's version 3 key store with a password, or, for
- * machines whose disk is the protection (and for devnets), 0x and 64 digits on one line.
+ * Reads and writes secp256k1 key files of mode 600. A file is either a password-protected Ethereum
+ * version 3 keystore, or a plain key (0x and 64 digits) for protected disks and devnets.
  */
 public final class KeyFiles {
   /** The error for {@link #isKeyInsteadOfPath}. It does not repeat the value. */
@@ -40,16 +40,16 @@ public final class KeyFiles {
       try {
         return Secp256k1.PrivateKey.of(secret);
       } catch (ProtocolException e) {
-        // zero or above the group's order: once in 2^128
+        // Zero or not below the group order, which happens once in 2^128 tries. Try again.
       }
     }
   }
 
   /**
-   * Effects: a new key in a new file.
+   * Generates a key and saves it in a new file.
    *
-   * @param password encrypts the file; empty for a plain one
-   * @throws ConfigProblem where the file exists
+   * @param password encrypts the file; empty for a plain key file
+   * @throws ConfigProblem if the file exists
    */
   public static Secp256k1.PrivateKey generate(Path file, Optional<String> password) {
     Secp256k1.PrivateKey key = random();
@@ -57,7 +57,7 @@ public final class KeyFiles {
     return key;
   }
 
-  /** Effects: the key in a new file of mode 600. */
+  /** Saves the key in a new file of mode 600. */
   public static void save(Path file, Secp256k1.PrivateKey key, Optional<String> password) {
     PrivateFiles.create(
         file,
@@ -66,11 +66,11 @@ public final class KeyFiles {
   }
 
   /**
-   * The file's key.
+   * Loads a key file.
    *
-   * @param password for an encrypted file; not asked for a plain one
-   * @throws ConfigProblem where the file is missing, readable by others, no key, or the password is
-   *     missing or wrong
+   * @param password required for an encrypted file, and ignored for a plain one
+   * @throws ConfigProblem if the file is missing, readable by other users or malformed, or the
+   *     password is missing or wrong
    */
   public static Secp256k1.PrivateKey load(Path file, Optional<String> password) {
     String text = PrivateFiles.read(file).trim();
@@ -90,7 +90,7 @@ public final class KeyFiles {
       }
       return Secp256k1.PrivateKey.of(Hex.decode(text, 32));
     } catch (ProtocolException e) {
-      // The text may be half a key: it must not reach a message.
+      // The text may contain part of a key, so it must not appear in the message.
       throw new ConfigProblem(
           file + " must contain a version 3 keystore, or 0x and 64 hexadecimal digits.");
     } catch (IllegalArgumentException e) {
@@ -98,7 +98,7 @@ public final class KeyFiles {
     }
   }
 
-  /** Earlier releases took a password file's byte order mark as part of the password. */
+  /** Also tries a leading byte order mark, which earlier releases kept in a password. */
   private static Secp256k1.PrivateKey decrypt(String keyStore, String password) {
     try {
       return KeystoreV3.decrypt(keyStore, password);
@@ -107,15 +107,15 @@ public final class KeyFiles {
     }
   }
 
-  /** Loads the key, or makes it at the first start. */
+  /** Loads the key, or generates it if the file does not exist. */
   public static Secp256k1.PrivateKey loadOrGenerate(Path file, Optional<String> password) {
     return Files.exists(file) ? load(file, password) : generate(file, password);
   }
 
   /**
-   * A password from a file of mode 600 or from a named environment variable, the file first.
+   * Reads a password from a file of mode 600, or else from the named environment variable.
    *
-   * @throws ConfigProblem where what was named does not exist
+   * @throws ConfigProblem if the given file or variable does not exist
    */
   public static Optional<String> password(
       Optional<Path> file, Optional<String> variable, Map<String, String> environment) {

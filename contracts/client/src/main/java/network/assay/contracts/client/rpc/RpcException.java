@@ -4,8 +4,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a question to the chain has no answer. The message names the endpoint (host and port, never
- * its path or key).
+ * A failed JSON-RPC request. The message names the endpoint by host and port, and never includes
+ * its path or API key.
  */
 public abstract sealed class RpcException extends RuntimeException {
 
@@ -13,14 +13,14 @@ public abstract sealed class RpcException extends RuntimeException {
     super(message, cause);
   }
 
-  /** No answer: refused, timed out, an HTTP error. Another endpoint or a later moment may do. */
+  /** A refused connection, a timeout or an HTTP error. A retry or failover may succeed. */
   public static final class Unavailable extends RpcException {
     public Unavailable(String message, @Nullable Throwable cause) {
       super(message, cause);
     }
   }
 
-  /** An answer that is none: too large, no JSON, a field missing or of the wrong shape. */
+  /** The response is too large, is not JSON, or has a missing or mistyped field. */
   public static final class Malformed extends RpcException {
     public Malformed(String message, @Nullable Throwable cause) {
       super(message, cause);
@@ -49,42 +49,42 @@ public abstract sealed class RpcException extends RuntimeException {
       return nodeMessage;
     }
 
-    /** Revert data, 0x hexadecimal, where the node gave any. */
+    /** The revert data as 0x-prefixed hexadecimal, if the node returned any. */
     public Optional<String> data() {
       return Optional.ofNullable(data);
     }
 
-    /** True where the message was executed and the contract reverted. */
+    /** True if the call was executed and the contract reverted. */
     public boolean isRevert() {
       return code == 3
           || data != null
           || nodeMessage.toLowerCase(java.util.Locale.ROOT).contains("revert");
     }
 
-    /** True where the node asks to be left alone for a while. */
+    /** True if the node rejected the request because of a rate limit. */
     public boolean isRateLimit() {
       return code == -32005 || code == 429;
     }
 
-    /** True where the node itself failed, as Besu does under load. */
+    /** True if the node itself failed, as Besu does under load. */
     boolean isInternalError() {
       return code == -32603 && !isRevert();
     }
 
-    /** True where the same request may succeed later or on another endpoint. */
+    /** True if the same request may succeed later or on another endpoint. */
     boolean isTransient() {
       return isRateLimit() || isInternalError();
     }
   }
 
-  /** Two endpoints said different things about one block. */
+  /** Two endpoints returned different results for the same block. */
   public static final class Disagreement extends RpcException {
     public Disagreement(String message) {
       super(message, null);
     }
   }
 
-  /** The endpoint serves another chain than the configured one. */
+  /** The endpoint's chain id differs from the configured one. */
   public static final class WrongChain extends RpcException {
     public WrongChain(String message) {
       super(message, null);

@@ -5,11 +5,11 @@ import java.util.HexFormat;
 import java.util.Locale;
 import network.assay.contracts.protocol.Hex;
 
-/** Canonical hexadecimal: lower case with 0x. Every parser bounds the text before it reads it. */
+/** Formats and parses lower-case, 0x-prefixed hexadecimal. Parsers check the length first. */
 public final class RpcHex {
   private static final HexFormat LOWER = HexFormat.of();
 
-  /** 2^256 − 1 has 64 digits; a longer quantity is no quantity. */
+  /** The 0x prefix plus the 64 digits of the largest quantity, 2^256 − 1. */
   private static final int QUANTITY_CHARS_MAX = 66;
 
   private RpcHex() {}
@@ -20,9 +20,9 @@ public final class RpcHex {
   }
 
   /**
-   * The bytes of a 0x-prefixed text.
+   * Decodes 0x-prefixed hexadecimal.
    *
-   * @throws IllegalArgumentException where the text is no even-length hexadecimal or longer than
+   * @throws IllegalArgumentException if the text is not even-length hexadecimal, or is longer than
    *     bytesMax bytes
    */
   public static byte[] bytes(String text, int bytesMax) {
@@ -58,20 +58,17 @@ public final class RpcHex {
     return Hex.hasCapital(text) ? text.toLowerCase(Locale.ROOT) : text;
   }
 
-  /** A 32-byte hash in lower case. */
+  /** Validates a 32-byte hash and returns it in lower case. */
   public static String hash(String text) {
     return fixed(text, 32);
   }
 
-  /** A 20-byte address in lower case; a mixed-case checksum is accepted and not checked. */
+  /** Validates an address and returns it in lower case. A mixed-case checksum is not checked. */
   public static String address(String text) {
     return fixed(text, 20);
   }
 
-  /**
-   * An unsigned JSON-RPC quantity (0x and no leading zeros asked for, leading zeros tolerated),
-   * below 2^256.
-   */
+  /** Parses an unsigned JSON-RPC quantity below 2^256. Leading zeros are tolerated. */
   public static BigInteger quantity(String text) {
     if (text.length() < 3 || text.length() > QUANTITY_CHARS_MAX || !text.startsWith("0x")) {
       throw new IllegalArgumentException("expected a quantity such as 0x1f, got " + clip(text));
@@ -84,7 +81,7 @@ public final class RpcHex {
     return new BigInteger(text.substring(2), 16);
   }
 
-  /** A quantity that fits a non-negative long. */
+  /** Parses a quantity that must fit a non-negative long. */
   public static long quantityLong(String text) {
     BigInteger value = quantity(text);
     if (value.bitLength() > 63) {

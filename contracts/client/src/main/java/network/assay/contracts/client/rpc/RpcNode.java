@@ -15,12 +15,11 @@ import network.assay.contracts.support.EndpointList;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One endpoint. Log ranges and batches are split to fit its limits, and a short rate limit is
- * waited out. Nothing else is retried here.
+ * A JSON-RPC client for one endpoint. It splits log ranges and batches to fit the endpoint's
+ * limits, and waits for a short rate limit to end. It retries nothing else.
  *
- * <p>Assumptions, safety: none; what an endpoint says is compared ({@link
- * RpcEndpoints#compareRead}) or checked (hashes) where it matters. Liveness: it answers within the
- * configured time.
+ * <p>Safety does not depend on the endpoint: important results are compared ({@link
+ * RpcEndpoints#compareRead}) or checked against hashes. Liveness requires timely responses.
  *
  * <p>All methods throw {@link RpcException.Unavailable}, {@link RpcException.Malformed} or {@link
  * RpcException.ErrorAnswer}.
@@ -40,8 +39,8 @@ public final class RpcNode implements AutoCloseable {
 
   RpcNode(URI configured, RpcConfig config) {
     this.trusted = RpcConfig.isTrusted(configured);
-    // A WebSocket's URL may have no fragment. Up to 0.6.0, init stored A,B as one URL, and A
-    // must not get the key of B.
+    // A WebSocket URL must not have a fragment. Also cut off a second URL after a comma, which init
+    // of 0.6.0 and earlier stored: the first endpoint must not see the second's API key.
     URI url = URI.create(configured.toString().replaceFirst("(#|,\\w+://).*", ""));
     this.name = EndpointList.name(url);
     boolean isSocket = url.getScheme().startsWith("ws");
@@ -54,7 +53,7 @@ public final class RpcNode implements AutoCloseable {
     return trusted;
   }
 
-  /** Scheme, host and port. */
+  /** The endpoint's scheme, host and port. */
   public String name() {
     return name;
   }
@@ -99,7 +98,7 @@ public final class RpcNode implements AutoCloseable {
     return pace;
   }
 
-  /** Empty where the node has no block of that height. */
+  /** Returns the header at this height, or empty if the node has no such block. */
   public Optional<BlockHeader> header(long number) {
     Optional<BlockHeader> header =
         callOptional(
@@ -108,14 +107,14 @@ public final class RpcNode implements AutoCloseable {
     return header;
   }
 
-  /** Empty where the node does not know the block. */
+  /** Returns the header with this hash, or empty if the node does not know the block. */
   public Optional<BlockHeader> header(String blockHash) {
     return callOptional("eth_getBlockByHash", List.of(blockHash, false), Answers::header);
   }
 
   /**
-   * Headers by height, in the order asked, empty entries where there is no such block. At most
-   * {@link #BATCH_MAX}.
+   * Returns the headers at up to {@link #BATCH_MAX} heights, in the requested order. An entry is
+   * empty if the node has no such block.
    */
   public List<Optional<BlockHeader>> headers(List<Long> numbers) {
     if (numbers.isEmpty()) {
@@ -143,8 +142,8 @@ public final class RpcNode implements AutoCloseable {
   }
 
   /**
-   * Logs of the addresses in one block, by the block's hash. A vanished block is an error on some
-   * nodes and empty on others.
+   * Returns the logs of these contracts in one block. For a block that a reorg removed, some nodes
+   * return an error and others return no logs.
    */
   public List<ChainLog> logsOf(String blockHash, Collection<String> addresses) {
     Map<String, Object> filter = Map.of("blockHash", blockHash, "address", List.copyOf(addresses));
@@ -152,14 +151,14 @@ public final class RpcNode implements AutoCloseable {
   }
 
   /**
-   * Logs of the addresses in blocks from..to, both included, in as many requests as the endpoint
-   * needs. {@code to} must not lie past the head. {@link RpcEndpoints#logs} also fails over.
+   * Returns the logs of these contracts in an inclusive block range, split into several requests if
+   * needed. {@code to} must not exceed the head. {@link RpcEndpoints#logs} adds failover.
    */
   public List<ChainLog> logs(long from, long to, Collection<String> addresses) {
     return logs(from, to, addresses, List.of());
   }
 
-  /** As {@link #logs(long, long, Collection)}, only those whose first topic is one of these. */
+  /** Like {@link #logs(long, long, Collection)}, but filters by the first topic. */
   public List<ChainLog> logs(
       long from, long to, Collection<String> addresses, Collection<String> firstTopics) {
     return logs.between(
@@ -175,14 +174,12 @@ public final class RpcNode implements AutoCloseable {
     return logs;
   }
 
-  /** Empty while the transaction is not in a block. */
+  /** Returns the transaction's receipt, or empty if it has not been mined. */
   public Optional<TxReceipt> receipt(String transactionHash) {
     return callOptional("eth_getTransactionReceipt", List.of(transactionHash), Answers::receipt);
   }
 
-  /**
-   * Transactions of the account in blocks up to the head: the next nonce, if nothing is pending.
-   */
+  /** The account's number of mined transactions, which is its next nonce if none is pending. */
   public long nonceLatest(String address) {
     return call(
         "eth_getTransactionCount",
@@ -190,7 +187,7 @@ public final class RpcNode implements AutoCloseable {
         node -> RpcHex.quantityLong(Answers.string(node, "nonce")));
   }
 
-  /** Transactions of the account up to and with the given block. */
+  /** The account's transaction count up to and including the given block. */
   public long nonceAt(String address, long blockNumber) {
     return call(
         "eth_getTransactionCount",
@@ -198,7 +195,7 @@ public final class RpcNode implements AutoCloseable {
         node -> RpcHex.quantityLong(Answers.string(node, "nonce")));
   }
 
-  /** Wei. */
+  /** The account's balance in wei. */
   public BigInteger balance(String address) {
     return call(
         "eth_getBalance",
@@ -206,7 +203,7 @@ public final class RpcNode implements AutoCloseable {
         node -> RpcHex.quantity(Answers.string(node, "balance")));
   }
 
-  /** The account's code, "0x" where it has none. */
+  /** The account's code, or "0x" if it has none. */
   public String code(String address) {
     return call(
         "eth_getCode",
@@ -214,7 +211,7 @@ public final class RpcNode implements AutoCloseable {
         node -> Answers.data(Answers.string(node, "code")));
   }
 
-  /** The code as of a block. */
+  /** The account's code at the given block. */
   public String code(String address, long blockNumber) {
     return call(
         "eth_getCode",
@@ -222,7 +219,7 @@ public final class RpcNode implements AutoCloseable {
         node -> Answers.data(Answers.string(node, "code")));
   }
 
-  /** Executes at the head. A revert is an {@link RpcException.ErrorAnswer} with its data. */
+  /** Runs eth_call on the latest block. A revert throws {@link RpcException.ErrorAnswer}. */
   public String call(CallRequest message) {
     return call(
         "eth_call",
@@ -230,7 +227,7 @@ public final class RpcNode implements AutoCloseable {
         node -> Answers.data(Answers.string(node, "result")));
   }
 
-  /** Executes on top of the given block. */
+  /** Runs eth_call on the state after the given block. */
   public String call(CallRequest message, long blockNumber) {
     return call(
         "eth_call",
@@ -261,7 +258,7 @@ public final class RpcNode implements AutoCloseable {
         node -> RpcHex.quantityLong(Answers.string(node, "gas")));
   }
 
-  /** Hands a signed transaction over; returns the hash that the node computed. */
+  /** Submits a signed transaction, and returns the hash that the node computed. */
   public String sendRaw(String signedTransaction) {
     return call(
         "eth_sendRawTransaction",
@@ -269,16 +266,14 @@ public final class RpcNode implements AutoCloseable {
         node -> RpcHex.hash(Answers.string(node, "hash")));
   }
 
-  /**
-   * Any other method; the answer must not be null. For development chains (evm_mine and the like).
-   */
+  /** Calls any JSON-RPC method, such as evm_mine on a development chain. A null result fails. */
   public <T> T call(String method, List<?> params, Function<JsonNode, T> parse) {
     return callOptional(method, params, parse)
         .orElseThrow(
             () -> new RpcException.Malformed(name + " answered " + method + " with null", null));
   }
 
-  /** Like {@link #call(String, List, Function)} where null means "not known". */
+  /** Like {@link #call(String, List, Function)}, but returns empty for a null result. */
   public <T> Optional<T> callOptional(String method, List<?> params, Function<JsonNode, T> parse) {
     return connection.call(method, params, parse);
   }

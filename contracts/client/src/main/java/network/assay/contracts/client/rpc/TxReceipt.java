@@ -5,11 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a block says about one transaction.
+ * The receipt of a mined transaction.
  *
- * @param succeeded status 1; false means that it was mined and reverted
- * @param effectiveGasPrice wei per gas that was paid
- * @param contractAddress where a contract was created; null otherwise
+ * @param succeeded false if the transaction reverted
+ * @param effectiveGasPrice the price that was paid, in wei per gas
+ * @param contractAddress the address of the created contract, or null if none was created
  */
 public record TxReceipt(
     String transactionHash,

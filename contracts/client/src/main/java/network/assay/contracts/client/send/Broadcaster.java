@@ -29,13 +29,13 @@ final class Broadcaster {
   private static final Comparator<Attempt> BY_FEE = Comparator.comparing(each -> each.fees().max());
   private static final long RETURN_HEEDED_NANOS = 1_000_000_000L;
 
-  /** No fee helps while the chain makes no blocks. */
+  /** Limits fee increases within one block, because they cannot help while the chain is halted. */
   private static final int RAISES_PER_BLOCK_MAX = 8;
 
   /** Every pool takes this many transactions of one sender, and Reth's takes no more. */
   private static final int POOL_SLOTS_MIN = 16;
 
-  /** The attempt that is on offer for one nonce. */
+  /** The state of the attempt that is currently being broadcast for one nonce. */
   private static final class Bid {
     final long sinceMs = System.currentTimeMillis();
     Attempt attempt;
@@ -45,7 +45,7 @@ final class Broadcaster {
     boolean reachedNode;
     boolean wasUnaffordable;
 
-    /** The account's nonce when a pool had no room for it, and otherwise -1. */
+    /** The account's nonce when a full pool rejected this attempt, or -1 if none did. */
     long crowdedAtNonce = -1;
 
     @Nullable RpcException refusal;
@@ -79,7 +79,7 @@ final class Broadcaster {
   /** By nonce. Empty after a restart, so that everything is sent again. */
   private final Map<Long, Bid> bids = new HashMap<>();
 
-  /** Until when the nodes may have forgotten what they had not mined (monotonic). */
+  /** When an endpoint's recovery was last handled. Earlier broadcasts may have been lost. */
   private long returnedAtNanos = System.nanoTime();
 
   private long returnsSeen;
@@ -101,7 +101,7 @@ final class Broadcaster {
     this.balance = balance;
   }
 
-  /** What keeps a transaction from being mined. */
+  /** Describes why a transaction cannot be mined, or returns null if there is no problem. */
   @Nullable String trouble() {
     return trouble;
   }
@@ -128,7 +128,7 @@ final class Broadcaster {
             && balance.wei(view).compareTo(unminedWei) > 0);
   }
 
-  /** Starts a round with the unmined transactions, in the order of their nonces. */
+  /** Rebroadcasts or reprices the unmined transactions, which must be ordered by nonce. */
   void keepAlive(List<JournalEntry> unmined, View view) {
     trouble = null;
     unminedWei = BigInteger.ZERO;
@@ -157,9 +157,7 @@ final class Broadcaster {
     bids.clear();
   }
 
-  /**
-   * Pools word a lack of room differently, so any refusal beyond their least size counts as one.
-   */
+  /** Records a bid. Errors vary, so any refusal beyond POOL_SLOTS_MIN counts as a full pool. */
   private void track(long nonce, Bid bid, BigInteger costWei, View view) {
     bids.put(nonce, bid);
     unminedWei = unminedWei.add(costWei);
@@ -171,8 +169,8 @@ final class Broadcaster {
   }
 
   /**
-   * Offers the cheapest attempt, because earlier raises say nothing about the market now. Only a
-   * node that still holds a more expensive attempt makes that one count.
+   * Broadcasts the cheapest attempt, because earlier fee increases do not reflect current prices.
+   * Falls back to the most expensive attempt if a node rejects that as an underpriced replacement.
    */
   private Bid startOver(JournalEntry entry, View view) {
     Bid bid = send(new Bid(cheapestAttempt(entry, view)));
@@ -184,7 +182,7 @@ final class Broadcaster {
     return bid;
   }
 
-  /** Signs a new one once the market's price has halved, which bounds their number. */
+  /** Signs a cheaper attempt only if the market fee has halved, which limits the attempts. */
   private Attempt cheapestAttempt(JournalEntry entry, View view) {
     Attempt cheapest = Collections.min(entry.attempts(), BY_FEE);
     Fees market = Fees.first(view.baseFee(), tips.current(), config.maxFeePerGasCap());
@@ -194,7 +192,7 @@ final class Broadcaster {
 
   private Bid renew(JournalEntry entry, Bid bid, View view) {
     if (bid.crowdedAtNonce >= 0) {
-      // No fee makes room. Only a mined transaction of this sender does.
+      // A higher fee cannot free a pool slot. Wait until one of our transactions is mined.
       return bid.crowdedAtNonce == view.nonce() ? bid : startOver(entry, view);
     }
     if (!affords(entry, neededFees(bid, view), view)) {
@@ -208,7 +206,7 @@ final class Broadcaster {
         System.currentTimeMillis() - bid.sinceMs >= config.bumpAfter().toMillis()
             && raises < RAISES_PER_BLOCK_MAX
             && bid.mayNeedHigherFee()
-            // No fee helps behind a lower nonce that is stuck.
+            // A higher fee cannot help while a lower nonce is stuck.
             && trouble == null;
     Optional<Fees> fees =
         isOutbid || lacksBaseFee(bid, view) ? raisedFees(entry, bid, view) : Optional.empty();
@@ -226,7 +224,7 @@ final class Broadcaster {
         || System.nanoTime() - bid.sentAtNanos >= config.bumpAfter().toNanos() / 3;
   }
 
-  /** Empty if the cap or the balance allows no raise. */
+  /** Returns higher fees, or empty if the fee cap or the balance allows no increase. */
   private Optional<Fees> raisedFees(JournalEntry entry, Bid bid, View view) {
     Fees last = bid.attempt.fees();
     BigInteger tipMin =
@@ -301,7 +299,7 @@ final class Broadcaster {
     bid.refusal = rpc.broadcast(bid.attempt.raw()).orElse(null);
     bid.reachedNode |= !(bid.refusal instanceof RpcException.Unavailable);
     if (bid.wasRefusedWith("nonce too low")) {
-      bid.refusal = null; // It was mined or displaced, and the next round says which.
+      bid.refusal = null; // The nonce has been used. The next round finds out by which transaction.
     }
     if (bid.refusal != null) {
       LOG.warn("transaction {} was not taken: {}", bid.attempt.hash(), bid.refusal.getMessage());

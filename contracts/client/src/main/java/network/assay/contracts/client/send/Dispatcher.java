@@ -54,12 +54,15 @@ final class Dispatcher {
     gasPolicy = allows;
   }
 
-  /** What stands in the way, in a sentence; null where nothing does. */
+  /** Describes what prevents sending, or returns null if there is no problem. */
   @Nullable String trouble() {
     return trouble == null ? broadcaster.trouble() : trouble;
   }
 
-  /** Returns how many are in flight afterwards. They are read once: a report has 200 kB here. */
+  /**
+   * Runs one round of sending, and returns the number of transactions in flight. It reads them only
+   * once, because an entry with a report can take 200 kB.
+   */
   int run(View view) {
     trouble = null;
     reopenVanished(view);
@@ -102,10 +105,7 @@ final class Dispatcher {
     return Fees.first(view.baseFee(), tip, config.maxFeePerGasCap());
   }
 
-  /**
-   * A reorganisation deeper than finalityBlocks: what was final is not on the chain any more, and
-   * goes out again as it was.
-   */
+  /** Marks final transactions for resending if a reorg deeper than finalityBlocks removed them. */
   private void reopenVanished(View view) {
     if (journal.highestNonce().orElse(-1L) < view.nonce()) {
       return;
@@ -124,7 +124,7 @@ final class Dispatcher {
     for (JournalEntry entry : journal.inState(State.QUEUED, config.inFlightMax() - inFlight)) {
       long gas = broadcaster.hasRoom(view) ? gasLimit(entry.intent(), inFlight > 0) : 0;
       if (gas == 0) {
-        break; // stays queued, and the order of submission stays
+        break; // Later intents wait too, which keeps the order of submission.
       }
       if (gas > 0) {
         launch(entry.intent(), gas, view);
@@ -140,8 +140,8 @@ final class Dispatcher {
   }
 
   /**
-   * Gas to offer; 0 where it cannot be told now, −1 where the intent was refused. With others in
-   * flight a revert may only mean that it builds on them: then it waits.
+   * Returns the gas limit, 0 to try again later, or −1 if the intent was refused. An intent that
+   * reverts waits while other transactions are in flight, because it may depend on them.
    */
   private long gasLimit(TxIntent intent, boolean othersInFlight) {
     long max = estimator.limits().transactionGas();
@@ -180,9 +180,9 @@ final class Dispatcher {
   }
 
   /**
-   * A nonce below ours that nothing has (foreign transactions that a reorganisation removed) blocks
-   * everything above it. After a while without a queued intent that would take it, an empty payment
-   * to ourselves does.
+   * Fills an unused nonce, which blocks all higher ones, with a zero-value transfer to this
+   * account. Such a gap arises when a reorg removes a transaction that this journal did not send.
+   * Waits for bumpAfter first, because a queued intent may take the nonce.
    */
   private void fillGap(View view, List<JournalEntry> sent) {
     long free = journal.freeNonce(view.nonce());

@@ -4,8 +4,8 @@ import java.math.BigInteger;
 import java.util.Optional;
 
 /**
- * EIP-1559 fees of one attempt, wei per gas. A replacement raises both by at least 12.5 %, which
- * every client takes (geth asks 10 %, Erigon and Nethermind too; Besu none).
+ * The EIP-1559 fees of one attempt, in wei per gas. A replacement raises both by at least 12.5 %,
+ * which every client accepts (geth, Erigon and Nethermind require 10 %; Besu has no minimum).
  */
 public record Fees(BigInteger priority, BigInteger max) {
   private static final BigInteger SEVEN = BigInteger.valueOf(7);
@@ -17,15 +17,16 @@ public record Fees(BigInteger priority, BigInteger max) {
     }
   }
 
-  /** Twice the base fee (six full blocks of rises) and the priority fee, at most {@code maxCap}. */
+  /**
+   * Returns the first attempt's fees. The maximum is twice the base fee (enough for six full
+   * blocks) plus the priority fee, capped at {@code maxCap}.
+   */
   public static Fees first(BigInteger baseFee, BigInteger priority, BigInteger maxCap) {
     BigInteger max = baseFee.shiftLeft(1).add(priority).min(maxCap);
     return new Fees(priority.min(max), max);
   }
 
-  /**
-   * The next attempt's fees; empty where the cap leaves no room for a rise that nodes would take.
-   */
+  /** Returns a replacement's fees, or empty if the cap does not allow the required increase. */
   public Optional<Fees> bumped(BigInteger baseFee, BigInteger maxCap) {
     return bumped(baseFee, BigInteger.ZERO, maxCap);
   }
@@ -39,7 +40,7 @@ public record Fees(BigInteger priority, BigInteger max) {
     return Optional.of(new Fees(priorityNext, maxNext));
   }
 
-  /** × 9/8, rounded up, and at least 1 more. */
+  /** Adds 12.5 %, rounded up, and at least 1 wei. */
   private static BigInteger raised(BigInteger fee) {
     return fee.add(fee.add(SEVEN).shiftRight(3).max(BigInteger.ONE));
   }

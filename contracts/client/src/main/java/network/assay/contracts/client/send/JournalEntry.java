@@ -4,13 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One intent as the journal has it.
+ * An intent and its state in the journal.
  *
  * @param nonce assigned before signing, never changed; null while queued or refused
- * @param gasLimit what the attempts offer; 0 while queued
+ * @param gasLimit the gas limit of all attempts; 0 while queued
  * @param attempts every signed transaction of this nonce, cheapest first
- * @param mined where it is, while mined
- * @param reason why it was refused or reverted
+ * @param mined the transaction's block, or null if it is not mined
+ * @param reason why the intent was refused or reverted
  */
 record JournalEntry(
     TxIntent intent,
@@ -21,9 +21,9 @@ record JournalEntry(
     @Nullable Mined mined,
     @Nullable RevertReason reason) {
   enum State {
-    /** Written down, no nonce yet. */
+    /** Stored in the journal, but without a nonce yet. */
     QUEUED,
-    /** Has a nonce and at least one signed transaction; not in a block as far as we know. */
+    /** Has a nonce and at least one signed transaction, but is not known to be mined. */
     SENT,
     /** In a block that may still be reorganised away. */
     MINED,

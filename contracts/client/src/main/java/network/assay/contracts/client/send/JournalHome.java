@@ -5,22 +5,22 @@ import network.assay.contracts.client.store.Store;
 import network.assay.contracts.client.store.Transactions;
 
 /**
- * Where a key's journal is kept, and who of those that share it gives nonces.
+ * The storage of one key's journal, with the lease that decides which process assigns nonces.
  *
- * <p>A file has one process, which always does. In a database several processes share one key: each
- * may admit intents and read how they ended; one at a time, the holder of a lease, gives nonces and
- * signs. Safety rests on {@code holder} alone: its transactions must fail for everybody whose lease
- * was taken over, however late they come. {@code holds} only saves those the trouble.
+ * <p>A file belongs to one process, which always holds the lease. With a database, several
+ * processes share the key. Each may add intents and read outcomes, but only the lease holder
+ * assigns nonces and signs. Safety depends only on {@code holder}: its database transactions must
+ * fail once the lease is lost. {@code holds} merely avoids useless attempts.
  *
- * @param name for messages
- * @param anybody for reads and for admitting
- * @param holder for everything that follows from a nonce; fails where the lease is another's
- * @param holds whether the lease is ours as far as we know
+ * @param name the journal's name in messages
+ * @param anybody database transactions for reading and for adding intents
+ * @param holder database transactions for all work on nonces; they fail without the lease
+ * @param holds whether this process believes that it holds the lease
  */
 public record JournalHome(
     String name, Transactions anybody, Transactions holder, BooleanSupplier holds) {
 
-  /** A store of this process alone; the tables are made where they lack. */
+  /** Uses a store that belongs to this process alone, and creates any missing tables. */
   public static JournalHome of(Store file) {
     TxJournal.migrate(file);
     return new JournalHome(file.name(), file, file, () -> true);

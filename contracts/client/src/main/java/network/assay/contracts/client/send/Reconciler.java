@@ -21,10 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Brings the journal to what the chain says: mined, vanished again, final, displaced. Sends
- * nothing.
- */
+/** Updates the journal's states from the chain, including after reorgs. It sends nothing. */
 final class Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
 
@@ -40,10 +37,10 @@ final class Reconciler {
   private final SenderConfig config;
   private final RevertReasons reasons;
 
-  /** The head at which everything mined was found in its place; empty where something is new. */
+  /** The head's hash at the last check of all mined entries. Cleared when another is mined. */
   private String checkedHead = "";
 
-  /** Since which block a nonce is used without a receipt of ours. Old state is never read. */
+  /** By nonce, the block at which it was first seen used without a receipt for our attempts. */
   private final Map<Long, Long> takenSince = new HashMap<>();
 
   Reconciler(
@@ -59,10 +56,10 @@ final class Reconciler {
     this.reasons = reasons;
   }
 
-  /** One endpoint's view of the account: the head's height and the account's nonce there. */
+  /** One endpoint's head block number and base fee, and the account's nonce at that block. */
   record View(long head, BigInteger baseFee, long nonce) {}
 
-  /** One look; every question of it goes to one endpoint. */
+  /** Reconciles the journal once against the given endpoint. */
   View run(RpcNode node) {
     BlockHeader head = node.head();
     long nonce = node.nonceLatest(sender.hex());
@@ -74,14 +71,14 @@ final class Reconciler {
   }
 
   /**
-   * A transaction stands where its block does. The head's hash binds all blocks below it: while it
-   * is the same, so are they.
+   * Checks that the blocks of mined transactions are still canonical. The head's hash commits to
+   * all earlier blocks, so an unchanged head needs no check.
    */
   private void checkMined(RpcNode node, BlockHeader head) {
     if (head.hash().equals(checkedHead)) {
       return;
     }
-    // A child of the checked head has moved nothing, so only what becomes final is read again.
+    // A child of the checked head implies no reorg, so recheck only entries that become final.
     boolean isChild = head.parentHash().equals(checkedHead);
     List<InBlock> mined =
         journal.mined().stream()
@@ -90,8 +87,8 @@ final class Reconciler {
     Map<Long, String> hashes = hashes(node, mined, head);
     for (InBlock at : mined) {
       if (!at.hash().equals(hashes.get(at.number()))) {
-        // Gone, or unknown to an endpoint that lags: then it is found again at the next look, and
-        // sending it again is harmless.
+        // The block is gone, or the endpoint lags. In the latter case the next round finds the
+        // transaction again, and resending it is harmless.
         LOG.warn("{}: block {} with its transaction was reorganised away", at.id(), at.number());
         journal.unmined(at.id());
       } else if (head.number() - at.number() >= finalityBlocks()) {
@@ -137,8 +134,8 @@ final class Reconciler {
   }
 
   /**
-   * A foreign nonce is believed only when it is final, and by two endpoints where there are two:
-   * money hangs on it.
+   * Marks the entry as displaced if another transaction has used its nonce. Funds depend on this,
+   * so two endpoints must agree if two are configured.
    */
   private void closeIfDisplaced(JournalEntry entry) {
     boolean displaced =
@@ -159,8 +156,8 @@ final class Reconciler {
   }
 
   /**
-   * Receipts carry no reason: the message is run again on the state it met, or nearly (transactions
-   * before it in the block).
+   * Finds the revert reason, which receipts lack, by replaying the call on the previous block's
+   * state. That state omits earlier transactions of the same block.
    */
   private RevertReason revertReason(
       RpcNode node, JournalEntry entry, TxReceipt receipt, long head) {

@@ -16,7 +16,7 @@ import org.web3j.abi.datatypes.Type;
  * the contracts they talk to; {@code Error(string)} and {@code Panic(uint256)} are known.
  */
 public final class RevertReasons {
-  /** Revert data is returned memory; what a person reads of it is bounded. */
+  /** A contract chooses the size of its revert data, so only this much is decoded. */
   private static final int DATA_BYTES_MAX = 4_096;
 
   private static final int ARG_CHARS_MAX = 200;
@@ -31,12 +31,11 @@ public final class RevertReasons {
   }
 
   /**
-   * Effects: errors of this signature get their name from now on.
+   * Registers a custom error, so that its revert data is decoded.
    *
-   * @param signature canonical, such as {@code InsufficientStake(uint256,uint256)}; elementary
-   *     types only
-   * @throws IllegalArgumentException where it is no signature, or its selector already means
-   *     another error
+   * @param signature the canonical signature, such as {@code InsufficientStake(uint256,uint256)},
+   *     with elementary types only
+   * @throws IllegalArgumentException if it is malformed, or another error has the same selector
    */
   public RevertReasons register(String signature) {
     int open = signature.indexOf('(');
@@ -58,13 +57,13 @@ public final class RevertReasons {
     return this;
   }
 
-  /** The reason in a node's error answer; name None where it carries no data. */
+  /** Decodes the revert data of a JSON-RPC error. The name is None if it has no data. */
   public RevertReason decode(RpcException.ErrorAnswer answer) {
     RevertReason reason = decode(answer.data().orElse("0x"));
     return reason.name().equals("None") ? RevertReason.own("None", answer.nodeMessage()) : reason;
   }
 
-  /** The reason in revert bytes (0x). Never throws: what cannot be read is named Unknown. */
+  /** Decodes 0x-prefixed revert data. Never throws: an unregistered error is named Unknown. */
   public RevertReason decode(String data) {
     if (data.length() < 10) {
       return new RevertReason("None", List.of(), data);
@@ -90,8 +89,8 @@ public final class RevertReasons {
           .map(RevertReasons::text)
           .toList();
     } catch (ClassNotFoundException | RuntimeException e) {
-      // web3j's decoder throws whatever its arithmetic meets on hostile bytes; the name alone is
-      // still worth telling.
+      // web3j's decoder throws arbitrary exceptions on malformed data. The error's name is still
+      // useful without its arguments.
       return List.of("undecodable");
     }
   }

@@ -26,23 +26,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the transactions of one key, each intent once, through crashes, dropped pools, rising fees
- * and reorganisations.
+ * Sends one key's transactions so that each intent executes at most once, despite crashes, dropped
+ * transactions, rising fees and reorgs.
  *
- * <p>The journal makes doubling impossible by its shape: an intent gets one nonce and keeps it, a
- * nonce gets one intent, and a signed transaction is durable before any node sees it. After a
- * restart whatever was sent is looked for on the chain by all its hashes, and handed over again as
- * it was where it is not there.
+ * <p>The journal prevents duplicates: intents and nonces map one to one, and a signed transaction
+ * is stored before any node sees it. After a restart, the sender searches the chain for all
+ * attempts of each intent, and rebroadcasts those that were not mined.
  *
- * <p>Assumptions. Breaks safety (an intent done twice): none. Breaks liveness: no endpoint answers;
- * the key's balance is empty; base fees stay above the cap; another program uses the same key (then
- * an intent may end {@link TxOutcome.Displaced}).
+ * <p>Safety needs no further assumption. Sending stalls if no endpoint responds, the balance is
+ * empty, or the base fee stays above the cap. If another program uses the same key, an intent may
+ * end as {@link TxOutcome.Displaced}.
  */
 public final class TransactionSender implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionSender.class);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
-  /** How much rarer the looks are while nothing is on its way; a new intent wakes the sender. */
+  /** The factor by which polling slows down while idle. A new intent wakes the sender. */
   private static final int IDLE_TIMES = 5;
 
   private static final Duration IDLE_MAX = Duration.ofSeconds(1);
@@ -64,10 +63,11 @@ public final class TransactionSender implements AutoCloseable {
       HealthReading.down("the transaction sender has not polled the chain yet");
 
   /**
-   * @param store of its own or shared with the rest of the process; one process per file
-   * @param reasons with the error signatures of the contracts called
-   * @throws network.assay.contracts.client.store.StoreException where the journal belongs to
-   *     another chain
+   * Creates a sender whose journal belongs to this process alone.
+   *
+   * @param store the journal's store, which other parts of the process may share
+   * @param reasons the decoder for the errors of the called contracts
+   * @throws network.assay.contracts.client.store.StoreException if the journal is another chain's
    */
   public TransactionSender(
       RpcEndpoints rpc, TxSigner signer, Store store, SenderConfig config, RevertReasons reasons) {
@@ -75,12 +75,11 @@ public final class TransactionSender implements AutoCloseable {
   }
 
   /**
-   * Over a journal that several processes share: only the holder of its lease sends, the others
-   * wait for the outcomes of what they submitted.
+   * Creates a sender on a journal that several processes share. Only the lease holder sends. The
+   * other processes wait for the outcomes of the intents that they submitted.
    *
-   * @param home with the tables of {@link TxJournal} already made
-   * @throws network.assay.contracts.client.store.StoreException where the journal belongs to
-   *     another chain
+   * @param home the storage, in which the tables of {@link TxJournal} must already exist
+   * @throws network.assay.contracts.client.store.StoreException if the journal is another chain's
    */
   public TransactionSender(
       RpcEndpoints rpc,
@@ -103,7 +102,7 @@ public final class TransactionSender implements AutoCloseable {
     this.dispatcher = new Dispatcher(rpc, journal, signer, config, reasons);
   }
 
-  /** Starts the sending thread; at most once. */
+  /** Starts the sending thread. It may be called only once. */
   public void start() {
     if (thread != null || closed) {
       throw new IllegalStateException("the sender of " + signer.address() + " was started before");
@@ -124,13 +123,12 @@ public final class TransactionSender implements AutoCloseable {
   }
 
   /**
-   * Effects: the intent is in the journal when this returns, and will be sent. Submitting the same
-   * id and content again, also after a restart, sends nothing more and waits for the same outcome.
+   * Stores the intent in the journal for sending. Submitting the same id and content again, even
+   * after a restart, sends nothing more and returns the same outcome.
    *
-   * @return completes when the transaction is {@code confirmations} deep, or will never be; it
-   *     never completes by itself where neither happens, so give it a time-out of your own.
-   *     Cancelling it does not cancel the transaction.
-   * @throws IntentConflict where the id was used with another receiver, value or data
+   * @return a future that completes when the transaction is {@code confirmations} deep, or was
+   *     refused or displaced. It has no timeout, and cancelling it does not cancel the transaction.
+   * @throws IntentConflict if the id was used with another recipient, value or data
    */
   public CompletableFuture<TxOutcome> submit(TxIntent intent) {
     journal.admit(intent);
@@ -147,10 +145,9 @@ public final class TransactionSender implements AutoCloseable {
   }
 
   /**
-   * Like {@link #submit(TxIntent)} for a caller who reads the outcome from the chain's events, or
-   * not at all.
+   * Like {@link #submit(TxIntent)}, for callers that ignore the outcome or read it from events.
    *
-   * @throws IntentConflict where the id was used with another receiver, value or data
+   * @throws IntentConflict if the id was used with another recipient, value or data
    */
   public void enqueue(TxIntent intent) {
     journal.admit(intent);
@@ -194,8 +191,8 @@ public final class TransactionSender implements AutoCloseable {
   }
 
   /**
-   * Runs a round for each block and intent. Without regular blocks, a busy sender runs one each
-   * time.
+   * Runs a round after a new block or intent, or at every poll if this sender is busy and the chain
+   * has no regular block interval. Returns whether work is pending.
    */
   private boolean tickIfDue(boolean busy) {
     boolean wasWoken = woken;
@@ -225,10 +222,9 @@ public final class TransactionSender implements AutoCloseable {
   }
 
   /**
-   * One look at the chain and what follows from it. Called by the sending thread; a test may call
-   * it in its place.
+   * Runs one round: reads the chain, updates the journal and sends. Tests may call it directly.
    *
-   * @return whether something is on its way; what is mined changes only with a block
+   * @return whether work is pending
    */
   boolean tick() {
     if (!home.holds().getAsBoolean()) {
@@ -258,7 +254,7 @@ public final class TransactionSender implements AutoCloseable {
     return inFlight > 0 || !waiting.isEmpty() || !journal.inState(State.QUEUED, 1).isEmpty();
   }
 
-  /** Another process sends; we only look how our own submissions ended. */
+  /** While another process holds the lease, only checks the outcomes of our own intents. */
   private void standBy() {
     dispatcher.standBy();
     views.forget();
@@ -311,7 +307,7 @@ public final class TransactionSender implements AutoCloseable {
     return reason == null ? RevertReason.own("None") : reason;
   }
 
-  /** Where an intent stands; empty where it was never submitted. */
+  /** Returns the intent's status, or empty if it was never submitted. */
   public Optional<Status> status(String intentId) {
     return journal
         .find(intentId)
@@ -323,10 +319,10 @@ public final class TransactionSender implements AutoCloseable {
   }
 
   /**
-   * Where an intent stands.
+   * The progress of an intent.
    *
    * @param nonce empty while queued or refused
-   * @param hashes of every transaction signed for it, cheapest first; one of them is mined at most
+   * @param hashes the hashes of all its signed transactions, cheapest first; at most one is mined
    */
   public record Status(Phase phase, Optional<Long> nonce, List<String> hashes) {
     /** QUEUED → SENT ⇄ MINED → FINAL; QUEUED → REFUSED; SENT → DISPLACED. */
@@ -341,8 +337,8 @@ public final class TransactionSender implements AutoCloseable {
   }
 
   /**
-   * UP after a look without trouble; DEGRADED names what keeps a transaction from being mined; DOWN
-   * without a look.
+   * UP if the last round had no problem, DEGRADED with the reason if a transaction is stuck, and
+   * DOWN if no round has run, the last one failed, or the sender is stopped.
    */
   public HealthReading health() {
     Thread running = thread;
@@ -352,7 +348,7 @@ public final class TransactionSender implements AutoCloseable {
     return health;
   }
 
-  /** What the balance pays for, from memory. Empty until the sender has read the chain. */
+  /** The cached forecast of how long the gas balance lasts. Empty until the chain is read. */
   public Optional<GasOutlook> gas() {
     return dispatcher.gas();
   }
@@ -365,8 +361,7 @@ public final class TransactionSender implements AutoCloseable {
   }
 
   /**
-   * Stops after the look in progress. What is in flight goes on at the next start. The store stays
-   * open.
+   * Stops after the current round. Pending intents resume at the next start. The store stays open.
    */
   @Override
   public void close() {

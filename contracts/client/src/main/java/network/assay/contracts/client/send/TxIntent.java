@@ -7,14 +7,13 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * What a caller wants done once.
+ * A transaction that the caller wants executed exactly once.
  *
- * @param id the caller's idempotency key, 1 to 200 characters: the same id is sent once, whatever
- *     crashes
- * @param to empty for a contract creation
- * @param data calldata or init code, 0x
- * @param valueWei wei sent along
- * @param gasLimit gas to offer; 0 to estimate (which also refuses what would revert)
+ * @param id the caller's idempotency key of 1 to 200 characters, which also holds across crashes
+ * @param to the recipient, or empty for a contract creation
+ * @param data the calldata or init code as 0x-prefixed hexadecimal
+ * @param valueWei the value to transfer
+ * @param gasLimit the gas limit, or 0 to estimate it, which also refuses a call that would revert
  */
 public record TxIntent(
     String id, Optional<Address> to, String data, BigInteger valueWei, long gasLimit) {
@@ -56,7 +55,7 @@ public record TxIntent(
     return new TxIntent(id, to, data, valueWei, gas);
   }
 
-  /** Binds everything but id and gas limit: two intents with one id must have one content. */
+  /** Hashes the recipient, value and data, to detect an id that is reused for other content. */
   public Bytes32 contentHash() {
     return Keccak.hashUtf8(to.map(Address::hex).orElse("create") + "|" + valueWei + "|" + data);
   }

@@ -18,9 +18,8 @@ import network.assay.contracts.protocol.Address;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable record of one key's intents on one chain. Rows are the data structure that makes
- * doubling impossible: an intent has one nonce for ever, a nonce one intent, and a signed
- * transaction is here before any node sees it.
+ * The durable record of one key's intents on one chain. It prevents duplicate execution: intents
+ * and nonces map one to one, and a signed transaction is stored here before any node sees it.
  */
 final class TxJournal {
   private static final List<String> STEPS =
@@ -42,14 +41,11 @@ final class TxJournal {
           """,
           "CREATE INDEX tx_attempt_turn ON tx_attempt(turn)",
           "CREATE INDEX tx_intent_state ON tx_intent(sender, state)",
-          // Without the nonce in it, what is asked for by nonce is sought among all that was ever
-          // sent.
+          // Add the nonce to the index, or queries by nonce would scan all past intents.
           "DROP INDEX tx_intent_state",
           "CREATE INDEX tx_intent_state ON tx_intent(sender, state, nonce)");
 
-  /**
-   * It names its columns, so that it stays valid as a prepared statement if the table gains one.
-   */
+  /** Lists its columns, so that a prepared statement stays valid if the table gains one. */
   private static final String SELECT_INTENTS =
       "SELECT turn, id, recipient, value_wei, data, gas_asked, state, nonce, gas_limit, mined_hash,"
           + " block_number, block_hash, succeeded, reason_name, reason_args, reason_data"
@@ -59,19 +55,17 @@ final class TxJournal {
 
   private final Transactions store;
 
-  /** For what only the one who gives nonces may write. */
+  /** Database transactions for the writes that only the lease holder may make. */
   private final Transactions holder;
 
   private final String sender;
 
-  /** Makes the tables where they lack. */
+  /** Creates or upgrades the journal's tables. */
   static void migrate(Store file) {
     file.migrate("tx_journal", STEPS);
   }
 
-  /**
-   * @throws StoreException where the journal's entries of this sender belong to another chain
-   */
+  /** Opens the journal. Throws StoreException if this sender's entries are another chain's. */
   TxJournal(JournalHome home, Address sender, long chainId, String genesisHash) {
     this.store = home.anybody();
     this.holder = home.holder();
@@ -110,10 +104,7 @@ final class TxJournal {
     });
   }
 
-  /**
-   * Effects: queues the intent unless its id is known. Throws {@link IntentConflict} where the id
-   * is known with other content.
-   */
+  /** Queues a new intent. Throws {@link IntentConflict} if its id exists with other content. */
   JournalEntry admit(TxIntent intent) {
     return store.inTransaction(tx -> {
       update(
@@ -144,23 +135,23 @@ final class TxJournal {
     return store.inTransaction(tx -> select(tx, "id=?", id)).stream().findFirst();
   }
 
-  /** In the order of nonces, or of submission where there are none yet. */
+  /** Returns entries in this state, ordered by nonce, or by submission if they have none. */
   List<JournalEntry> inState(State state, int max) {
     return store.inTransaction(
         tx -> select(tx, "state=? ORDER BY nonce, turn LIMIT " + max, state.name()));
   }
 
-  /** SENT intents with a nonce below the account's own: mined, or displaced. */
+  /** Returns SENT intents below the account's nonce, which were either mined or displaced. */
   List<JournalEntry> sentBelow(long nonce) {
     return store.inTransaction(tx ->
         select(
             tx, "state='SENT' AND nonce<CAST(? AS BIGINT) ORDER BY nonce", Long.toString(nonce)));
   }
 
-  /** Where an intent's transaction is. */
+  /** The block that contains an intent's transaction. */
   record InBlock(String id, long number, String hash) {}
 
-  /** Of all that are mined and not final, without their contents, which may be large. */
+  /** Returns the blocks of all MINED intents, without loading their possibly large calldata. */
   List<InBlock> mined() {
     return store.inTransaction(tx -> {
       try (PreparedStatement ask =
@@ -178,7 +169,7 @@ final class TxJournal {
     });
   }
 
-  /** FINAL intents with a nonce at or above the account's own: the chain forgot them. */
+  /** Returns FINAL intents at or above the account's nonce, which a reorg must have removed. */
   List<JournalEntry> finalFrom(long nonce) {
     return store.inTransaction(tx ->
         select(
@@ -199,7 +190,7 @@ final class TxJournal {
     });
   }
 
-  /** The highest nonce of an intent; empty before the first. */
+  /** The highest assigned nonce, or empty if none has been assigned. */
   Optional<Long> highestNonce() {
     return store.inTransaction(tx -> {
       try (PreparedStatement ask =
@@ -230,7 +221,7 @@ final class TxJournal {
     }
   }
 
-  /** QUEUED → SENT with its nonce for ever and its first signed transaction. */
+  /** Moves an intent from QUEUED to SENT, with its permanent nonce and its first attempt. */
   void launch(String id, long nonce, long gasLimit, Attempt attempt) {
     holder.inTransaction(tx -> {
       one(
@@ -247,7 +238,7 @@ final class TxJournal {
     });
   }
 
-  /** Another signed transaction of the same nonce. */
+  /** Stores a replacement transaction with the same nonce. */
   void addAttempt(String id, Attempt attempt) {
     holder.inTransaction(tx -> {
       insert(tx, id, attempt);
@@ -287,7 +278,7 @@ final class TxJournal {
             id));
   }
 
-  /** MINED or FINAL → SENT: its block is gone. */
+  /** Moves a MINED or FINAL intent back to SENT after a reorg removed its block. */
   void unmined(String id) {
     holder.inTransaction(tx ->
         one(
@@ -315,7 +306,7 @@ final class TxJournal {
             id));
   }
 
-  /** To FINAL or DISPLACED. */
+  /** Moves an intent to the state FINAL or DISPLACED. */
   void close(String id, State state) {
     holder.inTransaction(tx ->
         one(

@@ -2,32 +2,26 @@ package network.assay.contracts.client.send;
 
 import network.assay.contracts.client.rpc.TxReceipt;
 
-/** What became of an intent. */
+/** The result of submitting an intent. */
 public sealed interface TxOutcome {
   String intentId();
 
   /** Mined and executed. */
   record Included(String intentId, TxReceipt receipt) implements TxOutcome {}
 
-  /** Mined and reverted; the fee is spent, the nonce used. */
+  /** Mined but reverted. The fee was paid and the nonce is used. */
   record Reverted(String intentId, TxReceipt receipt, RevertReason reason) implements TxOutcome {}
 
-  /**
-   * Never sent: executing it at the head would revert, or it needs more gas than a transaction may
-   * have.
-   */
+  /** Never sent, because it would revert on the latest block or needs more gas than allowed. */
   record Refused(String intentId, RevertReason reason) implements TxOutcome {}
 
   /**
-   * Never mined and never will be: a transaction that is not ours used its nonce, and that is
-   * final. Somebody else has this key, or a journal was lost.
+   * Will never be mined, because a final transaction from outside this journal used its nonce.
+   * Either another program has this key, or a journal was lost.
    */
   record Displaced(String intentId, long nonce) implements TxOutcome {}
 
-  /**
-   * The receipt, where the transaction was mined and did not revert; otherwise throws {@link
-   * TxFailed}.
-   */
+  /** Returns the receipt of a successful transaction, and otherwise throws {@link TxFailed}. */
   default TxReceipt requireIncluded() {
     return switch (this) {
       case Included included -> included.receipt();

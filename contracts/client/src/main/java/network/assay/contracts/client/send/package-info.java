@@ -1,7 +1,4 @@
-/**
- * Sending transactions from one key: journal first, one nonce per intent, fee replacement, revert
- * names.
- */
+/** Sends one key's transactions with a durable journal, fee replacement and decoded reverts. */
 @NullMarked
 package network.assay.contracts.client.send;
 

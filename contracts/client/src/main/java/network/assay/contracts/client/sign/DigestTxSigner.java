@@ -10,7 +10,7 @@ import org.web3j.crypto.RawTransaction;
 import org.web3j.crypto.Sign;
 import org.web3j.crypto.TransactionEncoder;
 
-/** Transactions by a key that signs digests, wherever it lives. */
+/** Signs transactions with any {@link EcdsaSigner}, whether its key is local or remote. */
 public final class DigestTxSigner implements TxSigner {
   private final EcdsaSigner key;
 

@@ -4,13 +4,10 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Signature;
 
-/**
- * Signs 32-byte digests (EIP-712 digests of our messages) with one secp256k1 key, wherever the key
- * lives.
- */
+/** Signs 32-byte digests, such as EIP-712 hashes, with one local or remote secp256k1 key. */
 public interface EcdsaSigner {
   Address address();
 
-  /** A recoverable low-s signature of the digest, taken as it is: no prefix, no further hash. */
+  /** Returns a recoverable low-s signature. The digest is not prefixed or hashed again. */
   Signature sign(Bytes32 digest);
 }

@@ -37,8 +37,8 @@ public final class KeySigner implements TxSigner, EcdsaSigner {
   }
 
   /**
-   * A secret for one purpose, by HKDF-SHA256 from the private key. It reveals neither that key nor
-   * the secrets of other purposes, and no signature reveals it.
+   * Derives a secret for one purpose from the private key, using HKDF-SHA256. The secret reveals
+   * neither the key nor the secrets of other purposes, and no signature reveals it.
    */
   public Bytes32 deriveSecret(String purpose) {
     HKDFParameterSpec parameters =

@@ -14,19 +14,19 @@ import tools.jackson.databind.json.JsonMapper;
 public final class KeystoreV3 {
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
-  /** A real file has some 500 bytes. */
+  /** A typical key file has about 500 bytes. */
   private static final int TEXT_CHARS_MAX = 8_192;
 
-  /** 2^18 is the standard's own cost (256 MiB); more would let a file exhaust the process. */
+  /** The standard scrypt cost (256 MiB). A higher one would let a file exhaust the memory. */
   private static final int SCRYPT_N_MAX = 1 << 18;
 
   private KeystoreV3() {}
 
   /**
-   * The file's key.
+   * Decrypts a key file.
    *
-   * @throws IllegalArgumentException where the text is no key file, asks for too much memory, or
-   *     the password is wrong
+   * @throws IllegalArgumentException if the file is malformed, its scrypt cost is too high, or the
+   *     password is wrong
    */
   public static Secp256k1.PrivateKey decrypt(String json, String password) {
     if (json.length() > TEXT_CHARS_MAX) {

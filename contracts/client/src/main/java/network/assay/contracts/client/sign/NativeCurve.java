@@ -7,15 +7,15 @@ import java.util.Optional;
 import network.assay.contracts.protocol.CurveLibrary;
 
 /**
- * Bitcoin Core's libsecp256k1: three times as fast as Java's arithmetic in checking signatures,
- * fifteen times in making them, and in constant time there. Comes for Linux on x86-64 and arm64.
+ * Binds Bitcoin Core's libsecp256k1, for Linux on x86-64 and arm64. Compared with the Java code, it
+ * verifies three times as fast, and signs fifteen times as fast and in constant time.
  */
 public final class NativeCurve implements CurveLibrary {
   private static final int KEY_SIZE = 65;
 
   private final Secp256k1 library;
 
-  /** Throws where the library does not run on this machine. */
+  /** Loads the native library, and throws if it does not run on this machine. */
   public NativeCurve() {
     library = Secp256k1.get();
   }

@@ -4,22 +4,22 @@ import java.math.BigInteger;
 import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 
-/** Signs EIP-1559 transactions with one secp256k1 key, wherever the key lives. */
+/** Signs EIP-1559 transactions with one local or remote secp256k1 key. */
 public interface TxSigner {
   Address address();
 
   SignedTx sign(UnsignedTx transaction);
 
   /**
-   * An EIP-1559 transaction before its signature.
+   * An unsigned EIP-1559 transaction.
    *
    * @param nonce the sender's transaction counter
-   * @param gasLimit gas units
-   * @param priorityFeePerGas wei to the block's producer
-   * @param maxFeePerGas wei, base fee included
-   * @param to empty for a contract creation
-   * @param valueWei wei sent along
-   * @param data calldata or init code, 0x
+   * @param gasLimit the most gas that the transaction may use
+   * @param priorityFeePerGas the tip for the block's producer, in wei
+   * @param maxFeePerGas the highest price in wei, including the base fee
+   * @param to the recipient, or empty for a contract creation
+   * @param valueWei the value to transfer
+   * @param data the calldata or init code as 0x-prefixed hexadecimal
    */
   record UnsignedTx(
       long chainId,
@@ -53,8 +53,8 @@ public interface TxSigner {
   /**
    * A signed transaction.
    *
-   * @param raw the typed envelope, 0x
-   * @param hash keccak256 of raw, 0x: the transaction's hash
+   * @param raw the encoded typed transaction as 0x-prefixed hexadecimal
+   * @param hash the transaction's hash, which is the keccak256 of raw
    */
   record SignedTx(String raw, String hash) {}
 }

@@ -1,4 +1,4 @@
-/** secp256k1 keys: transactions and 32-byte digests. */
+/** Signs transactions and 32-byte digests with secp256k1 keys. */
 @NullMarked
 package network.assay.contracts.client.sign;
 

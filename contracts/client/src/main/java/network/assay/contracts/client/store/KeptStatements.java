@@ -10,18 +10,15 @@ import org.sqlite.jdbc4.JDBC4Connection;
 import org.sqlite.jdbc4.JDBC4PreparedStatement;
 
 /**
- * A connection whose closed statements are kept compiled for the next caller with the same words:
- * compiling costs more than most of our statements do. For one thread at a time.
+ * A SQLite connection that caches closed prepared statements by their SQL text, because compiling
+ * most of our statements costs more than running them. Not thread-safe.
  */
 final class KeptStatements extends JDBC4Connection {
-  /** More than a process of ours has different statements; the longest unused goes. */
+  /** The size of the LRU cache. It exceeds the number of distinct statements in a process. */
   private static final int KEPT_MAX = 128;
 
   private final LinkedHashMap<String, Kept> idle = new LinkedHashMap<>();
 
-  /**
-   * @param file path of the database
-   */
   KeptStatements(String file, Properties config) throws SQLException {
     super("jdbc:sqlite:" + file, file, config);
   }
@@ -42,7 +39,7 @@ final class KeptStatements extends JDBC4Connection {
   private void keep(String sql, Kept statement) throws SQLException {
     Kept other = idle.put(sql, statement);
     if (other != null) {
-      other.end(); // two were in use at once
+      other.end(); // The same SQL was prepared twice concurrently.
     }
     if (idle.size() > KEPT_MAX) {
       Kept eldest = idle.pollFirstEntry().getValue();
@@ -62,7 +59,7 @@ final class KeptStatements extends JDBC4Connection {
       this.words = words;
     }
 
-    /** The driver would ask for the columns' names at each query; only those of a * can change. */
+    /** Caches column names, which the driver reads for each query. Those of * may change. */
     @Override
     public ResultSet getResultSet() throws SQLException {
       if (columns != null) {
@@ -75,7 +72,7 @@ final class KeptStatements extends JDBC4Connection {
       return result;
     }
 
-    /** Ends its result and forgets its values; one that failed in the database is not kept. */
+    /** Resets the statement and returns it to the cache, unless the driver has closed it. */
     @Override
     public void close() throws SQLException {
       if (!inUse) {

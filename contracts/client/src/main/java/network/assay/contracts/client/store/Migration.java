@@ -8,15 +8,15 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** {@link Store#migrate} inside a transaction, for any database. */
+/** Implements {@link Store#migrate} for any database, inside the caller's transaction. */
 public final class Migration {
   private Migration() {}
 
   /**
-   * Applies the steps that are new.
+   * Applies the steps that have not been applied yet.
    *
-   * @param store its name, for messages
-   * @param words puts a statement that makes tables into the database's own words
+   * @param store the store's name, for error messages
+   * @param words translates a SQLite DDL statement into the database's dialect
    */
   public static void apply(
       Connection tx,

@@ -17,16 +17,15 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
 
 /**
- * One SQLite file with one writer: write-ahead log, {@code synchronous=FULL} (a commit that
- * returned survives a power cut), foreign keys on, file mode 600. A lock file beside it refuses a
- * second process, for two writers with one key or one checkpoint would each be right alone and
- * wrong together.
+ * A store in one SQLite file. It uses a write-ahead log, {@code synchronous=FULL} (commits survive
+ * a power failure), foreign keys and file mode 600. A lock file keeps out a second process, because
+ * two writers that share a signing key or a chain checkpoint would conflict.
  */
 public final class SqliteStore implements Store {
-  /** Long enough for a backup tool's read lock; a writer of ours never waits for another. */
+  /** Long enough to outlast a backup tool's read lock. Our own writers never compete for it. */
   private static final int BUSY_TIMEOUT_MS = 5_000;
 
-  /** 32 MiB at most. Job ids are hashes, so that each row of a batch lies on another page. */
+  /** At most 32 MiB. Job ids are hashes, so each row of a batch is on a different page. */
   private static final int CACHE_PAGES = 8_192;
 
   private final Path file;
@@ -49,9 +48,9 @@ public final class SqliteStore implements Store {
   }
 
   /**
-   * Opens or makes the file and its folder.
+   * Opens the file, and creates it and its directory if needed.
    *
-   * @throws StoreException where another process holds the file, or it is no database
+   * @throws StoreException if another process has locked the file, or it is not a database
    */
   public static SqliteStore open(Path file) {
     Path path = file.toAbsolutePath();
@@ -65,7 +64,7 @@ public final class SqliteStore implements Store {
       config.setCacheSize(CACHE_PAGES);
       config.enforceForeignKeys(true);
       config.setTransactionMode(SQLiteConfig.TransactionMode.IMMEDIATE);
-      config.setGetGeneratedKeys(false); // would ask for the row's number after each insert
+      config.setGetGeneratedKeys(false); // Avoids an extra query for the row id after each insert.
       Connection connection = new KeptStatements(path.toString(), config.toProperties());
       SqliteStore store = new SqliteStore(path, lock, connection);
       store.migrate("schema", List.of());
@@ -203,7 +202,7 @@ public final class SqliteStore implements Store {
     try {
       channel.close();
     } catch (IOException e) {
-      // The lock goes with the process; there is nobody to tell.
+      // Ignored: the lock is released when the process exits.
     }
   }
 }

@@ -3,19 +3,18 @@ package network.assay.contracts.client.store;
 import java.util.List;
 
 /**
- * A database of one process: its tables are made by the parts that use them. Statements are written
- * in SQLite's words; another database translates those that make tables.
+ * A process's database, in which each component creates its own tables. Statements use SQLite's
+ * dialect. Implementations for other databases translate the DDL statements.
  */
 public interface Store extends Transactions, AutoCloseable {
-  /** For messages. */
+  /** The store's name in error messages. */
   String name();
 
   /**
-   * Applies what is new of a component's statements, each once and in order, in one transaction.
-   * Statements already applied must never change; add to the end of the list.
+   * Applies a component's new migration steps in order, in one transaction. Steps that have been
+   * applied must never change, so only append to the list.
    *
-   * @throws StoreException where the store has more steps than the code knows: it was written by a
-   *     newer version
+   * @throws StoreException if a newer version has applied more steps than the list contains
    */
   void migrate(String component, List<String> steps);
 

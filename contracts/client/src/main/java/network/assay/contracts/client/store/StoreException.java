@@ -1,6 +1,6 @@
 package network.assay.contracts.client.store;
 
-/** A durable write or read failed. Nothing of the transaction in which it was raised was kept. */
+/** A database read or write failed. None of the enclosing transaction's changes were kept. */
 public final class StoreException extends RuntimeException {
   public StoreException(String message, Throwable cause) {
     super(message, cause);

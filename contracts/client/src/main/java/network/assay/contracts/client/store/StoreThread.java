@@ -9,18 +9,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs what virtual threads ask of a store, on a thread of the store's own. Whoever wants a store
- * waits in line: a virtual thread that is next, and waits for a processor behind thousands of
- * others, would hold up everybody. And while a file is synced to disk it would keep its carrier
- * from them.
+ * Runs the transactions of virtual threads on a dedicated platform thread. Callers queue for the
+ * store's lock, so a virtual thread that is next but waits for a CPU behind thousands of others
+ * would delay them all. A virtual thread would also pin its carrier during an fsync.
  */
 public final class StoreThread implements AutoCloseable {
   private final String store;
   private final ExecutorService thread;
 
-  /**
-   * @param store its name, for messages
-   */
   public StoreThread(String store) {
     this.store = store;
     this.thread =
@@ -29,10 +25,10 @@ public final class StoreThread implements AutoCloseable {
   }
 
   /**
-   * Runs the transaction here where a virtual thread asks, and in the caller's own thread
-   * otherwise; what it throws passes through.
+   * Runs the transaction on the store's thread if the caller is a virtual thread, and otherwise on
+   * the caller's thread. Exceptions propagate to the caller.
    *
-   * @throws StoreException where a virtual thread asks after {@link #close}
+   * @throws StoreException if a virtual thread calls this after {@link #close}
    */
   public <T extends @Nullable Object> T run(Supplier<T> transaction) {
     if (!Thread.currentThread().isVirtual()) {
@@ -50,7 +46,7 @@ public final class StoreThread implements AutoCloseable {
     }
   }
 
-  /** Takes nothing more; does not wait. */
+  /** Stops accepting work, without waiting for pending transactions. */
   @Override
   public void close() {
     thread.shutdown();

@@ -4,8 +4,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Runs work in one database transaction. {@link SqliteStore} is one; over PostgreSQL it is a few
- * lines around a DataSource.
+ * Runs work in one database transaction. {@link SqliteStore} implements it for SQLite. For
+ * PostgreSQL, a thin wrapper around a DataSource suffices.
  */
 @FunctionalInterface
 public interface Transactions {
@@ -19,10 +19,10 @@ public interface Transactions {
   }
 
   /**
-   * Effects: commits everything that the work wrote, durably, or nothing where it throws.
+   * Runs the work and durably commits its writes, or rolls back if it throws.
    *
-   * @throws StoreException where the database refuses; an unchecked exception of the work passes
-   *     through after the roll-back
+   * @throws StoreException on a database error. An unchecked exception from the work propagates
+   *     after the rollback.
    */
   <T extends @org.jspecify.annotations.Nullable Object> T inTransaction(Work<T> work);
 }

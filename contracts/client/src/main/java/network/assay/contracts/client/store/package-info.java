@@ -1,4 +1,4 @@
-/** One SQLite file per process: durable before anything is signed or sent. */
+/** One SQLite file per process, in which state is made durable before it is signed or sent. */
 @NullMarked
 package network.assay.contracts.client.store;
 
