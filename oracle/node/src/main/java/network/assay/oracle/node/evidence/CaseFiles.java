@@ -27,7 +27,7 @@ import network.assay.oracle.verify.work.OpenedRows;
 import network.assay.oracle.verify.work.RevealedDraw;
 import network.assay.oracle.verify.work.SignedOpening;
 
-/** Collects what the store holds of one job into what the verifier asks for. From any thread. */
+/** Assembles the verifier's input from the stored evidence of one job. Thread-safe. */
 final class CaseFiles {
   private final Transactions store;
   private final Domains domains;
@@ -40,8 +40,8 @@ final class CaseFiles {
   private record Stored(byte[] bundle, List<byte[]> openings, Optional<byte[]> conflict) {}
 
   /**
-   * @param draws every sample that this node knows
-   * @param replicas what is known of all that do the same work
+   * @param draws every draw that this node has received
+   * @param replicas the state of all replicas, if the job is replicated
    */
   EvidenceCase collect(
       CaseFacts facts,
@@ -109,7 +109,7 @@ final class CaseFiles {
         .toList();
   }
 
-  /** The two sides of a conflict; their samples play no part in it. */
+  /** Returns the two conflicting batches, without their samples, which are irrelevant here. */
   private static List<EvidenceBundle.SignedBatch> batches(Optional<byte[]> conflict)
       throws InvalidProtocolBufferException {
     if (conflict.isEmpty()) {

@@ -27,16 +27,14 @@ import network.assay.oracle.verify.Assessment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The jobs this node works on, in memory and as rows. On the event loop, but for {@link #facts}.
- */
+/** This node's open jobs. Use it only on the event loop, except where a method is thread-safe. */
 public final class Cases {
   private static final Logger LOG = LoggerFactory.getLogger(Cases.class);
 
-  /** Each costs its provider a job on chain; a node with more than this is behind and says so. */
+  /** The limit on open jobs. Each is a real job on chain, so reaching it means overload. */
   private static final int OPEN_MAX = Observations.JOBS_MAX;
 
-  /** Told of a job of which no verdict is needed any more. */
+  /** Called when a job is dropped because it no longer needs a verdict. */
   @FunctionalInterface
   public interface Dropped {
     void dropped(Turn turn, long epoch, long jobId);
@@ -58,17 +56,17 @@ public final class Cases {
     metrics.gauge("jobs_open", facts::size);
   }
 
-  /** From any thread: what is known of an open job's bundle. */
+  /** Returns the summary of an open job's bundle. Thread-safe. */
   Optional<CaseFacts> facts(long jobId) {
     return Optional.ofNullable(facts.get(jobId));
   }
 
-  /** From any thread: whether the open job's certificate is here. */
+  /** Whether this node has the open job's certificate. Thread-safe. */
   boolean certified(long jobId) {
     return certified.contains(jobId);
   }
 
-  /** Whom to tell how long jobs are in each phase. */
+  /** Sets the tracer that records how long jobs spend in each phase. */
   public void trace(JobSpans to) {
     spans = to;
   }
@@ -81,7 +79,7 @@ public final class Cases {
     return duties;
   }
 
-  /** From any thread: whether to take no further job, as before a stop. */
+  /** Sets whether new jobs are refused, for example before a shutdown. Thread-safe. */
   public void drain(boolean noMore) {
     draining = noMore;
   }
@@ -91,15 +89,15 @@ public final class Cases {
   }
 
   /**
-   * Jobs by what they wait for.
+   * The number of open jobs at each stage.
    *
-   * @param uncertified acknowledged, and nobody's duty yet: it is all on disk
-   * @param judging this node's judgement, or the committee's decision, is to come
-   * @param reporting decided, and the report is not on chain for good
+   * @param uncertified acknowledged and stored, but without a certificate yet
+   * @param judging waiting for this node's verification or the committee's decision
+   * @param reporting decided, but the report is not final on chain
    */
   public record UnderWay(int uncertified, int judging, int reporting) {}
 
-  /** On the event loop. */
+  /** Counts the open jobs at each stage. Call it only on the event loop. */
   public UnderWay underWay() {
     int uncertified = 0;
     int judging = 0;
@@ -126,7 +124,7 @@ public final class Cases {
     return open.values();
   }
 
-  /** Throws where the job was decided, reported or dropped here. */
+  /** Throws a refusal if the job has already been decided, reported or dropped. */
   void requireOpen(Turn turn, long jobId) {
     if (open.containsKey(jobId)) {
       return;
@@ -147,7 +145,7 @@ public final class Cases {
         .isPresent();
   }
 
-  /** From any thread: throws where no further job is taken. */
+  /** Throws a refusal if the node is draining. Thread-safe. */
   void requireTaking() {
     if (draining) {
       throw Refusal.notNow(
@@ -155,7 +153,7 @@ public final class Cases {
     }
   }
 
-  /** The case of these facts' job, made where there is none. */
+  /** Returns the job's open case, and creates it if there is none. */
   OpenCase open(Turn turn, CaseFacts of) {
     OpenCase known = open.get(of.jobId());
     if (known != null) {
@@ -185,13 +183,13 @@ public final class Cases {
     CaseStore.put(turn.tx(), of.row(false), chainTimeS());
   }
 
-  /** Ends the work on a job that the chain accepts no verdict for. */
+  /** Drops a job for which the chain no longer accepts a verdict. */
   void drop(Turn turn, long jobId, Optional<JobOnChain> job) {
     String state = job.map(known -> known.job().state().name()).orElse("unknown");
     drop(turn, jobId, "no verdict settles it any more: " + state + " on chain");
   }
 
-  /** Ends the work on a job; its row says why. */
+  /** Drops a job and stores the reason in its row. */
   void drop(Turn turn, long jobId, String reason) {
     OpenCase gone = open.remove(jobId);
     forget(jobId);
@@ -210,7 +208,7 @@ public final class Cases {
     certified.remove(jobId);
   }
 
-  /** The committee decided these jobs at one height. */
+  /** Records the committee's decision on the jobs of one height. */
   public void decided(Turn turn, Outcome outcome) {
     Map<Long, Optional<PackedVerdict>> judged = CaseStore.decided(turn.tx(), outcome, chainTimeS());
     for (Outcome.Entry entry : outcome.entries()) {
@@ -238,7 +236,7 @@ public final class Cases {
     }
   }
 
-  /** This node's judgement came after the committee's: it explains, and changes nothing. */
+  /** Stores a result that this node reached after the decision, for diagnostics only. */
   void judgedLate(Turn turn, long jobId, Assessment.Judged judgement, List<String> findings) {
     if (CaseStore.judgedLate(
         turn.tx(), jobId, judgement.verdict(), judgement.leaf().data(), findings)) {
@@ -246,7 +244,7 @@ public final class Cases {
     }
   }
 
-  /** The report with these jobs is on chain: nothing is left to do. */
+  /** Closes the jobs of an outcome whose report is on chain. */
   public void reported(Turn turn, Outcome outcome) {
     for (Outcome.Entry entry : outcome.entries()) {
       long jobId = entry.verdict().jobId();
@@ -259,7 +257,7 @@ public final class Cases {
     CaseStore.reported(turn.tx(), outcome.jobIds(), outcome.seq(), chainTimeS());
   }
 
-  /** Reads the open rows back; each bundle is parsed again for its facts. */
+  /** Reloads the open jobs from the database, and parses each job's bundle again. */
   List<OpenCase> restore(Turn turn) {
     List<OpenCase> restored = new ArrayList<>();
     for (CaseRow row : CaseStore.open(turn.tx())) {

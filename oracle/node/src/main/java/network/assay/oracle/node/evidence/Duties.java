@@ -7,26 +7,23 @@ import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.cache.BoundedMap;
 
 /**
- * Whether this node does what the committee has it for: judges jobs before they are decided. A
- * quorum of 2f+1 waits for nobody, so each job leaves up to f of 3f+1 members behind, and among
- * equals everybody is one of them now and then. Who comes too late, or never, more often than in
- * time is of no use to the others. From any thread.
+ * Tracks whether this node verifies jobs before the committee decides them. A quorum needs only
+ * 2f+1 of 3f+1 members, so every healthy member is sometimes too late. The node is degraded when it
+ * misses clearly more jobs than it verifies in time. Thread-safe.
  */
 public final class Duties {
-  /** After a start evidence of jobs that others had before is still on its way. */
+  /** A grace period after startup, in which the evidence of earlier jobs is still arriving. */
   private static final long START_S = 60;
 
-  /** Over which jobs are counted, chain seconds. */
+  /** The period over which jobs are counted, in seconds of chain time. */
   private static final long WINDOW_S = 3_600;
 
   private static final long MINUTE_S = 60;
 
-  /**
-   * So many more without this node than with it are no chance: less than one in 27 among equals.
-   */
+  /** The excess of missed over timely jobs that degrades health. Its chance is below 1 in 27. */
   private static final long SURPLUS_MAX = 3;
 
-  /** How long a job that could not be verified here is remembered, chain seconds. */
+  /** How long a failed verification degrades health, in seconds of chain time. */
   private static final long GIVEN_UP_S = 3_600;
 
   private static final int GIVEN_UP_MAX = 1_000;
@@ -42,15 +39,15 @@ public final class Duties {
   private final TreeMap<Long, Minute> minutes = new TreeMap<>();
   private long begunS = Long.MAX_VALUE;
 
-  /** The node takes part from this moment of chain time. */
+  /** Records the chain time from which this node takes part. */
   public synchronized void begin(long nowS) {
     begunS = nowS;
   }
 
   /**
-   * The committee decided a job.
+   * Counts a job that the committee decided.
    *
-   * @param inTime this node had judged it by then
+   * @param inTime whether this node had verified the job by then
    */
   synchronized void decided(boolean inTime, long observedAtS) {
     if (begunS != Long.MAX_VALUE && observedAtS >= begunS + START_S) {
@@ -61,12 +58,12 @@ public final class Duties {
     }
   }
 
-  /** All tries to judge a job failed by this node's own fault. */
+  /** Records that all attempts to verify a job failed because of a fault in this node. */
   synchronized void gaveUp(long jobId, long nowS) {
     givenUp.put(jobId, nowS);
   }
 
-  /** Never UP while duties are missed. */
+  /** Returns DEGRADED if this node recently gave up on a job, or missed too many. */
   public synchronized HealthReading health(long nowS) {
     givenUp.values().removeIf(atS -> atS + GIVEN_UP_S < nowS);
     if (!givenUp.isEmpty()) {

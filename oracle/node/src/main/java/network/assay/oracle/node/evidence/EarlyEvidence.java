@@ -7,8 +7,8 @@ import java.util.List;
 import network.assay.contracts.wire.PeerMessage;
 
 /**
- * Openings and reveals that overtook their job's certificate on the way between oracles. Bounded;
- * the oldest goes first. They are looked at again once the certificate is here.
+ * Buffers openings and reveals that arrive from peers before their job's certificate. They are
+ * processed when it arrives. If the buffer is full, the oldest are evicted.
  */
 final class EarlyEvidence {
   private static final int MESSAGES_MAX = 1_024;
@@ -27,7 +27,7 @@ final class EarlyEvidence {
     }
   }
 
-  /** Hands out what waits for this job, and forgets it. */
+  /** Removes and returns the messages buffered for a job. */
   synchronized List<PeerMessage> take(long jobId) {
     List<PeerMessage> out = new ArrayList<>();
     kept.removeIf(early -> {

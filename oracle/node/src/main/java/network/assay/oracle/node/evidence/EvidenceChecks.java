@@ -23,14 +23,14 @@ import network.assay.oracle.node.chain.Domains;
 import network.assay.oracle.node.store.EvidenceStore.StoredStruct;
 
 /**
- * The checks before anything is stored (docs/PROTOCOL.md §5), cheap ones first. Each throws {@link
- * ProtocolException} with the reason, what was wanted and what came. They decide whether a message
- * is taken, not what the evidence is worth.
+ * The checks that run before evidence is stored (docs/PROTOCOL.md §5), cheapest first. Each throws
+ * {@link ProtocolException} with a reason and the expected and actual values. They only decide
+ * whether a message is accepted, and do not verify the work.
  */
 final class EvidenceChecks {
   private EvidenceChecks() {}
 
-  /** At least a quorum of distinct members acknowledged exactly this bundle. */
+  /** Checks that a quorum of distinct members acknowledged exactly this bundle. */
   static void certificate(
       long jobId,
       Bytes32 bundleHash,
@@ -54,7 +54,7 @@ final class EvidenceChecks {
     }
   }
 
-  /** The index of the member that signed, or a refusal. */
+  /** Returns the signer's index in the committee. Throws if the signer is not a member. */
   static int member(TypedStruct body, Signature signature, Committee committee, Domains domains) {
     Address signer =
         Secp256k1.recover(body.digest(domains.ofCommittee()), signature)
@@ -67,7 +67,7 @@ final class EvidenceChecks {
     return index;
   }
 
-  /** An opening of this bundle's work, signed by the job's device. */
+  /** Checks that an opening belongs to this bundle's work and is signed by the job's device. */
   static CheckedOpening opening(OpeningMessage message, CaseFacts facts, Domains domains) {
     SignedWords signed = Wire.words(message.getOpening());
     Opening opening = Opening.fromWords(signed.words());
@@ -80,7 +80,7 @@ final class EvidenceChecks {
     return new CheckedOpening(message, opening.digest(domains.ofMarket()), seeds);
   }
 
-  /** A batch that this device signed. */
+  /** Parses a telemetry batch and checks that this device signed it. */
   static CheckedBatch batch(SignedWords signed, Address device, Domains domains) {
     TelemetryBatch batch = TelemetryBatch.fromWords(signed.words());
     same("WRONG_DEVICE", device, batch.device());

@@ -31,9 +31,9 @@ import network.assay.oracle.node.store.EvidenceStore.StoredStruct;
 import network.assay.oracle.node.store.SampleStore;
 
 /**
- * What this node promised about evidence, on the event loop: acknowledges at most one bundle of a
- * job, reveals its draw only to a certificate, keeps every opening. All arguments were checked by
- * {@link EvidenceIntake} before.
+ * Enforces this oracle's rules for evidence, on the event loop. It acknowledges at most one bundle
+ * per job, reveals its draw only for a certified bundle, and stores every opening. {@link
+ * EvidenceIntake} has already validated all arguments.
  */
 public final class EvidenceHandler {
   private final Cases cases;
@@ -65,9 +65,7 @@ public final class EvidenceHandler {
     this.metrics = metrics;
   }
 
-  /**
-   * Stores the bundle and answers with the signed Ack; the same bytes get the same answer for ever.
-   */
+  /** Stores the bundle and returns the signed Ack. The same bundle always gets the same Ack. */
   SignedStruct acknowledge(Turn turn, CaseFacts facts, byte[] bytes, List<CheckedBatch> telemetry) {
     long jobId = facts.jobId();
     cases.requireOpen(turn, jobId);
@@ -120,17 +118,17 @@ public final class EvidenceHandler {
   }
 
   /**
-   * What a certificate came to.
+   * The result of processing a certificate.
    *
-   * @param draw this node's; empty where there is none yet
-   * @param waits for others that do the same work; else the bundle is not here, and must be fetched
+   * @param draw this node's signed reveal, or empty if it cannot reveal yet
+   * @param waits whether the reveal waits for other replicas, rather than for a missing bundle
    */
   record Certified(Optional<SignedStruct> draw, boolean waits) {}
 
   /**
-   * Answers a checked certificate with this node's DrawReveal.
+   * Responds to a validated certificate with this node's DrawReveal.
    *
-   * @param awaited other jobs without whose answers none of the same work is shown
+   * @param awaited the replicas' jobs that must commit before any draw is revealed
    */
   Certified certify(Turn turn, AckCertificate certificate, Set<Long> awaited) {
     long jobId = certificate.getJobId();
@@ -156,7 +154,7 @@ public final class EvidenceHandler {
     return new Certified(Optional.of(draw), false);
   }
 
-  /** Others that do the same work hear of it, so that they know when all have committed. */
+  /** Stores the certificate and broadcasts it, so that peers see when all replicas committed. */
   private void keep(Turn turn, OpenCase open, AckCertificate certificate) {
     long jobId = open.facts.jobId();
     boolean known = EvidenceStore.certificate(turn.tx(), jobId).isPresent();
@@ -171,7 +169,7 @@ public final class EvidenceHandler {
     }
   }
 
-  /** The round is closed for all who committed at once. */
+  /** Reveals the draw of a waiting replica, as the round closes for all replicas at once. */
   private void revealWaiting(Turn turn, long jobId) {
     Optional<byte[]> certificate = EvidenceStore.certificate(turn.tx(), jobId);
     Optional<OpenCase> open = cases.find(jobId).filter(c -> c.phase == Phase.EVIDENCE);
@@ -200,14 +198,14 @@ public final class EvidenceHandler {
     return Wire.struct(own);
   }
 
-  /** Takes a certified bundle that came from a peer, in place of whatever was acknowledged here. */
+  /** Stores a certified bundle from a peer, replacing any bundle that this node acknowledged. */
   void adopt(Turn turn, CaseFacts facts, byte[] bytes, List<CheckedBatch> telemetry) {
     if (EvidenceStore.certificate(turn.tx(), facts.jobId()).isPresent()) {
       return;
     }
     cases.requireOpen(turn, facts.jobId());
-    // The certificate may come from the device and from a peer at once, and each fetches: the first
-    // to arrive is taken.
+    // The device and a peer may deliver the certificate at once, and each delivery fetches the
+    // bundle. Only the first copy is stored.
     if (cases
         .find(facts.jobId())
         .filter(c -> c.facts.bundleHash().equals(facts.bundleHash()))
@@ -296,12 +294,12 @@ public final class EvidenceHandler {
     return EvidenceStore.seed(turn.tx(), facts.jobId(), facts.bundleHash()).orElseThrow();
   }
 
-  /** Batches inside a bundle are compared with those that came while the work ran. */
+  /** Compares a bundle's telemetry batches with those received while the job ran. */
   private void compareTelemetry(Turn turn, CaseFacts facts, List<CheckedBatch> batches) {
     batches.forEach(batch -> batch(turn, facts.epoch(), batch));
   }
 
-  /** Keeps the first batch of a seq; a different second one is proof, kept and passed on. */
+  /** Stores the first batch with a given seq. A different second one is recorded as a conflict. */
   void batch(Turn turn, long epoch, CheckedBatch batch) {
     Optional<StoredStruct> other =
         EvidenceStore.otherBatch(turn.tx(), batch.jobId(), batch.seq(), batch.digest());
@@ -323,7 +321,7 @@ public final class EvidenceHandler {
     conflict(turn, batch.jobId(), epoch, proof);
   }
 
-  /** A checked proof that the device signed two batches at one seq: the job's telemetry is void. */
+  /** Stores and broadcasts proof of two batches with one seq, which voids the job's telemetry. */
   void conflict(Turn turn, long jobId, long epoch, TelemetryConflict conflict) {
     if (EvidenceStore.putConflict(turn.tx(), jobId, conflict.toByteArray())) {
       metrics.count("telemetry_conflict");
@@ -332,7 +330,7 @@ public final class EvidenceHandler {
     }
   }
 
-  /** Takes up after a restart what was open before it. */
+  /** Resumes the jobs that were open before a restart. */
   public void restore(Turn turn) {
     for (OpenCase open : cases.restore(turn)) {
       if (open.phase != Phase.EVIDENCE) {

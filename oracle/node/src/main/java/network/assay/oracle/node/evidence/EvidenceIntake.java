@@ -48,9 +48,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The checked way onto the event loop for everything about evidence, from agents and from other
- * oracles alike. Runs on the caller's (virtual) thread and blocks; refuses with {@link Refusal} or
- * {@link ProtocolException}.
+ * Validates evidence from agents and other oracles, and passes it to the event loop. Methods block
+ * the caller's virtual thread, and reject input with {@link Refusal} or {@link ProtocolException}.
  */
 public final class EvidenceIntake {
   private static final Logger LOG = LoggerFactory.getLogger(EvidenceIntake.class);
@@ -97,8 +96,8 @@ public final class EvidenceIntake {
   }
 
   /**
-   * A job that still waits for its report, of whose committee this node is a member; refuses any
-   * other by name.
+   * Returns a job that still awaits its report and whose committee includes this node. Throws a
+   * refusal with the specific reason for any other job.
    */
   public JobOnChain requireJob(long jobId) {
     return requireJob(jobId, JobOnChain::reportable);
@@ -136,7 +135,7 @@ public final class EvidenceIntake {
     return chain.committee(epoch);
   }
 
-  /** The job's telemetry nonce; the same one each time. */
+  /** Returns the job's signed telemetry nonce. Repeated calls return the same one. */
   public SignedStruct nonce(long jobId, byte[] deviceBytes) {
     Address device = Address.of(deviceBytes);
     JobOnChain job = requireJob(jobId);
@@ -162,7 +161,7 @@ public final class EvidenceIntake {
         }));
   }
 
-  /** A batch while the work runs. */
+  /** Validates and stores a telemetry batch of a running job. */
   public void telemetry(TelemetryBatchMessage message) {
     SignedWords signed = Wire.words(message.getBatch());
     long jobId = TelemetryBatch.fromWords(signed.words()).jobId();
@@ -179,7 +178,7 @@ public final class EvidenceIntake {
         }));
   }
 
-  /** A whole uploaded bundle; answers with the signed Ack. */
+  /** Validates a completely uploaded bundle and returns the signed Ack. */
   public SignedStruct bundle(long jobId, byte[] bytes) {
     JobOnChain job = requireJob(jobId);
     BundleIntake.Usable usable =
@@ -210,8 +209,8 @@ public final class EvidenceIntake {
   }
 
   /**
-   * The bundle's batches that the device really signed; what is wrong with the others is the
-   * verifier's to say.
+   * Returns the bundle's batches that the device validly signed. Invalid ones are left for the
+   * verifier to report.
    */
   private List<CheckedBatch> batchesOf(EvidenceBundle bundle, Address device) {
     return bundle.telemetry().stream()
@@ -230,9 +229,9 @@ public final class EvidenceIntake {
   }
 
   /**
-   * 2f+1 acknowledgements of one bundle; answers with this node's DrawReveal. Fetches the bundle
-   * where it is not here. Of replicated work there is no draw before all have committed, or their
-   * time is over.
+   * Validates a certificate of 2f+1 Acks, fetches the bundle if it is missing, and returns this
+   * node's DrawReveal. For replicated work, the reveal waits until all replicas have committed or
+   * timed out.
    */
   public SignedStruct certificate(AckCertificate certificate) {
     EvidenceHandler.Certified found = certified(certificate);
@@ -251,7 +250,7 @@ public final class EvidenceIntake {
 
   private EvidenceHandler.Certified certified(AckCertificate certificate) {
     long jobId = certificate.getJobId();
-    // Also after the job has ended: a provider could fail it as soon as it has seen one sample.
+    // Accepted after the job's end too, as a provider could fail the job on seeing a sample.
     JobOnChain job = requireJob(jobId, JobOnChain::liable);
     Bytes32 bundleHash = Wire.bytes32(certificate.getBundleHash());
     List<SignedWords> acks =
@@ -289,7 +288,7 @@ public final class EvidenceIntake {
     }
   }
 
-  /** Evidence that another oracle passed on. Keeps for later what came before its certificate. */
+  /** Handles evidence from a peer. Messages that precede their certificate are buffered. */
   public void passedOn(PeerMessage message) {
     switch (message.getBodyCase()) {
       case CERTIFICATE -> {
@@ -324,7 +323,7 @@ public final class EvidenceIntake {
     return Opening.fromWords(Wire.words(message.getOpening()).words()).jobId();
   }
 
-  /** An opening from the device itself. One that comes after the verdict is kept for an appeal. */
+  /** Handles an opening from the device. One that follows the verdict is kept for an appeal. */
   public void ownOpening(OpeningMessage message) {
     long jobId = jobOf(message);
     if (opening(message, true) || late.take(jobId, message, facts -> hasFiles(facts, message))) {
@@ -343,7 +342,7 @@ public final class EvidenceIntake {
   }
 
   private void adopt(JobOnChain job, Bytes32 bundleHash) {
-    cases.requireTaking(); // before a bundle travels for nothing
+    cases.requireTaking(); // Checked first, to avoid a useless download.
     byte[] bytes =
         bundles
             .fetch(job.job().epoch(), job.job().jobId(), bundleHash)
@@ -363,7 +362,7 @@ public final class EvidenceIntake {
         }));
   }
 
-  /** False where the job's certificate has not come yet. */
+  /** Validates and stores an opening. Returns false if the job's certificate has not arrived. */
   private boolean opening(OpeningMessage message, boolean fromDevice) {
     Optional<CaseFacts> known = cases.facts(jobOf(message));
     if (known.isEmpty()) {
@@ -385,7 +384,7 @@ public final class EvidenceIntake {
         .orElse(true);
   }
 
-  /** Another member's reveal; false where the job is not known yet. */
+  /** Validates and stores another member's reveal. Returns false if the bundle is unknown. */
   private boolean reveal(SignedStruct message) {
     SignedWords signed = Wire.words(message);
     DrawReveal reveal = DrawReveal.fromWords(signed.words());
@@ -403,7 +402,7 @@ public final class EvidenceIntake {
         }));
   }
 
-  /** Two batches that the device signed at one seq of one job. */
+  /** Validates and stores a proof that the device signed two batches with one job and seq. */
   private void conflict(TelemetryConflict message) {
     SignedWords first = Wire.words(message.getFirst());
     long jobId = TelemetryBatch.fromWords(first.words()).jobId();

@@ -4,8 +4,8 @@ import network.assay.oracle.verify.Assessment;
 import network.assay.oracle.verify.EvidenceCase;
 
 /**
- * Verifies evidence again and says what it is worth: {@code EvidenceVerifier::assess}. Runs outside
- * the event loop and takes as long as the work takes; must give equal answers to equal cases.
+ * Verifies a job's evidence, normally with {@code EvidenceVerifier::assess}. It runs outside the
+ * event loop, may take as long as the re-run, and must be deterministic.
  */
 @FunctionalInterface
 public interface Judge {

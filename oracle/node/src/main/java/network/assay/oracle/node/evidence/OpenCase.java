@@ -9,9 +9,9 @@ import network.assay.oracle.node.store.CaseStore.Phase;
 import network.assay.oracle.node.trace.JobSpans;
 import org.jspecify.annotations.Nullable;
 
-/** A job that this node is working on; touched by the event loop only. Its row is what survives. */
+/** The in-memory state of an open job. Event loop only. Only its row survives a restart. */
 final class OpenCase {
-  /** Replaced where another bundle than the one acknowledged here got the certificate. */
+  /** Replaced if a different bundle is certified than the one this node acknowledged. */
   CaseFacts facts;
 
   Phase phase = Phase.EVIDENCE;
@@ -33,14 +33,14 @@ final class OpenCase {
 
   EarlyCheck checked = EarlyCheck.NONE;
 
-  /** How often the upkeep has found this case still open. */
+  /** How often {@code Upkeep} has found this case stalled. */
   int reminders;
 
   boolean judging;
   int judgeFailures;
   long lastSpokenMs;
 
-  /** Since when it is in the phase that was last told, Unix ms of this machine. */
+  /** When the case was opened or restored, in Unix milliseconds of the local clock. */
   private final long begunMs = System.currentTimeMillis();
 
   private long phaseSinceMs = begunMs;
@@ -65,7 +65,7 @@ final class OpenCase {
     return verdict != null && verdict.code() == VerdictCode.FRAUD;
   }
 
-  /** What a stored row says, onto facts read from its bundle. */
+  /** Restores a case from its stored row and the facts parsed from its bundle. */
   static OpenCase restored(CaseFacts facts, CaseRow row) {
     OpenCase open = new OpenCase(facts);
     open.phase = row.phase();
@@ -78,7 +78,7 @@ final class OpenCase {
     return open;
   }
 
-  /** Tells of the phase that is over, where one is. */
+  /** Emits a trace span for the previous phase, if the phase has changed. */
   void tell(JobSpans spans) {
     if (phase != told) {
       long nowMs = System.currentTimeMillis();
@@ -90,7 +90,7 @@ final class OpenCase {
     waitedFor = note;
   }
 
-  /** Tells of the whole. */
+  /** Emits the trace spans of the last phase and of the whole job. */
   void tellEnd(JobSpans spans, String how) {
     long nowMs = System.currentTimeMillis();
     spans.span(facts.jobId(), told.name().toLowerCase(Locale.ROOT), phaseSinceMs, nowMs, how);

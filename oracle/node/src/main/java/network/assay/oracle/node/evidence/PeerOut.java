@@ -2,15 +2,15 @@ package network.assay.oracle.node.evidence;
 
 import network.assay.contracts.wire.PeerMessage;
 
-/** Where messages to other oracles go; never blocks, may drop. */
+/** Sends messages to other oracles. It never blocks, and may drop messages. */
 public interface PeerOut {
-  /** To every other member of the epoch's committee. */
+  /** Sends a message to every other member of the epoch's committee. */
   void broadcast(long epoch, PeerMessage message);
 
-  /** To one member by its index in that committee. */
+  /** Sends a message to the member with this index in the epoch's committee. */
   void send(long epoch, int index, PeerMessage message);
 
-  /** Whether 2f others hear this node's observations as fast as it says them. */
+  /** Whether 2f peers receive this node's observations as fast as it sends them. */
   default boolean isHeard(long epoch) {
     return true;
   }

@@ -23,8 +23,8 @@ import network.assay.oracle.verify.replica.ReplicaRound;
 import network.assay.oracle.verify.replica.SeatOnChain;
 
 /**
- * Replicas of one work: whether any device may still commit to an answer, and what all of them
- * showed. This node's draw for one of them closes the round: from then on it acknowledges none.
+ * Tracks the round in which the replicas of a job commit to their results. Once this node reveals
+ * its draw for one replica, the round is closed and it acknowledges no further replica.
  */
 public final class Rounds {
   private final Chain chain;
@@ -44,14 +44,14 @@ public final class Rounds {
     return job.spec().replicas().map(replicas -> ReplicaGroup.of(job.order(), replicas, market));
   }
 
-  /** All jobs that are judged together with this one, itself among them. */
+  /** Returns all jobs that are verified together with this one, including itself. */
   List<Long> jobs(CaseFacts facts) {
     return group(facts).map(ReplicaGroup::jobIds).orElse(List.of(facts.jobId()));
   }
 
   /**
-   * Other jobs of which an answer may still come. Not on the event loop. Throws {@link
-   * ChainException}.
+   * Returns the jobs of the other replicas that can still commit a result. Do not call it on the
+   * event loop. Throws {@link ChainException}.
    */
   Set<Long> awaited(CaseFacts facts) {
     if (!facts.coverage().isReplicated()) {
@@ -65,20 +65,20 @@ public final class Rounds {
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** On the event loop: whether this node has said that nobody can commit any more. */
+  /** Whether this node has closed the round by revealing a draw. Event loop only. */
   boolean isClosed(Turn turn, CaseFacts facts) {
     return facts.coverage().isReplicated()
         && jobs(facts).stream()
             .anyMatch(job -> EvidenceStore.reveal(turn.tx(), job, self).isPresent());
   }
 
-  /** On the event loop: whether it can say so now. */
+  /** Whether the round is closed, or every awaited replica is certified. Event loop only. */
   boolean isWhole(Turn turn, CaseFacts facts, Set<Long> awaited) {
     return isClosed(turn, facts)
         || awaited.stream().allMatch(job -> EvidenceStore.certificate(turn.tx(), job).isPresent());
   }
 
-  /** What is known of all replicas. Not on the event loop. Throws {@link ChainException}. */
+  /** Loads all replicas' evidence, outside the event loop. Throws {@link ChainException}. */
   Optional<ReplicaCase> collect(CaseFacts facts) {
     if (!facts.coverage().isReplicated()) {
       return Optional.empty();

@@ -2,8 +2,5 @@ package network.assay.oracle.node.evidence;
 
 import network.assay.contracts.protocol.Signature;
 
-/**
- * A flat struct's words and a signature as they came over the wire; the signature's form is
- * checked, nothing else.
- */
+/** A struct's ABI words and its signature as received. Only the signature's format is checked. */
 public record SignedWords(byte[] words, Signature signature) {}

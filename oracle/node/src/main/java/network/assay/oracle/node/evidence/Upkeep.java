@@ -18,10 +18,10 @@ import network.assay.oracle.node.store.EvidenceStore;
 public final class Upkeep {
   private static final long SWEEP_MS = 10_000;
 
-  /** A case this long without a word is told to the peers again. */
+  /** After this time without progress, a case's evidence is resent to the peers. */
   private static final long TELL_AGAIN_MS = 20_000;
 
-  /** Cases told again in one sweep: what is left waits for the next. */
+  /** The limit on cases resent in one sweep. The rest wait for the next sweep. */
   private static final int AT_ONCE_MAX = 200;
 
   private final EventLoop loop;
@@ -46,7 +46,7 @@ public final class Upkeep {
     this.watch = watch;
   }
 
-  /** From the event loop, once. */
+  /** Starts the periodic sweep. Call it once, on the event loop. */
   public void start() {
     loop.after(SWEEP_MS, this::sweep);
   }
@@ -61,14 +61,15 @@ public final class Upkeep {
         .forEach(c -> {
           c.lastSpokenMs = turn.nowMs();
           watch.follow(turn, c.facts.jobId());
-          // At doubling intervals: a case may wait for a whole opening window with large openings.
+          // Resend at doubling intervals: openings are large, and a case may stall for a whole
+          // opening window.
           if (Integer.bitCount(++c.reminders) == 1) {
             tell(turn, c, message -> peers.broadcast(c.facts.epoch(), message));
           }
         });
   }
 
-  /** A peer was away: it gets what it may have missed of every open case that it judges, too. */
+  /** Sends a reconnected peer the evidence of the undecided cases of its committees. */
   public void connected(Turn turn, Address oracle) {
     cases.all().stream()
         .filter(c -> c.phase.compareTo(Phase.DECIDED) < 0)

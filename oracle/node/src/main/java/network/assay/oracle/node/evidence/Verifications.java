@@ -36,25 +36,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link Judge} in a bounded pool and takes its judgements to the committee. Decides
- * nothing about evidence; knows when to verify, again, or no more.
+ * Runs the {@link Judge} in a bounded thread pool and submits its verdicts to consensus. This class
+ * only schedules verifications and their retries, and does not evaluate evidence.
  */
 public final class Verifications implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Verifications.class);
 
-  /** A verification that failed by this node's own fault is tried again this often. */
+  /** The limit on attempts at a verification that fails because of a fault in this node. */
   private static final int FAILURES_MAX = 5;
 
-  /**
-   * Where oracles disagree for so long, more tries change nothing: the job's own deadline decides.
-   */
+  /** After this many attempts without agreement, the job is left to its deadline on chain. */
   private static final int ATTEMPTS_MAX = 16;
 
   private static final int LINE_CHARS_MAX = 500;
 
   private static final long RETRY_MS = 1_000;
 
-  /** For openings and conflicts to make their way before a job is judged again. */
+  /** The time allowed for exchanging openings and conflicts before a job is verified again. */
   private static final long EXCHANGE_MS = 300;
 
   /** After a FRAUD finding the wait between attempts doubles up to this. */
@@ -71,7 +69,7 @@ public final class Verifications implements AutoCloseable {
   private final Metrics metrics;
   private final ExecutorService pool;
 
-  /** A program waits for its worker and for peers, which must not hold up other jobs. */
+  /** Program re-runs wait for their worker and for peers, so they must not occupy the pool. */
   private final ExecutorService programs = Executors.newVirtualThreadPerTaskExecutor();
 
   private Judge withPeers;
@@ -98,13 +96,13 @@ public final class Verifications implements AutoCloseable {
     this.peers = peers;
     this.observing = observing;
     this.metrics = metrics;
-    // The queue is bounded by Cases: one entry an open job at most.
+    // The queue is bounded by Cases, because each open job has at most one entry.
     this.pool =
         Executors.newFixedThreadPool(
             threads, Thread.ofPlatform().name("assay-verify-", 0).daemon(true).factory());
   }
 
-  /** Sets who decides whether a case is ready to be verified again. */
+  /** Sets the listener that decides whether a case is ready to be verified again. */
   void onRetry(BiConsumer<Turn, OpenCase> listener) {
     retry = listener;
   }
@@ -144,7 +142,7 @@ public final class Verifications implements AutoCloseable {
     return (isOpened ? withPeers : judge).assess(evidence);
   }
 
-  /** The committee disagreed: exchange what each saw, then judge anew. */
+  /** Resends a job's evidence and schedules a new verification, after the oracles disagreed. */
   public void judgeAgain(Turn turn, long jobId, int attempt) {
     Optional<OpenCase> found = cases.find(jobId);
     if (found.isEmpty() || attempt <= found.get().attempt) {
@@ -160,7 +158,7 @@ public final class Verifications implements AutoCloseable {
     metrics.count("observation_attempts_failed");
     shareEvidence(turn, open.facts);
     if (open.phase != Phase.OBSERVED) {
-      return; // its first judgement is still to come and counts for the attempt of that moment
+      return; // The first verification is still pending, and will count for this attempt.
     }
     open.note = "the oracles disagree; attempt " + attempt;
     cases.save(turn, open);
@@ -184,7 +182,7 @@ public final class Verifications implements AutoCloseable {
     turn.afterCommit(() -> messages.forEach(message -> peers.broadcast(facts.epoch(), message)));
   }
 
-  /** What another member needs to judge the job as we do. */
+  /** Returns the stored reveals, openings and conflict that a peer needs to verify the job. */
   List<PeerMessage> evidenceMessages(Turn turn, long jobId) {
     List<PeerMessage> messages = new ArrayList<>();
     for (StoredStruct reveal : EvidenceStore.reveals(turn.tx(), jobId)) {
@@ -321,7 +319,7 @@ public final class Verifications implements AutoCloseable {
     return line(String.join("; ", findingLines(assessment)));
   }
 
-  /** For people: one line, of bounded length, whatever a provider put into it. */
+  /** Reduces text that a provider may control to one printable line of bounded length. */
   private static String line(String text) {
     String flat = PrintableText.of(text, " ");
     return flat.length() <= LINE_CHARS_MAX ? flat : flat.substring(0, LINE_CHARS_MAX) + "…";

@@ -8,11 +8,9 @@ import network.assay.contracts.protocol.TypedStruct;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.oracle.node.store.EvidenceStore.StoredStruct;
 
-/**
- * Between protocol values and their gRPC messages; refuses by name what is not even well formed.
- */
+/** Converts protocol values to and from gRPC messages, and rejects malformed ones. */
 public final class Wire {
-  /** The longest struct of ours, Order, has 20 words. */
+  /** The size of the largest signed struct: an Order has 20 ABI words. */
   private static final int WORDS_BYTES_MAX = 20 * 32;
 
   private Wire() {}

@@ -1,4 +1,4 @@
-/** From an uploaded bundle to this node's own judgement: acknowledge, draw, open, verify. */
+/** Turns an uploaded bundle into this node's verdict: acknowledge, draw, open, verify. */
 @NullMarked
 package network.assay.oracle.node.evidence;
 

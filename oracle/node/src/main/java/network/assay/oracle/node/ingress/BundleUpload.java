@@ -14,9 +14,9 @@ import network.assay.oracle.node.evidence.EvidenceIntake;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One upload. Nothing is kept before the first chunk has shown a job that this oracle judges and a
- * size within bounds; then exactly the announced bytes are taken, one chunk at a time, within a
- * time limit. gRPC calls the methods one after another.
+ * Receives one bundle upload. Memory is allocated only after the first chunk names a job that this
+ * oracle verifies and a size within the limit. Exactly that many bytes must then arrive, chunk by
+ * chunk, before a timeout. gRPC calls the methods sequentially.
  */
 final class BundleUpload implements StreamObserver<BundleChunk> {
   static final int CHUNK_BYTES_MAX = 256 * 1024;
@@ -133,7 +133,7 @@ final class BundleUpload implements StreamObserver<BundleChunk> {
     return ended;
   }
 
-  /** True for the one caller who may still answer. */
+  /** Ends the upload. Returns true only to the first caller, which may send the response. */
   private synchronized boolean end() {
     if (ended) {
       return false;

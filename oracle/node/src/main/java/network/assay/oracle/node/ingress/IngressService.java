@@ -23,11 +23,11 @@ import network.assay.oracle.node.evidence.EvidenceIntake;
 import network.assay.oracle.node.metrics.Metrics;
 
 /**
- * Open to anybody; every message that changes anything carries the signature of a device that the
- * chain knows. Runs on virtual threads.
+ * The public gRPC service for evidence. Every message that changes state must carry the signature
+ * of a device that is registered on chain. Runs on virtual threads.
  */
 public final class IngressService extends OracleIngressGrpc.OracleIngressImplBase {
-  /** Each upload may hold 4 MiB. */
+  /** The limit on concurrent uploads, each of which can hold 4 MiB of memory. */
   private static final int UPLOADS_MAX = 16;
 
   private final EvidenceIntake intake;

@@ -23,8 +23,8 @@ import network.assay.oracle.node.store.CommitteeStore;
 import network.assay.oracle.node.store.EvidenceStore;
 
 /**
- * What this oracle shows of a job. Once decided, verdict, leaf and path are the committee's, each
- * checkable against the chain.
+ * Builds this oracle's public view of a job. After the decision, the verdict, leaf and Merkle path
+ * are the committee's, and can be checked against the chain.
  */
 public final class JobViews {
   private final Transactions store;
@@ -122,7 +122,7 @@ public final class JobViews {
         outcome.evidenceTree().path(i).forEach(sibling -> out.addPath(Wire.bytes(sibling)));
         byte[] leaf = row.leaf();
         if (leaf != null && !Merkle.leaf(leaf).equals(entry.leafHash())) {
-          out.clearLeaf(); // ours is not the one that was decided
+          out.clearLeaf(); // This node's leaf differs from the decided one.
         }
       }
     }

@@ -1,4 +1,4 @@
-/** What agents and readers ask of this oracle. */
+/** The public gRPC service through which agents upload evidence and clients query jobs. */
 @NullMarked
 package network.assay.oracle.node.ingress;
 

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /** Sends a call only if it would succeed and is worth its gas. Used by one thread. */
 final class CallSender {
-  /** Wei in a coin, divided by token base units in a dollar. */
+  /** The wei in one ETH, divided by the token base units in one dollar. */
   private static final BigInteger SCALE = BigInteger.TEN.pow(12);
 
   private static final Logger LOG = LoggerFactory.getLogger(CallSender.class);
@@ -42,7 +42,7 @@ final class CallSender {
   /**
    * Returns true once the call is mined, and false if it was not sent.
    *
-   * @param purpose names the call in the sender's journal
+   * @param purpose the call's name in the sender's journal
    */
   boolean send(String purpose, Duty.Call call, BigInteger baseFeePerGas) {
     OptionalLong gas = estimate(call.intent().apply(purpose));
@@ -61,7 +61,7 @@ final class CallSender {
     return true;
   }
 
-  /** Empty if the call would revert. */
+  /** Estimates the call's gas, or returns empty if it would revert. */
   private OptionalLong estimate(TxIntent intent) {
     try {
       return OptionalLong.of(estimator.estimate(intent));
@@ -73,7 +73,7 @@ final class CallSender {
     }
   }
 
-  /** In token base units. */
+  /** Returns the cost of this much gas, in token base units. */
   private BigInteger cost(long gas, BigInteger baseFeePerGas) {
     return baseFeePerGas
         .add(tips.current())

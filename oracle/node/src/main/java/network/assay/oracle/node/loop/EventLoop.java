@@ -18,26 +18,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's only decider. Events run one after another on one thread, up to {@link
- * #TURN_EVENTS_MAX} in one durable transaction; their effects (a message, an answer, a transaction)
- * run after its commit. A failed commit stops the loop for good: a node that cannot write must not
- * speak. An event that throws is counted and logged; the others of its turn stand. A {@link
- * HaltException} stops everything.
+ * The single thread on which the node makes all decisions. A turn runs up to {@link
+ * #TURN_EVENTS_MAX} events in one database transaction, and their effects (messages, responses,
+ * chain transactions) run after the commit. An event that throws is counted and logged without
+ * affecting the others. A failed commit or a {@link HaltException} stops the loop permanently,
+ * because a node must not send what it cannot persist.
  */
 public final class EventLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EventLoop.class);
 
-  /** One fsync serves this many events at most; beyond it latency grows without saving more. */
+  /** The limit on events that share one fsync. Larger batches would only add latency. */
   private static final int TURN_EVENTS_MAX = 256;
 
-  /** What arrives faster than it is decided is refused to its sender, not kept. */
+  /** The queue's capacity. Further events are refused instead of buffered. */
   private static final int QUEUE_MAX = 16_384;
 
   private static final long IDLE_MS_MAX = 1_000;
 
   /**
-   * Turns begin so far apart at least. Little beside a message's way, and a node that hears a
-   * hundred words a second does not sync its disk for each.
+   * The minimum interval between turns. It is small compared with network latency, and saves a busy
+   * node from syncing its disk for every message.
    */
   private static final long APART_MS = 10;
 
@@ -66,19 +66,19 @@ public final class EventLoop implements AutoCloseable {
     thread.start();
   }
 
-  /** Monotonic milliseconds, the time of every timer. */
+  /** Returns the monotonic time in milliseconds, which all timers use. */
   public static long monotonicMs() {
     return System.nanoTime() / 1_000_000;
   }
 
-  /** False where the queue is full or the loop has stopped: the sender is told to come back. */
+  /** Queues an event. Returns false if the queue is full or the loop has stopped. */
   public boolean offer(Consumer<Turn> event) {
     return !closing && halted.get() == null && queue.offer(event);
   }
 
   /**
-   * Runs the question on the loop; the future completes after the commit of its turn, so an answer
-   * never precedes what it promises.
+   * Runs a function on the loop. The future completes only after the turn's commit, so a response
+   * never refers to state that is not yet durable.
    */
   public <T extends @Nullable Object> CompletableFuture<T> call(Function<Turn, T> question) {
     CompletableFuture<T> answer = new CompletableFuture<>();
@@ -100,7 +100,7 @@ public final class EventLoop implements AutoCloseable {
     return answer;
   }
 
-  /** From the loop's own thread only. */
+  /** Schedules an event after a delay. Call it only on the loop's own thread. */
   public void after(long delayMs, Consumer<Turn> event) {
     if (!Thread.currentThread().equals(thread) && thread.isAlive()) {
       throw new IllegalStateException("timers are set on the loop's own thread");
@@ -108,12 +108,12 @@ public final class EventLoop implements AutoCloseable {
     timers.add(new Timer(monotonicMs() + Math.max(0, delayMs), timerOrder++, event));
   }
 
-  /** Why the loop stopped by itself; null while it lives. */
+  /** Returns the failure that halted the loop, or null if there is none. */
   public @Nullable Throwable haltedBy() {
     return halted.get();
   }
 
-  /** How long ago the last turn ended; a loop that hangs is not healthy. */
+  /** Returns the time since the last turn ended, by which a hung loop is detected. */
   public long sinceLastTurnMs() {
     return monotonicMs() - lastTurnMs;
   }

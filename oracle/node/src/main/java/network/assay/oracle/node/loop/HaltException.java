@@ -1,8 +1,6 @@
 package network.assay.oracle.node.loop;
 
-/**
- * State in memory and state on disk can no longer be the same: only a restart brings them together.
- */
+/** Halts the event loop because memory and database have diverged. Only a restart recovers. */
 public final class HaltException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,6 @@
 package network.assay.oracle.node.loop;
 
-/** The node is full or stopping: come back later. */
+/** Thrown when the event loop's queue is full or the node is stopping. The caller may retry. */
 public final class LoopBusyException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

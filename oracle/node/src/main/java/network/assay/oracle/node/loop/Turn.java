@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One turn of the {@link EventLoop}: several events that share one durable transaction. Whatever
- * must not leave before that transaction is on disk is handed to {@link #afterCommit}; where the
- * commit fails it never runs.
+ * One iteration of the {@link EventLoop}: several events that share one database transaction.
+ * Effects that must wait until it is durable are passed to {@link #afterCommit}, and never run if
+ * the commit fails.
  */
 public final class Turn {
   private final Connection tx;
@@ -23,7 +23,7 @@ public final class Turn {
     return tx;
   }
 
-  /** Monotonic milliseconds of this node; means nothing to anybody else. */
+  /** Returns the turn's start in monotonic milliseconds, which are valid only on this node. */
   public long nowMs() {
     return nowMs;
   }

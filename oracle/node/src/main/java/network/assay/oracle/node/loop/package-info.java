@@ -1,7 +1,4 @@
-/**
- * One thread on which everything that decides runs; what it wrote is durable before anything
- * leaves.
- */
+/** The single-threaded event loop, which commits its writes before it sends any message. */
 @NullMarked
 package network.assay.oracle.node.loop;
 

@@ -5,9 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What each metric means, in a sentence; {@code assay_oracle_} comes before each name, {@code
- * _total} behind a counter's. Counters of this list are there from the start, at 0, so that a rule
- * about one that never rose still finds it.
+ * The help texts of the metrics. Exported names have the prefix {@code assay_oracle_}, and counters
+ * the suffix {@code _total}. The counters listed here are registered at startup with the value 0,
+ * so that alert rules find them before their first increment.
  */
 final class MetricNames {
   private static final Map<String, String> COUNTERS =
@@ -200,7 +200,7 @@ final class MetricNames {
     return COUNTERS.keySet();
   }
 
-  /** A sentence without a full stop. */
+  /** Returns a metric's help text, which has no final full stop. */
   static String help(String name) {
     return COUNTERS.getOrDefault(
         name,

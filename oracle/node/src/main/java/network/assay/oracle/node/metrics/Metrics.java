@@ -17,11 +17,11 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.spring.RoleMetrics;
 
 /**
- * Counters, gauges and histograms of one node, by Micrometer, in Prometheus' text format 0.0.4.
- * Names come from this code only, so the set is bounded; {@link MetricNames} says what they mean.
+ * A node's Micrometer counters, gauges and histograms, in Prometheus text format 0.0.4. Names never
+ * come from input, so their number is bounded. {@link MetricNames} describes them.
  */
 public final class Metrics {
-  /** What {@link #text} is, for HTTP. */
+  /** The HTTP content type of {@link #text}. */
   public static final String CONTENT_TYPE = "text/plain;version=0.0.4;charset=utf-8";
 
   private static final String PREFIX = "assay_oracle_";
@@ -52,7 +52,7 @@ public final class Metrics {
     return Counter.builder(PREFIX + name).description(MetricNames.help(name)).register(registry);
   }
 
-  /** Micrometer adds the unit to the name. */
+  /** Creates a timer. The name's unit suffix is removed, because Micrometer appends it. */
   private Timer timer(String name) {
     return Timer.builder(PREFIX + name.replaceFirst("_seconds$", ""))
         .description(MetricNames.help(name))
@@ -71,8 +71,8 @@ public final class Metrics {
   }
 
   /**
-   * Adds one to {@code assay_oracle_peer_faults_total} of this peer. Bounded: only oracles that the
-   * chain names get so far.
+   * Increments {@code assay_oracle_peer_faults_total} for this peer. The number of labels is
+   * bounded, because only oracles that are registered on chain reach this code.
    */
   public void fault(Address peer) {
     faults
@@ -86,13 +86,13 @@ public final class Metrics {
         .increment();
   }
 
-  /** What this peer was refused. */
+  /** Returns how many of this peer's calls and messages were rejected. */
   public long faultsOf(Address peer) {
     Counter counter = faults.get(peer);
     return counter == null ? 0 : (long) counter.count();
   }
 
-  /** {@code assay_oracle_NAME}: whole numbers, read at each scrape from memory. */
+  /** Registers the integer gauge {@code assay_oracle_NAME}, which each scrape reads. */
   public void gauge(String name, LongSupplier value) {
     measure(name, value::getAsLong);
   }
@@ -113,7 +113,7 @@ public final class Metrics {
     return level;
   }
 
-  /** As {@link #gauge}, for what may be a fraction; NaN where it is not known. */
+  /** Like {@link #gauge}, for fractional values. NaN means unknown. */
   public void measure(String name, DoubleSupplier value) {
     Gauge _ =
         Gauge.builder(PREFIX + name, value::getAsDouble)

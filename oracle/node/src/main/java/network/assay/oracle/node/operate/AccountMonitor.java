@@ -24,13 +24,13 @@ import org.springframework.scheduling.annotation.Scheduled;
 public final class AccountMonitor implements GasAllowance {
   private static final Logger LOG = LoggerFactory.getLogger(AccountMonitor.class);
 
-  /** A look that is older says nothing of now. */
+  /** A snapshot older than this is treated as unknown. */
   private static final long STALE_MS = 300_000;
 
-  /** Looks in a row with trouble before it counts: a node that was away is back by then. */
+  /** Consecutive polls with an unhealthy sender before it is reported, to ignore short outages. */
   private static final int TROUBLE_LOOKS = 3;
 
-  /** The questions of one look; each may throw. */
+  /** The chain queries of one poll. Each may throw. */
   public interface Eye {
     BigInteger coinsWei();
 
@@ -42,7 +42,7 @@ public final class AccountMonitor implements GasAllowance {
 
     BigInteger credit(Address operator);
 
-    /** Asks the chain about a key, and about the account that pays for its reports. */
+    /** Creates the queries for an oracle key and the account that pays for its reports. */
     static Eye on(RpcEndpoints rpc, AssayContracts contracts, Address key, Address payer) {
       Deployment at = contracts.deployment();
       List<Address> stake = at.find("OracleStake").stream().toList();
@@ -79,7 +79,7 @@ public final class AccountMonitor implements GasAllowance {
     }
   }
 
-  /** One look. Amounts of stake are token base units. */
+  /** The snapshot of one poll. Amounts of stake are in token base units. */
   public record Look(long atMs, Gas gas, Bond bond, OracleParams params, boolean removed) {}
 
   private final Eye eye;
@@ -92,10 +92,10 @@ public final class AccountMonitor implements GasAllowance {
   private volatile int senderTroubles;
 
   /**
-   * @param store with the tables of {@link GasStore}
-   * @param payer whose coins pay for reports; usually the key's own account
-   * @param perDayMaxWei beyond it no report is sent until midnight UTC
-   * @param sender how the sender of this node's transactions does
+   * @param store a database with the tables of {@link GasStore}
+   * @param payer the account that pays the gas for reports, usually the oracle key itself
+   * @param perDayMaxWei the daily gas budget, after which no report is sent until midnight UTC
+   * @param sender the health of this node's transaction sender
    */
   public AccountMonitor(
       Eye eye,
@@ -136,12 +136,12 @@ public final class AccountMonitor implements GasAllowance {
     senderTroubles = sender.get().isUp() ? 0 : senderTroubles + 1;
   }
 
-  /** What the balance pays for. Empty until the sender has read it. */
+  /** Returns how far the gas balance will last, or empty until the sender has read it. */
   Optional<GasOutlook> outlook() {
     return outlook.get();
   }
 
-  /** Empty before the first look, and after five minutes without one. */
+  /** Returns the latest snapshot, or empty if there is none from the last five minutes. */
   public Optional<Look> last() {
     return last.filter(look -> System.currentTimeMillis() - look.atMs() < STALE_MS);
   }
@@ -159,7 +159,7 @@ public final class AccountMonitor implements GasAllowance {
     }
   }
 
-  /** By the last look: what was spent within half a minute may lie above the bound. */
+  /** Uses the latest snapshot, so up to 30 seconds of spending can exceed the budget. */
   @Override
   public Optional<String> closed() {
     return perDayMaxWei
@@ -195,7 +195,7 @@ public final class AccountMonitor implements GasAllowance {
         .orElseGet(() -> last().filter(look -> look.gas().balanceWei().signum() == 0).isPresent());
   }
 
-  /** As {@link #share}, with what was spent since the last look. Asks the chain, and may throw. */
+  /** Like {@link #share}, but reads the current balance from the chain, and so may throw. */
   public boolean isWithinShareNow(int percent) {
     return share(percent).closed().isEmpty()
         && last().filter(look -> exceeds(percent, look.gas(), eye.coinsWei())).isEmpty();
@@ -211,7 +211,7 @@ public final class AccountMonitor implements GasAllowance {
         > 0;
   }
 
-  /** What keeps this node from reporting, or from counting at all. */
+  /** Reports a slashed or removed key, and gas problems that prevent sending reports. */
   public HealthReading health() {
     Optional<Look> look = last();
     if (look.isPresent()) {

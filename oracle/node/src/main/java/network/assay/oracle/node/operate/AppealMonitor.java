@@ -24,10 +24,10 @@ import org.springframework.scheduling.annotation.Scheduled;
 public final class AppealMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(AppealMonitor.class);
 
-  /** Looks in a row that failed before nothing is known any more. */
+  /** The number of consecutive failed polls after which the appeals count as unknown. */
   private static final int TROUBLE_LOOKS = 3;
 
-  /** Ten minutes: a reorganisation can draw another panel. */
+  /** Decided appeals are rechecked every ten minutes: a reorganisation can change the panel. */
   private static final int LOOKS_TO_ASK_AGAIN = 20;
 
   private final Supplier<List<VerdictChallenged>> challenges;
@@ -40,8 +40,8 @@ public final class AppealMonitor {
   private volatile HealthReading health = HealthReading.up("appeals have not been checked yet");
 
   /**
-   * @param challenges whose panel may still vote
-   * @param chain what the key has to do with one; may throw
+   * @param challenges supplies the challenges on which the panel can still vote
+   * @param chain reads a challenge's appeal and this key's role in it; may throw
    */
   public AppealMonitor(
       Supplier<List<VerdictChallenged>> challenges, Function<VerdictChallenged, Appeal> chain) {
@@ -109,7 +109,7 @@ public final class AppealMonitor {
         .formatted(job, Instant.ofEpochSecond(challenge.voteUntil()), job);
   }
 
-  /** That wait for this key's vote, the first to end first; empty where it is not known. */
+  /** Returns the appeals that await this key's vote, most urgent first, or empty if unknown. */
   public Optional<List<VerdictChallenged>> waiting() {
     return waiting;
   }

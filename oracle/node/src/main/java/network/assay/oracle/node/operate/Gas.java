@@ -5,10 +5,10 @@ import java.util.Optional;
 import network.assay.oracle.node.store.GasStore;
 
 /**
- * Coins for gas, and how long they last at what was spent lately.
+ * The ETH balance for gas, and how long it lasts at the recent rate of spending.
  *
- * @param measuredS over how much time perDayWei was measured
- * @param runwayDays empty where nothing was spent, or less than an hour was measured
+ * @param measuredS the period over which perDayWei was measured
+ * @param runwayDays empty if nothing was spent, or if less than an hour was measured
  */
 public record Gas(
     BigInteger balanceWei,

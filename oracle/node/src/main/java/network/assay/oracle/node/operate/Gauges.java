@@ -15,7 +15,7 @@ import network.assay.oracle.node.chain.ChainException;
 import network.assay.oracle.node.engine.EngineState;
 import network.assay.oracle.node.metrics.Metrics;
 
-/** What an operator is woken for, as gauges. Each is read from memory at a scrape. */
+/** Registers the gauges on which operators set alerts. A scrape reads them from memory. */
 public final class Gauges {
   private static final double GWEI = 1e9;
   private static final double DOLLAR = 1e6;

@@ -21,14 +21,14 @@ public record OperatorFile(URI url, String token) {
   private static final String NAME = "operator.json";
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /** A fresh secret. */
+  /** Generates a random token of 32 bytes, in hex. */
   public static String freshToken() {
     byte[] secret = new byte[32];
     RANDOM.nextBytes(secret);
     return Hex.encode(secret);
   }
 
-  /** Effects: the file, replacing one of an earlier start. */
+  /** Writes the file, replacing that of an earlier start. */
   public void write(Path dataFolder) {
     try {
       AtomicWriter.PRIVATE.write(dataFolder.resolve(NAME), Json.writePretty(this).getBytes(UTF_8));
@@ -38,7 +38,7 @@ public record OperatorFile(URI url, String token) {
     }
   }
 
-  /** Of the node that runs, or ran last, over this data folder. */
+  /** Reads the file of the node that most recently started with this data folder. */
   public static OperatorFile read(Path dataFolder) {
     Path file = dataFolder.resolve(NAME);
     try {

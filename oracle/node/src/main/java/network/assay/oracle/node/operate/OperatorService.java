@@ -35,7 +35,7 @@ import network.assay.oracle.node.peer.PeerProgress.Sighting;
 import network.assay.oracle.node.store.CaseStore;
 import network.assay.oracle.node.store.CommitteeStore;
 
-/** Reads a running node and writes its {@link OperatorStatus}. From any thread. */
+/** Serves the operator's commands, such as {@link OperatorStatus} and draining. Thread-safe. */
 public final class OperatorService {
   private static final long DUTY_S = 30 * 86_400L;
   private static final long LOOP_MS_MAX = 5_000;
@@ -122,7 +122,7 @@ public final class OperatorService {
     }
   }
 
-  /** What is under way, as the event loop has it. */
+  /** Asks the event loop for the number of open jobs at each stage. */
   UnderWay underWay() {
     try {
       return inside
@@ -196,7 +196,7 @@ public final class OperatorService {
     return out;
   }
 
-  /** A job's evidence, for a panel; refuses one of which there is none here. */
+  /** Exports a job's evidence for an appeal panel. Throws if this node does not have it. */
   byte[] evidence(long jobId) {
     return inside
         .parts()
@@ -210,7 +210,7 @@ public final class OperatorService {
         .toBytes();
   }
 
-  /** Peers as a configuration names them. */
+  /** The request body of a reload: the peers from the configuration file. */
   public record Peers(List<OracleConfig.Peer> peers) {}
 
   /** Replaces the configured peers. */
@@ -219,10 +219,10 @@ public final class OperatorService {
   }
 
   /**
-   * Whether the node may be stopped without anybody waiting for it.
+   * Whether the node can be stopped without delaying any job.
    *
-   * @param why a sentence, also where it is safe
-   * @param costs what a stop means for inference; absent in the response of an older node
+   * @param why the reason, which is given also if stopping is safe
+   * @param costs the effects of a stop on inference; absent in the response of an older node
    */
   public record Drained(
       boolean draining,
@@ -234,7 +234,7 @@ public final class OperatorService {
       return new Drained(draining, safeToStop, why, List.of(), false);
     }
 
-    /** The verdict stays, because scripts wait for it, and waiting lowers none of these costs. */
+    /** Adds the costs but keeps safeToStop, as scripts wait for it and waiting lowers no cost. */
     Drained with(StopCost cost) {
       String sales = cost.stopsSales() ? ", but sales of a model will stop" : "";
       return cost.costs().isEmpty()
@@ -248,7 +248,7 @@ public final class OperatorService {
     }
   }
 
-  /** Takes no further job from now on, or takes them again. */
+  /** Starts refusing new jobs if {@code noMore} is true, and otherwise accepts them again. */
   public Drained drain(boolean noMore) {
     inside.cases().drain(noMore);
     return drained();

@@ -10,17 +10,17 @@ import network.assay.oracle.node.inference.engines.ModelLoader;
 import network.assay.oracle.node.metrics.Metrics;
 
 /**
- * Everything about a running node on one page: what {@code assay oracle status --json} prints.
+ * The status of a running node, as {@code assay oracle status --json} prints it.
  *
- * @param health UP, DEGRADED or DOWN; {@code reasons} where it is not UP
- * @param height that is being decided
- * @param gas empty until the chain was looked at, as are stake and appeals
- * @param appeals that wait for this key's vote, the first to end first
- * @param models for inference audits; empty where inference is not configured
+ * @param health UP, DEGRADED or DOWN; {@code reasons} explains the last two
+ * @param height the consensus height that is being decided
+ * @param gas empty until the chain has been read, as are stake and appeals
+ * @param appeals the appeals that wait for this key's vote, most urgent first
+ * @param models the models for inference audits; empty if inference is not configured
  * @param credit the operator's vault credit, which its pay is added to, in token base units
- * @param auditBacklog responses that wait for their re-run; empty where inference is not configured
- * @param auditWaits how many windows wait for each thing; empty where inference is not configured
- * @param questions empty where inference is not configured
+ * @param auditBacklog responses that wait for their re-run; empty if inference is not configured
+ * @param auditWaits the number of waiting windows by cause; empty if inference is not configured
+ * @param questions the counts of contracts' questions; empty if inference is not configured
  */
 public record OperatorStatus(
     String health,
@@ -45,7 +45,7 @@ public record OperatorStatus(
     Optional<Questions> questions) {
 
   /**
-   * The routers' questions. All but {@code open} count from the node's start.
+   * Counts of contracts' questions. All but {@code open} count from the node's start.
    *
    * @param delivered answers that this oracle sent to the chain in its turn
    * @param refused questions that this oracle cannot answer
@@ -61,20 +61,20 @@ public record OperatorStatus(
     }
   }
 
-  /** What the node is there for. */
+  /** The node's current role in the committee. */
   public enum Role {
     ON_DUTY,
-    /** Told to take no further job. */
+    /** The operator has told the node to accept no new jobs. */
     DRAINING,
-    /** The current committee does without it. */
+    /** The node is not a member of the current committee. */
     NOT_SEATED
   }
 
   /**
-   * Jobs of the last 30 days of chain time.
+   * The node's role, and its participation in the jobs of the last 30 days of chain time.
    *
-   * @param missed decided before this node had judged them; among equals up to a third are
-   * @param missedBps hundredths of a percent
+   * @param missed jobs decided before this node had verified them; up to a third is normal
+   * @param missedBps the share of missed jobs, in basis points
    */
   public record Duty(
       Role role,
@@ -87,10 +87,10 @@ public record OperatorStatus(
       long missedBps) {}
 
   /**
-   * What can be lost. Amounts are token base units.
+   * The oracle's stake. Amounts are in token base units.
    *
-   * @param atRisk all of it, what is unbonding included, goes where the key contradicts itself
-   * @param unbondingFromS chain time; 0 where nothing is on its way out
+   * @param atRisk the stake, including the unbonding part, that equivocation would forfeit
+   * @param unbondingFromS the chain time at which unbonding ends, or 0 if nothing is unbonding
    */
   public record Stake(
       Address operator,
@@ -102,33 +102,33 @@ public record OperatorStatus(
       boolean removed) {}
 
   /**
-   * A vote that this key owes: silence costs stake.
+   * An appeal on which this key must vote, or else lose stake.
    *
-   * @param job id, 64 unsigned bits
-   * @param voteUntilS chain time
+   * @param job the job id, an unsigned 64-bit integer in decimal
+   * @param voteUntilS the deadline for the vote, in chain time
    */
   public record Appeal(String job, long voteUntilS) {}
 
   /**
-   * One other oracle.
+   * The state of another oracle.
    *
-   * @param heardAgoS -1 where it was not heard since the start; without jobs nobody says anything
-   * @param height that its last vote was about; 0 where there was none
+   * @param heardAgoS seconds since its last message, or -1 if none came; idle oracles send none
+   * @param height the height of its last vote, or 0 if none was seen
    */
   public record Peer(
       Address oracle, boolean member, boolean connected, long heardAgoS, long epoch, long height) {}
 
   /**
-   * This machine's clock against the newest block's.
+   * Compares this machine's clock with the newest block's timestamp.
    *
-   * @param aheadS at the moment of the last look; a block's age counts, too
+   * @param aheadS the seconds by which the clock is ahead, which include the block's age
    */
   public record Clock(long aheadS, long chainTimeS) {}
 
   /**
-   * What was signed once and for ever.
+   * The state of the protection against signing two reports for one height.
    *
-   * @param contradictions signed by this key and seen by this node: any means a second process
+   * @param contradictions equivocations seen from this key; any means that a second process uses it
    */
   public record SignOnce(
       long reportsSigned, long lastEpoch, long lastHeight, long contradictions, String alarm) {}
