@@ -7,14 +7,14 @@ import java.util.Base64;
 import org.bouncycastle.crypto.params.X25519PrivateKeyParameters;
 
 /**
- * Seals a result to the Order's one-time key: HPKE (RFC 9180) base mode, DHKEM(X25519,
- * HKDF-SHA256), HKDF-SHA256, AES-256-GCM; blob = {@code enc(32) ‖ ct}.
+ * Encrypts a result to the Order's one-time key with HPKE (RFC 9180) in base mode: DHKEM(X25519,
+ * HKDF-SHA256), HKDF-SHA256 and AES-256-GCM. A blob is {@code enc(32) ‖ ct}.
  */
 public final class ResultSealing {
-  /** How much longer a blob is than what it seals: the encapsulated key and the tag. */
+  /** The bytes that encryption adds to the plaintext: the encapsulated key and the tag. */
   public static final int OVERHEAD_BYTES = Hpke.OVERHEAD_BYTES;
 
-  /** Before a sealed line of a log, so that nobody takes it for what the job said. */
+  /** The prefix that distinguishes an encrypted log line from the job's plain output. */
   private static final String SEALED_LINE = "sealed:";
 
   private ResultSealing() {}
@@ -33,7 +33,7 @@ public final class ResultSealing {
         new X25519PrivateKeyParameters(secret.toArray(), 0).generatePublicKey().getEncoded());
   }
 
-  /** A fresh one-time secret. */
+  /** Generates a one-time X25519 secret. */
   public static Bytes32 newSecret(SecureRandom random) {
     return Bytes32.of(new X25519PrivateKeyParameters(random).getEncoded());
   }
@@ -42,20 +42,18 @@ public final class ResultSealing {
     return Hpke.seal(resultKey, info(jobId, specHash), plaintext);
   }
 
-  /**
-   * Opens a blob; refuses by name what was not sealed to this key for this job and specification.
-   */
+  /** Decrypts a blob, which must have been encrypted for this key, job and specification. */
   public static byte[] open(Bytes32 secret, long jobId, Bytes32 specHash, byte[] blob) {
     return Hpke.open(secret, info(jobId, specHash), blob, "a blob sealed to this key and job");
   }
 
-  /** A line of a container's live log: about 4/3 as long, and 71 more. */
+  /** Encrypts a line of a container's live log. The output is about 4/3 as long, plus 71 bytes. */
   public static String sealLine(Bytes32 resultKey, Bytes32 specHash, String line) {
     byte[] blob = Hpke.seal(resultKey, lineInfo(specHash), line.getBytes(UTF_8));
     return SEALED_LINE + Base64.getEncoder().withoutPadding().encodeToString(blob);
   }
 
-  /** The line, as it was told where it is not sealed to this key. */
+  /** Decrypts a log line, or returns it unchanged if it is not encrypted to this key. */
   public static String openLine(Bytes32 secret, Bytes32 specHash, String line) {
     if (!line.startsWith(SEALED_LINE)) {
       return line;

@@ -9,11 +9,13 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A file that is too long for memory, sealed under a key of its own: the STREAM construction
- * (Hoang, Reyhanitabar, Rogaway, Vizár 2015) with AES-256-GCM. The file is cut into segments of 64
- * KiB, the last one shorter or as long, an empty file being one empty segment; each is sealed with
- * the nonce {@code u88 segment ‖ u8 last} (1 for the last one, else 0) and without further data. So
- * no segment can be changed, left out, repeated or moved, and the end cannot be cut off.
+ * Encrypts a file that is too large for memory under its own key, using the STREAM construction
+ * (Hoang, Reyhanitabar, Rogaway, Vizár 2015) with AES-256-GCM.
+ *
+ * <p>The file is split into 64 KiB segments, of which the last may be shorter. An empty file is one
+ * empty segment. Each segment is encrypted with the nonce {@code u88 segment ‖ u8 last} (1 for the
+ * last segment, otherwise 0) and no associated data. Decryption therefore detects a changed,
+ * missing, repeated or reordered segment, and a truncated file.
  */
 public final class SealedFile {
   public static final int SEGMENT_BYTES = 64 * 1024;
@@ -22,20 +24,19 @@ public final class SealedFile {
 
   private SealedFile() {}
 
-  /** How long a file of so many bytes is when it is sealed. */
+  /** Returns the encrypted size of a file with the given plaintext size. */
   public static long sealedBytes(long bytes) {
     long segments = Math.max(1, Math.ceilDiv(bytes, (long) SEGMENT_BYTES));
     return Math.addExact(bytes, segments * TAG_BYTES);
   }
 
   /**
-   * Seals while it is read.
+   * Returns a stream that encrypts the file as it is read.
    *
-   * @param plain from its beginning
-   * @param bytes how long {@code plain} is; a shorter one fails when it ends
-   * @param key used for this file alone
-   * @param from the first byte of the sealed file that is wanted: what was sent before is passed
-   *     over, not sealed again
+   * @param plain the plaintext, positioned at its start
+   * @param bytes the length of {@code plain}; reading fails if it ends earlier
+   * @param key a key that is used only for this file
+   * @param from the offset in the encrypted file at which to resume; earlier segments are skipped
    */
   public static InputStream seal(InputStream plain, long bytes, Bytes32 key, long from)
       throws IOException {
@@ -50,16 +51,15 @@ public final class SealedFile {
   }
 
   /**
-   * Opens while it is read; throws an {@link IOException} at the first segment that was not sealed
-   * so.
+   * Returns a decrypting stream, which throws {@link IOException} at the first invalid segment.
    *
-   * @param bytes how long the file is when it is open
+   * @param bytes the length of the plaintext
    */
   public static InputStream open(InputStream sealed, long bytes, Bytes32 key) {
     return new Segments(sealed, bytes, key, 0, Cipher.DECRYPT_MODE);
   }
 
-  /** One segment at a time, in either direction. */
+  /** Encrypts or decrypts a stream one segment at a time. */
   private static final class Segments extends InputStream {
     private final InputStream in;
     private final SecretKeySpec key;

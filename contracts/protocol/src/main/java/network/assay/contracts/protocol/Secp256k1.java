@@ -15,8 +15,8 @@ import org.bouncycastle.math.ec.ECPoint;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 
 /**
- * ECDSA on secp256k1 as the EVM's {@code ecrecover} has it: deterministic (RFC 6979), low s when
- * signing; recovery by SEC 1, 4.1.6.
+ * ECDSA on secp256k1, compatible with the EVM's {@code ecrecover}. Signatures are deterministic
+ * (RFC 6979) and have a low s. Key recovery follows SEC 1, 4.1.6.
  */
 public final class Secp256k1 {
   private static final X9ECParameters CURVE = CustomNamedCurves.getByName("secp256k1");
@@ -90,8 +90,8 @@ public final class Secp256k1 {
   }
 
   /**
-   * The signer's address; empty where the signature is none (r or s out of range, high s, no such
-   * point).
+   * Recovers the signer's address. Returns empty if r or s is out of range, s is high, or r is not
+   * on the curve.
    */
   public static Optional<Address> recover(Bytes32 digest, Signature signature) {
     if (signature.s().compareTo(HALF_ORDER) > 0) {
@@ -101,8 +101,8 @@ public final class Secp256k1 {
   }
 
   /**
-   * Like the precompile at 0x01: high s is not refused. Only for the normalised signatures of a
-   * quorum.
+   * Recovers the signer like the precompile at 0x01, which accepts a high s. Use it only for the
+   * normalised signatures of a quorum.
    */
   public static Optional<Address> recoverRaw(Bytes32 digest, BigInteger r, BigInteger s, int v) {
     if (r.signum() <= 0 || s.signum() <= 0 || r.compareTo(ORDER) >= 0 || s.compareTo(ORDER) >= 0) {

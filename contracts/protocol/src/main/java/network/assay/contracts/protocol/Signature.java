@@ -8,8 +8,8 @@ public final class Signature {
   public static final int SIZE = 65;
 
   /**
-   * Stands where a consumer paid by his own call and signed nothing: r and s 0, v 27. No key makes
-   * it.
+   * The placeholder for a consumer that paid in its own transaction and signed nothing. It has r =
+   * s = 0 and v = 27, which no key can produce.
    */
   public static final Signature NONE = of(BigInteger.ZERO, BigInteger.ZERO, 27);
 

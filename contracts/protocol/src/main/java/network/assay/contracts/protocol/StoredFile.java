@@ -1,16 +1,16 @@
 package network.assay.contracts.protocol;
 
 /**
- * A file that lies sealed in a coordinator's object store, as whoever may read it knows it: {@code
- * u64 bytes ‖ root 32 ‖ sealedRoot 32 ‖ key 32}.
+ * A reference to an encrypted file in a coordinator's object store, including its key. It is
+ * encoded as {@code u64 bytes ‖ root 32 ‖ sealedRoot 32 ‖ key 32}.
  *
- * @param bytes of the open file
- * @param root content root of the open file
+ * @param bytes the size of the plaintext
+ * @param root content root of the plaintext
  * @param sealedRoot content root of the {@link SealedFile}: the object's name in the store
- * @param key opens it, and nothing else
+ * @param key the decryption key, which is used only for this file
  */
 public record StoredFile(long bytes, Bytes32 root, Bytes32 sealedRoot, Bytes32 key) {
-  /** More than any disk of today: sums of a few thousand stay within 64 bits. */
+  /** Larger than any disk, yet small enough that a few thousand sizes add up within 64 bits. */
   public static final long BYTES_MAX = 1L << 50;
 
   public StoredFile {

@@ -16,7 +16,7 @@ import java.util.Map;
  */
 @Immutable
 @SuppressWarnings(
-    "Immutable") // the list is unmodifiable and holds records, the array is never written again
+    "Immutable") // The list is unmodifiable and holds records. The array is never modified.
 public final class StructType {
   /** One member: its Solidity type and name. */
   public record Field(String type, String name) {
@@ -74,7 +74,7 @@ public final class StructType {
     return 32 * fields.size();
   }
 
-  /** The struct's words; refuses a value that does not fit its Solidity type. */
+  /** Encodes the values as 32-byte ABI words, rejecting any that does not fit its type. */
   public byte[] encode(Object... values) {
     if (values.length != fields.size()) {
       throw new ProtocolException("WRONG_FIELD_COUNT", fields.size(), values.length);
@@ -86,7 +86,7 @@ public final class StructType {
     return words;
   }
 
-  /** Writes the word that ends before {@code end}. Every signature is checked over these bytes. */
+  /** Writes one field as the 32-byte word that ends at offset {@code end}. */
   private void encodeField(byte[] words, int end, int index, Object value) {
     switch (value) {
       case Address address -> put(words, end, address.toArray());
@@ -107,7 +107,7 @@ public final class StructType {
     }
   }
 
-  /** A number of up to 63 bits; in a uint64 all 64, taken as unsigned. */
+  /** Writes a non-negative long. For a uint64 field, all 64 bits are taken as unsigned. */
   private void encodeLong(byte[] words, int end, int index, long number) {
     int width = bits[index];
     if (width != 64 && (number < 0 || (width < 64 && number >>> width != 0))) {
@@ -139,7 +139,7 @@ public final class StructType {
     };
   }
 
-  /** The values of the words; refuses a wrong length and dirty upper bits. */
+  /** Decodes 32-byte ABI words, rejecting a wrong length or non-zero padding bits. */
   public Object[] decode(byte[] words) {
     if (words.length != wordsLength()) {
       throw new ProtocolException(
@@ -173,8 +173,8 @@ public final class StructType {
   }
 
   /**
-   * Field names to text: numbers decimal (uint64 unsigned), bytes and addresses as hex; in field
-   * order.
+   * Maps each field's name to its value as text, in field order. Numbers are unsigned decimals, and
+   * bytes and addresses are hex.
    */
   public Map<String, String> toText(Object... values) {
     Map<String, String> out = new LinkedHashMap<>();
@@ -188,7 +188,7 @@ public final class StructType {
     return out;
   }
 
-  /** The words of the text form; refuses missing, unknown and malformed members by name. */
+  /** Encodes the text form as ABI words, rejecting missing, unknown and malformed fields. */
   public byte[] wordsFromText(Map<String, String> text) {
     if (text.size() != fields.size()) {
       throw new ProtocolException(

@@ -1,7 +1,8 @@
 package network.assay.contracts.protocol;
 
 /**
- * One hash-chained batch of samples; {@code monotonicNs} and {@code wallMs} are of its last sample.
+ * One hash-chained batch of telemetry samples. {@code monotonicNs} and {@code wallMs} are the
+ * timestamps of its last sample.
  */
 public record TelemetryBatch(
     int schemaVersion,
@@ -40,7 +41,7 @@ public record TelemetryBatch(
             samplesRoot);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static TelemetryBatch fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new TelemetryBatch(

@@ -1,6 +1,6 @@
 package network.assay.contracts.protocol;
 
-/** A nonce that telemetry of this job must carry, so that it was not made before. */
+/** An oracle's nonce that a job's telemetry must include, so that it cannot be precomputed. */
 public record TelemetryNonce(long epoch, long jobId, Address device, Bytes32 nonce, long issuedAt)
     implements TypedStruct {
   public static final StructType TYPE =
@@ -12,7 +12,7 @@ public record TelemetryNonce(long epoch, long jobId, Address device, Bytes32 non
     var _ = TYPE.encode(epoch, jobId, device, nonce, issuedAt);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static TelemetryNonce fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new TelemetryNonce(

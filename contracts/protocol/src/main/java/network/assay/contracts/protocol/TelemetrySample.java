@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One reading of host and devices. A reading that could not be had is {@link #UNKNOWN_U32} or
- * {@link #UNKNOWN_U64}, never 0.
+ * One reading of the host and its GPUs. An unavailable value is {@link #UNKNOWN_U32} or {@link
+ * #UNKNOWN_U64}, never 0.
  *
- * @param monotonicNs of the agent's boot-local clock
- * @param wallMs Unix milliseconds by the host's clock (which is trusted for nothing)
- * @param cpuPermille of all cores
+ * @param monotonicNs the agent's monotonic clock, which is comparable only within one boot
+ * @param wallMs Unix milliseconds on the host's clock, which is not trusted
+ * @param cpuPermille CPU load in thousandths of all cores
  * @param processCpuMs CPU time that the work has used
  */
 public record TelemetrySample(
@@ -23,7 +23,7 @@ public record TelemetrySample(
   public static final long UNKNOWN_U64 = -1L;
   public static final int GPUS_MAX = 16;
 
-  /** One card's readings; {@code uuidHash} is the hash of the driver's UUID. */
+  /** One GPU's readings. {@code uuidHash} is the hash of the UUID that the driver reports. */
   public record Gpu(
       Bytes32 uuidHash,
       long utilPermille,
@@ -92,7 +92,7 @@ public record TelemetrySample(
     return new TelemetrySample(monotonicNs, wallMs, cpuPermille, memUsedKiB, processCpuMs, gpus);
   }
 
-  /** Root over the samples, one leaf a sample. */
+  /** Returns the Merkle root of the samples, with one leaf per sample. */
   public static Bytes32 root(List<TelemetrySample> samples) {
     return Merkle.root(samples.stream().map(sample -> Merkle.leaf(sample.encode())).toList());
   }

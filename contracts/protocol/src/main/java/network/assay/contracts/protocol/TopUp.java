@@ -3,10 +3,10 @@ package network.assay.contracts.protocol;
 import java.math.BigInteger;
 
 /**
- * The consumer of a metered job adds {@code amount} token base units to its escrow. Domain:
- * RateMarket.
+ * A consumer's signed request to add {@code amount} token base units to a metered job's escrow. It
+ * is signed in the RateMarket's domain.
  *
- * @param funded what the job was funded with before, so that no top-up happens twice
+ * @param funded the job's total funding before this top-up, which prevents a replay
  */
 public record TopUp(long jobId, BigInteger funded, BigInteger amount) implements TypedStruct {
   public static final StructType TYPE =
@@ -16,7 +16,7 @@ public record TopUp(long jobId, BigInteger funded, BigInteger amount) implements
     var _ = TYPE.encode(jobId, funded, amount);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static TopUp fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new TopUp((long) v[0], (BigInteger) v[1], (BigInteger) v[2]);

@@ -4,15 +4,15 @@ import java.util.Map;
 
 /**
  * A message that is signed as EIP-712 typed data. Implementations are records whose constructors
- * refuse values out of range.
+ * reject out-of-range values.
  */
 public interface TypedStruct {
   StructType type();
 
-  /** The members in type order. */
+  /** Returns the field values in the order in which the type declares them. */
   Object[] values();
 
-  /** {@code encodeData}: 32 bytes a member; also the canonical serialisation. */
+  /** Returns EIP-712's {@code encodeData}, 32 bytes per field, which is the canonical encoding. */
   default byte[] words() {
     return type().encode(values());
   }
@@ -21,7 +21,7 @@ public interface TypedStruct {
     return Keccak.hash(type().typeHash().toArray(), words());
   }
 
-  /** What is signed: {@code H(0x1901 ‖ domainSeparator ‖ structHash)}. */
+  /** Returns the digest to sign: {@code H(0x1901 ‖ domainSeparator ‖ structHash)}. */
   default Bytes32 digest(Eip712Domain domain) {
     return domain.digest(structHash());
   }

@@ -1,6 +1,6 @@
 package network.assay.contracts.protocol;
 
-/** What a job gets; see docs/PROTOCOL.md §2 for who pays what. */
+/** The committee's verdict on a job. docs/PROTOCOL.md §2 gives the payments for each. */
 public enum VerdictCode {
   OK(1),
   PARTIAL(2),

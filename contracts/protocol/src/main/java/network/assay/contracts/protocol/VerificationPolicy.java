@@ -1,11 +1,12 @@
 package network.assay.contracts.protocol;
 
 /**
- * A verification policy is named by the hash of a sentence that fixes its numbers. Released clients
- * refuse a receipt with any other name, so a rule that only rejects more work keeps the name.
+ * The ids of verification policies. Each id is the hash of a text that lists the policy's
+ * parameters. Released clients reject a receipt with an unknown id, so a rule change that only
+ * rejects more work keeps the id.
  */
 public final class VerificationPolicy {
-  /** Rows that each oracle draws for itself. */
+  /** The number of rows that each oracle samples independently. */
   public static final int SAMPLED_DRAWS = 4;
 
   public static final String SAMPLED_V1_TEXT =
@@ -18,42 +19,42 @@ public final class VerificationPolicy {
   private static final String ATTESTED_CONTAINER_V1_TEXT =
       "assay/policy/attested-container/v1;exit=specified;outputs=declared;rules=";
 
-  /** Delivery alone: held by 2f+1 oracles, and the consumer's signature for it. */
+  /** The policy that checks only delivery to 2f+1 oracles and the consumer's signed acceptance. */
   public static final String ACCEPTED_V1_TEXT =
       "assay/policy/accepted/v1;exit=0;outputs=declared;consumer=eip712";
 
   public static final Bytes32 ACCEPTED_V1 = Keccak.hashUtf8(ACCEPTED_V1_TEXT);
 
-  /** Delivery to 2f+1 oracles, which the consumer accepted in advance. */
+  /** The policy that checks only delivery to 2f+1 oracles. The consumer accepts in advance. */
   public static final String DELIVERED_V1_TEXT =
       "assay/policy/delivered/v1;exit=any;outputs=declared";
 
   public static final Bytes32 DELIVERED_V1 = Keccak.hashUtf8(DELIVERED_V1_TEXT);
 
-  /** Matrix work: opened rows against a secret vector, or multiplied again. */
+  /** The policy for matrix jobs: sampled rows are tested with a secret vector or recomputed. */
   public static final String PROVED_V1_TEXT =
       "assay/policy/proved/v1;rounds=3;rows=128/ceil(n/512);field=2^61-1";
 
   public static final Bytes32 PROVED_V1 = Keccak.hashUtf8(PROVED_V1_TEXT);
 
-  /** Trainings: a segment for each oracle, every bit of it. */
+  /** The policy for training: each oracle re-runs one segment and compares it bit for bit. */
   public static final String TRAINED_V1_TEXT = "assay/policy/trained/v1;segments=1;bits=all";
 
   public static final Bytes32 TRAINED_V1 = Keccak.hashUtf8(TRAINED_V1_TEXT);
 
-  /** Chats: every token of the answer, by every oracle. */
+  /** The policy for chat jobs: every oracle checks every token of the answer. */
   public static final String CHAT_V1_TEXT =
       "assay/policy/chat/v1;tokens=all;band=fp32:1e-5;margin=4";
 
   public static final Bytes32 CHAT_V1 = Keccak.hashUtf8(CHAT_V1_TEXT);
 
-  /** Several owners: more than half of all must show the same, each bound before any shows it. */
+  /** The policy for replicated jobs: a majority must agree, and all commit before any reveals. */
   public static final String REPLICATED_V1_TEXT =
       "assay/policy/replicated/v1;draw=block;agree=count/2+1;alike=spec";
 
   public static final Bytes32 REPLICATED_V1 = Keccak.hashUtf8(REPLICATED_V1_TEXT);
 
-  /** Programs: a unit for each oracle, within the bands of the program's manifest. */
+  /** The policy for programs: each oracle re-runs one unit, with the manifest's tolerances. */
   public static final String REPLAYED_V1_TEXT =
       "assay/policy/replayed/v1;units=1;bands=manifest;noise=3";
 
@@ -61,7 +62,7 @@ public final class VerificationPolicy {
 
   private VerificationPolicy() {}
 
-  /** That of grade SAMPLED for this kind of work. */
+  /** Returns the policy of grade SAMPLED for the workload. */
   public static Bytes32 sampled(Workload kind) {
     return switch (kind) {
       case TRAINING -> TRAINED_V1;
@@ -72,16 +73,16 @@ public final class VerificationPolicy {
   }
 
   /**
-   * Sampled, and hardware evidence by these rules besides.
+   * Returns the policy that requires TEE evidence in addition to the checks of grade SAMPLED.
    *
-   * @param rules hash of the oracles' hardware policy and of the roots that they believe
+   * @param rules hash of the oracles' hardware policy and of the root certificates that they trust
    */
   public static Bytes32 attestedV1(Bytes32 rules) {
     return Keccak.hashUtf8(ATTESTED_V1_TEXT + rules.hex());
   }
 
   /**
-   * A container that is paid on its quote. Nothing is re-run.
+   * Returns the policy for a container that is paid on its TEE quote, without a re-run.
    *
    * @param rules hash of the oracles' policy for containers and of the roots that they trust
    */

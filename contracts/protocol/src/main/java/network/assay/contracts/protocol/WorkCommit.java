@@ -1,6 +1,6 @@
 package network.assay.contracts.protocol;
 
-/** The device commits to its work before anything is drawn. */
+/** A device's signed commitment to its work, made before the oracles draw their samples. */
 public record WorkCommit(
     long jobId,
     Address device,
@@ -36,7 +36,7 @@ public record WorkCommit(
             ciphertextBytes);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static WorkCommit fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new WorkCommit(

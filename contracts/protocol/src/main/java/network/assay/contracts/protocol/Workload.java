@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What kind of work a job is, and at which grades it can be had; docs/PROTOCOL.md §4. How each is
- * checked stands in {@code oracle/verify} (WorkRules), how it is done in {@code node-agent/app}
- * (JobWork): a new kind is a case in each of the three.
+ * The kinds of job and the grades that each supports (docs/PROTOCOL.md §4). A new kind needs a case
+ * here, in WorkRules ({@code oracle/verify}), which checks it, and in JobWork ({@code
+ * node-agent/app}), which runs it.
  */
 public enum Workload {
-  /** Drawn rows are re-run; hardware may vouch for it besides. */
+  /** Text embeddings. Oracles re-run sampled rows, and can also check a TEE's attestation. */
   EMBEDDINGS("embeddings"),
-  /** Nobody can re-run a stranger's program; several owners can run it, and agree. */
+  /** A consumer's container. Oracles cannot re-run arbitrary code, but replicas can be compared. */
   CONTAINER("container"),
-  /** Drawn rows of an integer product are proved; docs/PROTOCOL.md §9. */
+  /** An integer matrix product, of which sampled rows are proved (docs/PROTOCOL.md §9). */
   MATRIX("matrix"),
-  /** Drawn segments are run again, bit for bit; docs/PROTOCOL.md §4. */
+  /** Model training. Oracles re-run sampled segments bit for bit (docs/PROTOCOL.md §4). */
   TRAINING("training"),
   /** One answer to a conversation, every token of which is checked in one re-run. */
   CHAT("chat");
@@ -32,12 +32,12 @@ public enum Workload {
     this.capability = Keccak.hashUtf8("assay/workload/" + text + "/v1");
   }
 
-  /** As specifications write it. */
+  /** Returns the workload's name in job specifications. */
   public String text() {
     return text;
   }
 
-  /** What it can be computed in. */
+  /** Returns the numeric precisions that the workload supports. */
   public List<String> precisions() {
     return switch (this) {
       case EMBEDDINGS -> List.of("fp32", "tf32", "fp16", "bf16");
@@ -48,7 +48,7 @@ public enum Workload {
     };
   }
 
-  /** Those that anybody could settle. */
+  /** Returns the verification grades that the workload supports without optional features. */
   public Set<Grade> grades() {
     return switch (this) {
       case EMBEDDINGS -> EnumSet.of(Grade.SAMPLED, Grade.ATTESTED);
@@ -63,17 +63,14 @@ public enum Workload {
     return this == EMBEDDINGS || this == CHAT;
   }
 
-  /**
-   * Stands where others name their model, in specifications and in what an agent says that it has
-   * ready.
-   */
+  /** Returns the id that specifications and offers use for a workload that has no model. */
   public Bytes32 capability() {
     return capability;
   }
 
   /**
-   * The kind that names this as its model: embeddings, unless it is another's capability or {@link
-   * ModelNames#answers}.
+   * Returns the workload of a model id or capability id. A model id gives CHAT if {@link
+   * ModelNames#answers} is true, and EMBEDDINGS otherwise.
    */
   public static Workload ofModel(Bytes32 model) {
     return Arrays.stream(values())
@@ -82,7 +79,7 @@ public enum Workload {
         .orElse(ModelNames.answers(model) ? CHAT : EMBEDDINGS);
   }
 
-  /** Refuses what no version knows. */
+  /** Returns the workload with this name, or throws {@link ProtocolException} if there is none. */
   public static Workload of(String text) {
     return Arrays.stream(values())
         .filter(value -> value.text.equals(text))

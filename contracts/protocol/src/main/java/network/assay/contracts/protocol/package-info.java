@@ -1,7 +1,7 @@
 /**
- * What all parties must agree on, byte for byte: ids, amounts, job states, EIP-712 types, Merkle
- * trees, the evidence format. Pure: no I/O, no clock, no randomness of its own. The authority in
- * prose is {@code docs/PROTOCOL.md}.
+ * The definitions on which all parties must agree byte for byte: ids, amounts, job states, EIP-712
+ * types, Merkle trees and the evidence format. The package uses no I/O, clock or randomness of its
+ * own. {@code docs/PROTOCOL.md} is the specification.
  */
 @NullMarked
 package network.assay.contracts.protocol;

@@ -9,25 +9,25 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * What a card's memory is filled with, so that it shows how much there is; docs/PROTOCOL.md, 17.
+ * Defines the data with which a GPU fills its memory to prove its size (docs/PROTOCOL.md §17).
  *
- * <p>1,024 layers of {@code width} labels, 32 bytes each, in one row: label i lies in layer i /
- * width. {@code label = SHA-256(key ‖ u64 i ‖ its parents)}, {@code key = SHA-256("assay/memory/v1"
- * ‖ seed)}. Layer 0 has no parents, every other label eight in layers before its own, at distances
- * of every scale: whoever keeps a part of the labels must compute much of the fill again to answer
- * for one of the rest.
+ * <p>The fill is 1,024 consecutive layers of {@code width} 32-byte labels, so label i is in layer i
+ * / width. {@code label = SHA-256(key ‖ u64 i ‖ its parents)}, {@code key =
+ * SHA-256("assay/memory/v1" ‖ seed)}. Layer 0 has no parents. Every other label has eight parents
+ * in earlier layers, both near and far. A device that stores only some labels must therefore
+ * recompute much of the fill to produce a missing one.
  */
 public final class MemoryFill {
   public static final int LAYERS = 1_024;
   public static final int PARENTS = 8;
   public static final int LABEL_BYTES = 32;
 
-  /** Labels in a leaf of the tree over the memory. */
+  /** The number of labels in one leaf of the memory's Merkle tree. */
   public static final int CHUNK_LABELS = 64;
 
   public static final int CHUNK_BYTES = CHUNK_LABELS * LABEL_BYTES;
 
-  /** Columns are whole chunks; the largest fill has 8 TiB. */
+  /** The width must be a multiple of the chunk size. The maximum width fills 8 TiB. */
   public static final long WIDTH_MIN = CHUNK_LABELS;
 
   public static final long WIDTH_MAX = 1L << 28;
@@ -37,32 +37,32 @@ public final class MemoryFill {
 
   private MemoryFill() {}
 
-  /** The widest fill that has room in so many bytes; 0 where none has. */
+  /** Returns the largest width whose fill fits in the given bytes, or 0 if none fits. */
   public static long widthIn(long bytes) {
     long width = bytes / LABEL_BYTES / LAYERS / CHUNK_LABELS * CHUNK_LABELS;
     return Math.clamp(width, 0, WIDTH_MAX);
   }
 
-  /** What a fill takes, in bytes. */
+  /** Returns the size in bytes of a fill with this width. */
   public static long bytes(long width) {
     requireWidth(width);
     return width * LAYERS * LABEL_BYTES;
   }
 
-  /** Leaves of the tree over the memory. */
+  /** Returns the number of leaves in the Merkle tree of a fill with this width. */
   public static long chunks(long width) {
     return bytes(width) / CHUNK_BYTES;
   }
 
-  /** What all labels of a fill begin with. */
+  /** Derives the key that starts the hash input of every label. */
   public static Bytes32 key(Bytes32 seed) {
     return Bytes32.of(sha256(Bytes.start().raw(TAG).raw(seed).toArray()));
   }
 
   /**
-   * Which labels a label depends on, in the order in which it hashes them.
+   * Returns the indices of a label's parents, in the order in which they are hashed.
    *
-   * @return eight numbers of labels; none in layer 0
+   * @return eight indices, or none for layer 0
    */
   public static long[] parents(Bytes32 key, long index, long width) {
     requireWidth(width);
@@ -90,9 +90,9 @@ public final class MemoryFill {
   }
 
   /**
-   * A label.
+   * Computes the label at an index.
    *
-   * @param parents their labels, one after the other: 256 bytes, or none in layer 0
+   * @param parents the parents' labels concatenated: 256 bytes, or none in layer 0
    * @return 32 bytes
    */
   public static byte[] label(Bytes32 key, long index, byte[] parents) {

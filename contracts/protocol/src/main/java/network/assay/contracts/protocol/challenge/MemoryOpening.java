@@ -11,8 +11,9 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * Chunks of filled memory as bytes: for each drawn label its own chunk and then those of its
- * parents, in their order, each {@code 2,048 bytes ‖ u8 count ‖ count hashes}, the path bottom up.
+ * Encodes the memory proof of a GPU challenge. Each sampled label's chunk is followed by its
+ * parents' chunks, in order. A chunk is {@code 2,048 bytes ‖ u8 count ‖ count hashes}, where the
+ * hashes are its Merkle proof, bottom up.
  */
 public final class MemoryOpening {
   private static final int PATH_MAX = 40;
@@ -20,17 +21,17 @@ public final class MemoryOpening {
   private MemoryOpening() {}
 
   /**
-   * A chunk under the memory's root.
+   * A chunk of memory with its Merkle proof.
    *
-   * @param labels 64 of them, one after the other
+   * @param labels 64 concatenated labels
    */
-  @SuppressWarnings("ArrayRecordComponent") // read once, never compared
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   public record Chunk(byte[] labels, List<Bytes32> path) {
     public Chunk {
       path = List.copyOf(path);
     }
 
-    /** One of its labels. */
+    /** Returns a label of this chunk, given its index in the whole fill. */
     public byte[] label(long index) {
       int from = (int) (index % MemoryFill.CHUNK_LABELS) * MemoryFill.LABEL_BYTES;
       return Arrays.copyOfRange(labels, from, from + MemoryFill.LABEL_BYTES);
@@ -48,7 +49,7 @@ public final class MemoryOpening {
   /**
    * Reads the next chunk.
    *
-   * @throws ProtocolException where the bytes end
+   * @throws ProtocolException if the input is truncated or the proof is too long
    */
   public static Chunk read(DataInputStream in) throws IOException {
     try {

@@ -1,4 +1,4 @@
-/** What a GPU challenge leaves to chance, and what fills a card's memory; docs/PROTOCOL.md, 17. */
+/** The random sampling and the memory fill of GPU challenges (docs/PROTOCOL.md §17). */
 @NullMarked
 package network.assay.contracts.protocol.challenge;
 

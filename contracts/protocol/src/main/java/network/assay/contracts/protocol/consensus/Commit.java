@@ -4,7 +4,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
-/** Second vote; 2f+1 of them decide. */
+/** An oracle's vote in the second phase of consensus. 2f+1 matching votes decide a height. */
 public record Commit(long epoch, long seq, long round, Bytes32 outcomeHash) implements TypedStruct {
   public static final StructType TYPE =
       StructType.of("Commit(uint64 epoch,uint64 seq,uint32 round,bytes32 outcomeHash)");
@@ -13,7 +13,7 @@ public record Commit(long epoch, long seq, long round, Bytes32 outcomeHash) impl
     var _ = TYPE.encode(epoch, seq, round, outcomeHash);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static Commit fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new Commit((long) v[0], (long) v[1], (long) v[2], (Bytes32) v[3]);

@@ -8,11 +8,11 @@ import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * The hashes within an {@link ObservationList}: SHA-256, in a tree as RFC 9162, 2.1.1 has it. Every
- * oracle makes five for each job and each other oracle, no contract reads them, and processors have
- * instructions for SHA-256 that they lack for keccak. docs/PROTOCOL.md §6.
+ * Computes the hashes of an {@link ObservationList}: a SHA-256 Merkle tree as in RFC 9162, 2.1.1.
+ * SHA-256 replaces keccak here because CPUs accelerate it and no contract reads these hashes. Each
+ * oracle computes five of them per job and peer (docs/PROTOCOL.md §6).
  *
- * <p>Not thread-safe: one is used for many hashes, and leaves no garbage between them.
+ * <p>Not thread-safe: an instance reuses its buffers to avoid allocations.
  */
 public final class ListHashes {
   private final MessageDigest sha256 = sha256();

@@ -3,16 +3,16 @@ package network.assay.contracts.protocol.consensus;
 import network.assay.contracts.protocol.Bytes;
 
 /**
- * What an oracle says of one job, as an entry of an {@link ObservationList}: one signature speaks
- * for many jobs.
+ * An oracle's commitment or observation for one job. Entries are batched in an {@link
+ * ObservationList}, so that one signature covers many jobs.
  */
 public sealed interface ListedEntry permits ObservationCommit, Observation {
   long jobId();
 
-  /** From 1: the committee observes a job again until enough see the same. */
+  /** Returns the observation attempt, from 1. Oracles observe a job again until enough agree. */
   long attempt();
 
-  /** Fixed length, another for each kind of entry: none can be taken for the other. */
+  /** Appends the entry. Each kind has a different fixed length, so kinds cannot be confused. */
   Bytes writeTo(Bytes out);
 
   default byte[] encode() {

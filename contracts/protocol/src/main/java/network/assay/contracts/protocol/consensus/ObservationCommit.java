@@ -4,7 +4,7 @@ import network.assay.contracts.protocol.ByteReader;
 import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
 
-/** A salted commitment to an observation, so that copying earns nothing. */
+/** A salted commitment to an observation, which prevents oracles from copying each other. */
 public record ObservationCommit(long jobId, long attempt, Bytes32 commitment)
     implements ListedEntry {
   /** Bytes: {@code jobId u64 ‖ attempt u32 ‖ commitment}. */

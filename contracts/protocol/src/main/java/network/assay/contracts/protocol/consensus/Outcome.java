@@ -12,7 +12,7 @@ import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Report;
 
-/** What the committee decides at one height; a Report is derived from it, field by field. */
+/** The verdicts that the committee decides at one height. They fully determine a Report. */
 public record Outcome(long epoch, long seq, long observedAt, long validUntil, List<Entry> entries) {
   public static final int BYTES_MAX =
       8 + 8 + 5 + 5 + 2 + PackedVerdict.COUNT_MAX * (PackedVerdict.SIZE + 32);
@@ -76,7 +76,7 @@ public record Outcome(long epoch, long seq, long observedAt, long validUntil, Li
     return Merkle.tree(entries.stream().map(Entry::leafHash).toList());
   }
 
-  /** The Report that follows from this outcome, and no other. */
+  /** Derives the Report that the oracles sign for this outcome. */
   public Report report() {
     return new Report(
         epoch,

@@ -4,7 +4,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
-/** First vote; 2f+1 of them lock the outcome at this round. */
+/** An oracle's vote in the first phase of consensus. 2f+1 matching votes lock the outcome. */
 public record Prepare(long epoch, long seq, long round, Bytes32 outcomeHash)
     implements TypedStruct {
   public static final StructType TYPE =
@@ -14,7 +14,7 @@ public record Prepare(long epoch, long seq, long round, Bytes32 outcomeHash)
     var _ = TYPE.encode(epoch, seq, round, outcomeHash);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static Prepare fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new Prepare((long) v[0], (long) v[1], (long) v[2], (Bytes32) v[3]);

@@ -14,7 +14,7 @@ public record Proposal(long epoch, long seq, long round, Bytes32 outcomeHash)
     var _ = TYPE.encode(epoch, seq, round, outcomeHash);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static Proposal fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new Proposal((long) v[0], (long) v[1], (long) v[2], (Bytes32) v[3]);

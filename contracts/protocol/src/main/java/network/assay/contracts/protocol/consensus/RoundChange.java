@@ -5,8 +5,8 @@ import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
 /**
- * Gives up a round; carries what the sender is locked on ({@code preparedRound} 0 and hash 0 mean
- * nothing).
+ * An oracle's request to move to another consensus round, with the outcome that it has locked.
+ * {@code preparedRound} and {@code preparedHash} are zero if it has locked none.
  */
 public record RoundChange(
     long epoch, long seq, long round, long preparedRound, Bytes32 preparedHash)
@@ -20,7 +20,7 @@ public record RoundChange(
     var _ = TYPE.encode(epoch, seq, round, preparedRound, preparedHash);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static RoundChange fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new RoundChange((long) v[0], (long) v[1], (long) v[2], (long) v[3], (Bytes32) v[4]);

@@ -15,22 +15,22 @@ import network.assay.contracts.protocol.Merkle;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * The content root of a stream that is too long for memory: at most 64 hashes and one chunk are
- * kept. Agrees with {@link ContentRoot#of}. A hasher may be written down and taken up again.
+ * Computes the same root as {@link ContentRoot#of} for a stream that is too large for memory. It
+ * keeps at most 64 hashes and one chunk, and its state can be saved and restored.
  */
 public final class ContentHasher extends OutputStream {
   private static final int STATE_BYTES_MAX = 8 + 64 * Bytes32.SIZE + ContentRoot.CHUNK_BYTES;
 
   private final byte[] chunk = new byte[ContentRoot.CHUNK_BYTES];
 
-  /** Roots of whole subtrees, the newest and smallest first; their sizes are the bits of chunks. */
+  /** Roots of complete subtrees, smallest first: one for each set bit of {@code chunks}. */
   private final Deque<Bytes32> subtrees = new ArrayDeque<>();
 
   private long chunks;
   private int filled;
   private long length;
 
-  /** Takes up what {@link #state} wrote down; refuses what it did not. */
+  /** Restores a hasher from the result of {@link #state}, rejecting malformed bytes. */
   public static ContentHasher resume(byte[] state) {
     if (state.length > STATE_BYTES_MAX) {
       throw new ProtocolException("TOO_LONG", STATE_BYTES_MAX + " bytes", state.length);
@@ -48,7 +48,7 @@ public final class ContentHasher extends OutputStream {
     return out;
   }
 
-  /** {@code u64 length ‖ subtree roots, smallest first ‖ the chunk that has begun}. */
+  /** Returns the state as {@code u64 length ‖ subtree roots, smallest first ‖ partial chunk}. */
   public byte[] state() {
     Bytes out = Bytes.start().u64(length);
     subtrees.forEach(out::raw);
@@ -79,7 +79,7 @@ public final class ContentHasher extends OutputStream {
     length += count;
   }
 
-  /** Two subtrees of one size become one, as carries do when a binary number is counted up. */
+  /** Adds a leaf and merges subtrees of equal size, like the carries of a binary counter. */
   private void add(Bytes32 leaf) {
     Bytes32 whole = leaf;
     for (long bits = chunks; (bits & 1) == 1; bits >>= 1) {
@@ -89,7 +89,6 @@ public final class ContentHasher extends OutputStream {
     chunks++;
   }
 
-  /** How many bytes were written. */
   public long length() {
     return length;
   }

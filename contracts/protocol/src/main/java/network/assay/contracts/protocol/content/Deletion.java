@@ -8,9 +8,9 @@ import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
 
 /**
- * A coordinator's word that it deleted an order's input and results; signed with the key that is
- * the Order's matcher (EIP-191, {@code personal_sign}). It proves who said so, not that nobody kept
- * a copy: whoever says it falsely has signed a lie.
+ * A coordinator's statement that it deleted an Order's input and results, signed with the key of
+ * the Order's matcher (EIP-191, {@code personal_sign}). It makes the coordinator accountable for
+ * the claim, but does not prove that no copy exists.
  *
  * @param deletedAtS chain time, Unix seconds
  */
@@ -20,7 +20,7 @@ public record Deletion(Bytes32 orderHash, long deletedAtS) {
         .formatted(orderHash, deletedAtS);
   }
 
-  /** Who signed it, if anybody did. */
+  /** Recovers the signer's address, or returns empty if the signature is invalid. */
   public Optional<Address> signer(Signature signature) {
     return Secp256k1.recover(digest(), signature);
   }

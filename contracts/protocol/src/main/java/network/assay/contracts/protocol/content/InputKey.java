@@ -8,9 +8,9 @@ import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
 /**
- * A device's word that it holds the secret of an X25519 key, to which inputs may be sealed until
- * {@code validUntil} (Unix seconds); signed by the device in the JobMarket's domain. Its digest is
- * what a specification names as {@code sealedTo}, and what the device's TEE binds.
+ * A device's X25519 public key, to which inputs may be encrypted until {@code validUntil} (Unix
+ * seconds). The device signs it in the JobMarket's domain. A specification refers to its digest as
+ * {@code sealedTo}, and the device's TEE evidence binds the same digest.
  */
 public record InputKey(Address device, Bytes32 key, long validUntil) implements TypedStruct {
   public static final StructType TYPE =
@@ -22,17 +22,16 @@ public record InputKey(Address device, Bytes32 key, long validUntil) implements 
     var _ = TYPE.encode(device, key, validUntil);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static InputKey fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new InputKey((Address) v[0], (Bytes32) v[1], (long) v[2]);
   }
 
   /**
-   * What hardware evidence for a key must carry: the first 32 bytes of the report data, zeros
-   * behind.
+   * Returns the first 32 bytes of the report data in a key's TEE evidence. The rest must be zero.
    *
-   * @param digest of the InputKey
+   * @param digest the EIP-712 digest of the InputKey
    */
   public static Bytes32 reportData(Bytes32 digest) {
     return Keccak.hash(Bytes.start().utf8(EVIDENCE_TAG).raw(digest).toArray());

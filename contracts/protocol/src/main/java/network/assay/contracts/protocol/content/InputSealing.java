@@ -10,19 +10,19 @@ import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * Seals a container's input to a device's {@link InputKey}; see docs/PROTOCOL.md §4. A blob is
- * bound to what its order is known by before anybody signs it: the consumer, his one-time result
- * key and the whole specification but for the input's own root. So nobody can have the device open
- * it for another program, another owner, or with a result that somebody else reads.
+ * Encrypts a container's input to a device's {@link InputKey} (docs/PROTOCOL.md §4). The ciphertext
+ * is bound to the consumer, its one-time result key and the whole specification except the input's
+ * root. An attacker therefore cannot make the device decrypt it for another program, consumer or
+ * result key.
  */
 public final class InputSealing {
-  /** How much longer a blob is than what it seals. */
+  /** The bytes that encryption adds to the plaintext. */
   public static final int OVERHEAD_BYTES = Hpke.OVERHEAD_BYTES;
 
   private InputSealing() {}
 
   /**
-   * What a blob is for.
+   * The context to which an encrypted input is bound.
    *
    * @param program {@link #program} of the specification
    */
@@ -38,8 +38,8 @@ public final class InputSealing {
   }
 
   /**
-   * Hash of a specification's exact bytes with zeros in place of its input's root: known before the
-   * input is sealed, and the same after.
+   * Hashes a specification's exact bytes with the input's root replaced by zeros. The hash is
+   * therefore the same before and after the input is encrypted.
    */
   public static Bytes32 program(byte[] spec) {
     String root = JobSpec.parse(spec).inputRoot().hex();
@@ -50,7 +50,7 @@ public final class InputSealing {
     return Hpke.seal(to.key(), purpose.info(), plaintext);
   }
 
-  /** Opens a hostile blob; refuses by name what was not sealed to this key for this purpose. */
+  /** Decrypts an untrusted blob, which must have been encrypted for this key and purpose. */
   public static byte[] open(Bytes32 secret, Purpose purpose, byte[] blob) {
     return Hpke.open(
         secret, purpose.info(), blob, "an input sealed to this device for this order and program");

@@ -10,12 +10,12 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.StoredFile;
 
 /**
- * A consumer's word that a coordinator may keep bytes for him, on his quota: one line that any
- * wallet signs (EIP-191, {@code personal_sign}). It moves no money.
+ * A consumer's permission for a coordinator to store an upload against the consumer's quota. It is
+ * signed as a line of text (EIP-191, {@code personal_sign}) and moves no funds.
  *
- * @param coordinator the matcher of its Orders: no other may take the bytes by this word
- * @param root content root of what is sent
- * @param bytes how long it is
+ * @param coordinator the matcher address of the only coordinator that may use the grant
+ * @param root content root of the upload
+ * @param bytes the size of the upload
  * @param validUntilS Unix seconds
  */
 public record UploadGrant(Address coordinator, Bytes32 root, long bytes, long validUntilS) {
@@ -26,13 +26,13 @@ public record UploadGrant(Address coordinator, Bytes32 root, long bytes, long va
     }
   }
 
-  /** What the wallet shows. */
+  /** Returns the text that the wallet displays and signs. */
   public String text() {
     return "Assay: coordinator %s may keep %d bytes with content root %s for me; sent until %d"
         .formatted(coordinator, bytes, root, validUntilS);
   }
 
-  /** Who signed it, if anybody did. */
+  /** Recovers the signer's address, or returns empty if the signature is invalid. */
   public Optional<Address> signer(Signature signature) {
     return Secp256k1.recover(digest(), signature);
   }

@@ -11,7 +11,7 @@ import network.assay.contracts.protocol.ProtocolException;
  *
  * @param opening the values that the seed selected, in the workload's format
  */
-@SuppressWarnings("ArrayRecordComponent") // a megabyte, read once
+@SuppressWarnings("ArrayRecordComponent") // The array can be a megabyte, and is read only once.
 public record DrawnAnswer(Bytes32 drawSeed, byte[] opening) {
 
   public byte[] toBytes() {

@@ -8,18 +8,18 @@ import network.assay.contracts.protocol.work.MatrixRoots;
 import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 
 /**
- * One entry of committed matrix work with every step up to its WorkCommit: the twin of {@code
- * EntryOpening} in {@code contracts/src/interfaces/IDisputeCourt.sol}.
+ * One entry of a committed matrix product, with its Merkle proofs up to the WorkCommit. It mirrors
+ * {@code EntryOpening} in {@code contracts/src/interfaces/IDisputeCourt.sol}.
  *
- * @param previous the round before, from which this round's seed comes; nobody's in round 0
- * @param chunk the 64 entries around it, int32 each
- * @param a row i of A; empty where a seed gives it
- * @param b row j of Bᵀ, likewise
+ * @param previous the previous round, whose root gives this round's seed; zero in round 0
+ * @param chunk the chunk of 64 int32 entries that contains the entry
+ * @param a row i of A; empty if the operands are generated from a seed
+ * @param b row j of Bᵀ; empty if the operands are generated from a seed
  */
 public record EntryOpening(
     Node previous, Node round, Node row, byte[] chunk, List<Bytes32> chunkPath, Rows a, Rows b) {
 
-  /** A root, and its path to the next one. */
+  /** A subtree's root and its Merkle proof in the tree above it. */
   public record Node(Bytes32 root, List<Bytes32> path) {
     private static final Node NOBODY = new Node(Bytes32.ZERO, List.of());
 
@@ -28,8 +28,8 @@ public record EntryOpening(
     }
   }
 
-  /** Packed operands under operandRoot. */
-  @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
+  /** A packed row of operands and its Merkle proof against operandRoot. */
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   public record Rows(byte[] packed, List<Bytes32> path) {
     private static final Rows GENERATED = new Rows(new byte[0], List.of());
 
@@ -43,11 +43,11 @@ public record EntryOpening(
   }
 
   /**
-   * Opens entry (i, j) of a round.
+   * Builds the proof for entry (i, j) of a round.
    *
-   * @param roots of all rounds
-   * @param rowRoots of this round
-   * @param entries of row i, as they were committed
+   * @param roots the roots of all rounds
+   * @param rowRoots the tree over this round's row roots
+   * @param entries the committed entries of row i
    */
   public static EntryOpening of(
       MatrixInput input,

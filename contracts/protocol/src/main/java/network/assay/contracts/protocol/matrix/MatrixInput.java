@@ -15,15 +15,15 @@ import network.assay.contracts.protocol.work.OperandGenerator;
 import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 
 /**
- * What a job of matrix work multiplies; docs/PROTOCOL.md §9. Either {@code u32 n ‖ u32 rounds ‖
- * seed 32}, or somebody's own operands: the n packed rows of A, then those of Bᵀ, n² bytes, one
- * round.
+ * The input of a matrix job (docs/PROTOCOL.md §9). A seeded input is {@code u32 n ‖ u32 rounds ‖
+ * seed 32}. An input with the consumer's own operands has one round and n² bytes: the n packed rows
+ * of A, then those of Bᵀ.
  */
 public final class MatrixInput {
-  /** Length of an input with a seed; no square. */
+  /** The length of a seeded input. It is not a square, so it cannot be mistaken for operands. */
   public static final int SEEDED_BYTES = 40;
 
-  /** Larger ones are for cards that are challenged, not for jobs. */
+  /** The largest n of a job. Only GPU challenges use larger matrices. */
   public static final int SIZE_MAX = 8_192;
 
   public static final int ROUNDS_MAX = 1_024;
@@ -44,7 +44,7 @@ public final class MatrixInput {
     }
   }
 
-  /** Parses hostile bytes. */
+  /** Parses and validates untrusted bytes. */
   public static MatrixInput parse(byte[] input) {
     if (input.length == SEEDED_BYTES) {
       ByteReader in = new ByteReader(input);
@@ -58,13 +58,13 @@ public final class MatrixInput {
     return new MatrixInput(input.clone(), n, 1);
   }
 
-  /** Chained rounds whose operands follow from a seed: work that shows what a card can do. */
+  /** Creates a GPU benchmark input: chained rounds with operands generated from a seed. */
   public static MatrixInput seeded(int n, int rounds, Bytes32 seed) {
     return parse(Bytes.start().u32(n).u32(rounds).raw(seed).toArray());
   }
 
   /**
-   * The product of somebody's own matrices.
+   * Creates an input that multiplies the consumer's own matrices.
    *
    * @param a rows of A, n×n, each operand in [-8, 7]
    * @param b rows of B
@@ -92,7 +92,7 @@ public final class MatrixInput {
     return content.clone();
   }
 
-  /** Rows and columns. */
+  /** Returns the number of rows and columns of each matrix. */
   public int n() {
     return n;
   }
@@ -101,19 +101,19 @@ public final class MatrixInput {
     return rounds;
   }
 
-  /** Whether the operands are somebody's own. */
+  /** Whether the consumer supplied the operands instead of a seed. */
   public boolean isGiven() {
     return content.length != SEEDED_BYTES;
   }
 
-  /** n³ for each round. */
+  /** Returns the total number of multiplications: n³ per round. */
   public long products() {
     return (long) n * n * n * rounds;
   }
 
   /**
-   * What the WorkCommit must name as its seed. That of generated operands is the job's own: the
-   * work of an earlier job is worth nothing for another.
+   * Returns the seed that the WorkCommit must contain. For generated operands it depends on the job
+   * id, so that the work of one job cannot be reused for another.
    */
   public Bytes32 seedOf(long jobId) {
     return isGiven()
@@ -126,12 +126,12 @@ public final class MatrixInput {
                 .toArray());
   }
 
-  /** What the WorkCommit must name as its operandRoot: that of the packed rows, or the input's. */
+  /** Returns the WorkCommit's operandRoot: the root of the supplied rows, or of a seeded input. */
   public Bytes32 operandRoot() {
     return isGiven() ? operandTree().root() : ContentRoot.of(content);
   }
 
-  /** Over the packed rows of A, then those of Bᵀ; of given operands. */
+  /** Builds the Merkle tree over supplied operands: the packed rows of A, then those of Bᵀ. */
   Merkle.Tree operandTree() {
     Operands rows = Operands.given(content, n);
     List<Bytes32> leaves = new ArrayList<>(2 * n);
@@ -144,9 +144,9 @@ public final class MatrixInput {
   }
 
   /**
-   * The operands of a round.
+   * Returns the operands of a round.
    *
-   * @param before root of the round before; of round 0 anything
+   * @param before the previous round's root; ignored in round 0
    */
   public Operands operands(long jobId, int round, Bytes32 before) {
     if (isGiven()) {

@@ -11,19 +11,19 @@ import network.assay.contracts.protocol.work.MatrixRoots;
 import network.assay.contracts.protocol.work.OperandGenerator;
 
 /**
- * What the consumer of matrix work gets: the entries of his own product, row by row, int32 each; of
- * generated operands the rounds' roots. Either way the WorkCommit's workRoot follows from it, which
- * is its plaintextRoot, too.
+ * The result of a matrix job. For the consumer's own operands it is the product as int32 entries,
+ * row by row. For generated operands it is the roots of the rounds. Both forms determine the
+ * WorkCommit's workRoot, which is also its plaintextRoot.
  *
- * @param roots of the rounds
- * @param product n rows; none of generated operands
+ * @param roots the Merkle root of each round
+ * @param product the n rows of the product; empty for generated operands
  */
 public record MatrixResult(List<Bytes32> roots, int[][] product) {
   public MatrixResult {
     roots = List.copyOf(roots);
   }
 
-  /** Bytes of a result before it is sealed. */
+  /** Returns the size of the result in bytes, before encryption. */
   public static long bytes(MatrixInput input) {
     return input.isGiven()
         ? (long) Integer.BYTES * input.n() * input.n()
@@ -31,9 +31,9 @@ public record MatrixResult(List<Bytes32> roots, int[][] product) {
   }
 
   /**
-   * Parses hostile bytes.
+   * Parses an untrusted result.
    *
-   * @param inputBytes of the specification
+   * @param inputBytes the specification's input size, which determines the result's format
    */
   public static MatrixResult parse(byte[] plaintext, int inputBytes) {
     boolean given = inputBytes != MatrixInput.SEEDED_BYTES;
@@ -62,7 +62,7 @@ public record MatrixResult(List<Bytes32> roots, int[][] product) {
     return new MatrixResult(roots, new int[0][]);
   }
 
-  /** The round's tree over the rows' roots. */
+  /** Builds a round's Merkle tree over the roots of the product's rows. */
   public static Merkle.Tree tree(int[][] product) {
     List<Bytes32> rows = new ArrayList<>(product.length);
     for (int[] row : product) {
@@ -75,12 +75,10 @@ public record MatrixResult(List<Bytes32> roots, int[][] product) {
     return MatrixRoots.work(roots).root();
   }
 
-  /** An entry that is not the product's. */
+  /** An incorrect entry of the product, with its actual and expected values. */
   public record Wrong(int i, int j, int got, int want) {}
 
-  /**
-   * The first wrong entry of one's own product; what it takes to prove it: {@link EntryOpening}.
-   */
+  /** Recomputes the product and returns the first wrong entry. {@link EntryOpening} proves it. */
   public Optional<Wrong> firstWrong(MatrixInput input) {
     Operands operands = input.operands(0, 0, Bytes32.ZERO);
     for (int i = 0; i < product.length; i++) {

@@ -9,23 +9,23 @@ import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 /** The operands of one round of C = A·B, by packed rows (see {@link OperandGenerator}). */
 public interface Operands {
 
-  /** Rows and columns. */
+  /** Returns the number of rows and columns of each matrix. */
   int n();
 
   /**
-   * A packed row.
+   * Returns a packed row.
    *
-   * @param row of A, or of Bᵀ, from 0
+   * @param row the zero-based index of a row of A or Bᵀ
    * @return n/2 bytes
    */
   byte[] row(Matrix matrix, int row);
 
-  /** The seed that gives them all; empty for somebody's own. */
+  /** Returns the seed that generates the operands, or empty if the consumer supplied them. */
   default Optional<Bytes32> seed() {
     return Optional.empty();
   }
 
-  /** Those that a seed gives. */
+  /** Returns the operands that a seed generates. */
   static Operands of(Bytes32 seed, int n) {
     return new Operands() {
       @Override
@@ -46,7 +46,7 @@ public interface Operands {
   }
 
   /**
-   * Somebody's own.
+   * Returns operands that the consumer supplied.
    *
    * @param packed the n rows of A, then those of Bᵀ
    */
@@ -65,7 +65,7 @@ public interface Operands {
     };
   }
 
-  /** The entry that is right. */
+  /** Computes entry (i, j) of the product. */
   default int entry(int i, int j) {
     return OperandGenerator.entry(row(Matrix.A, i), row(Matrix.B_TRANSPOSED, j));
   }

@@ -1,4 +1,4 @@
-/** Matrix work as a job: what is ordered, drawn, opened, and shown to the court. */
+/** The inputs, results, samples and dispute proofs of matrix multiplication jobs. */
 @NullMarked
 package network.assay.contracts.protocol.matrix;
 

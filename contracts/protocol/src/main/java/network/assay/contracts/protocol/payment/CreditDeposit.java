@@ -5,7 +5,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
-/** Money from a wallet into its own credit: the TokenVault derives the EIP-3009 nonce from it. */
+/** A deposit into a wallet's vault credit. The TokenVault derives the EIP-3009 nonce from it. */
 public record CreditDeposit(Address account, BigInteger amount, long salt) implements TypedStruct {
   public static final StructType TYPE =
       StructType.of("CreditDeposit(address account,uint96 amount,uint64 salt)");
@@ -14,7 +14,7 @@ public record CreditDeposit(Address account, BigInteger amount, long salt) imple
     var _ = TYPE.encode(account, amount, salt);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static CreditDeposit fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new CreditDeposit((Address) v[0], (BigInteger) v[1], (long) v[2]);

@@ -46,7 +46,7 @@ public record PaymentAuthorization(
   /**
    * The authorisation that pays this top-up into the vault.
    *
-   * @param digest of the top-up, in the domain of the market of metered jobs
+   * @param digest the top-up's digest in the RateMarket's domain
    */
   public static PaymentAuthorization forTopUp(
       TopUp topUp,

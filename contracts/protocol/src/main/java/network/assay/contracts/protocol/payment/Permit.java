@@ -7,8 +7,8 @@ import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
 /**
- * What a consumer's wallet signs in payment lane EIP2612, in the token's own EIP-712 domain. It
- * names no order, so the Order is signed as well. Source: EIP-2612.
+ * An EIP-2612 permit, which a consumer's wallet signs in the token's own EIP-712 domain. It does
+ * not identify an Order, so the consumer signs the Order as well.
  *
  * @param value token base units
  * @param nonce the token's {@code nonces(owner)}

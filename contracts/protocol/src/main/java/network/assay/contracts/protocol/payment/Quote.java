@@ -7,8 +7,8 @@ import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
 /**
- * A coordinator's word that it keeps room on a device at a price until {@code validUntil} (chain
- * time, seconds); signed by the matcher's key. Its digest names the quote when the job is
+ * A coordinator's promise to reserve a device at a price until {@code validUntil} (chain time,
+ * seconds), signed with the matcher's key. Its digest identifies the quote when the job is
  * submitted.
  */
 public record Quote(
@@ -29,7 +29,7 @@ public record Quote(
     var _ = TYPE.encode(specHash, offerHash, device, grade, price, salt, validUntil);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static Quote fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new Quote(

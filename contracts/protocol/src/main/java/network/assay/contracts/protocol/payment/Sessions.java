@@ -17,7 +17,7 @@ public final class Sessions {
     return Keccak.hash("assay/session/v1".getBytes(UTF_8), model.toArray());
   }
 
-  /** Where their Orders, Offers, Accepts and Vouchers are signed for. */
+  /** Returns the EIP-712 domain of a session's Order, Offer, Accept and Vouchers. */
   public static Eip712Domain domain(Markets markets) {
     return markets
         .metered()

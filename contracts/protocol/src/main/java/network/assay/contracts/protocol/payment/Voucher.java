@@ -6,10 +6,10 @@ import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
 /**
- * The consumer of a session owes its acceptor {@code cumulative} token base units in all, earlier
- * vouchers included: a higher one replaces the lower ones. Domain: RateMarket.
+ * A consumer's signed statement that it owes a total of {@code cumulative} token base units for a
+ * metered job. A higher voucher replaces lower ones. It is signed in the RateMarket's domain.
  *
- * @param acceptor the provider, who alone is paid by it
+ * @param acceptor the provider, which is the only account that the voucher can pay
  */
 public record Voucher(long jobId, Address acceptor, BigInteger cumulative) implements TypedStruct {
   public static final StructType TYPE =
@@ -19,7 +19,7 @@ public record Voucher(long jobId, Address acceptor, BigInteger cumulative) imple
     var _ = TYPE.encode(jobId, acceptor, cumulative);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct's ABI words, rejecting a wrong length or an out-of-range value. */
   public static Voucher fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new Voucher((long) v[0], (Address) v[1], (BigInteger) v[2]);

@@ -7,18 +7,18 @@ import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * The result of a chat, before it is sealed; docs/PROTOCOL.md §4.
+ * The result of a chat job, before encryption (docs/PROTOCOL.md §4).
  *
- * @param promptTokens what the conversation came to, with its marks
- * @param stopped whether the model ended the answer; else its longest length did
- * @param tokens of the answer, without the one that ends it
- * @param text that these tokens stand for
+ * @param promptTokens the conversation's token count, including special tokens
+ * @param stopped true if the model ended the answer, false if it reached the token limit
+ * @param tokens the answer's token ids, without the end token
+ * @param text the decoded text of the tokens
  */
 public record ChatAnswer(long promptTokens, boolean stopped, List<Integer> tokens, String text) {
-  /** No token stands for more than 200 bytes. */
+  /** The size limit of the text. No token decodes to more than 200 bytes. */
   private static final int TEXT_BYTES_MAX = 200 * Conversation.ANSWER_TOKENS_MAX;
 
-  /** Longest of {@link #toBytes}. */
+  /** The maximum length of the result of {@link #toBytes}. */
   public static final int BYTES_MAX = 7 + 4 * Conversation.ANSWER_TOKENS_MAX + TEXT_BYTES_MAX;
 
   public ChatAnswer {
@@ -36,7 +36,7 @@ public record ChatAnswer(long promptTokens, boolean stopped, List<Integer> token
     return out.utf8(text).toArray();
   }
 
-  /** Parses hostile bytes, of which there is one form for each answer. */
+  /** Parses untrusted bytes. Each answer has exactly one valid encoding. */
   public static ChatAnswer parse(byte[] bytes) {
     if (bytes.length > BYTES_MAX) {
       throw new ProtocolException("TOO_LONG", BYTES_MAX + " bytes", bytes.length);

@@ -11,8 +11,8 @@ import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * The input of a chat: what was said so far, the user last; docs/PROTOCOL.md §4. Its bounds are
- * such that every model can read each conversation to its end.
+ * The input of a chat job: the messages so far, ending with the user's (docs/PROTOCOL.md §4). The
+ * limits ensure that any conversation fits in every model's context.
  *
  * @param answerTokensMax 1 to {@value #ANSWER_TOKENS_MAX}
  * @param messages 1 to {@value #MESSAGES_MAX}, at most {@value #TEXT_BYTES_MAX} bytes of UTF-8 in
@@ -23,7 +23,7 @@ public record Conversation(int answerTokensMax, List<Message> messages) {
   public static final int MESSAGES_MAX = 32;
   public static final int TEXT_BYTES_MAX = 4_096;
 
-  /** Who speaks. */
+  /** The author of a message. */
   public enum Role {
     SYSTEM(0),
     USER(1),
@@ -43,7 +43,7 @@ public record Conversation(int answerTokensMax, List<Message> messages) {
     }
   }
 
-  /** What one of them said. */
+  /** One message of a conversation. */
   public record Message(Role role, String text) {
     private byte[] utf8() {
       return text.getBytes(StandardCharsets.UTF_8);
@@ -81,7 +81,7 @@ public record Conversation(int answerTokensMax, List<Message> messages) {
     return out.toArray();
   }
 
-  /** Parses hostile bytes. */
+  /** Parses and validates untrusted bytes. */
   public static Conversation parse(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     int answerTokensMax = in.u16();
@@ -95,7 +95,7 @@ public record Conversation(int answerTokensMax, List<Message> messages) {
     return new Conversation(answerTokensMax, messages);
   }
 
-  /** Strict: what is not UTF-8 is refused, never replaced. */
+  /** Decodes UTF-8, rejecting malformed bytes instead of replacing them. */
   static String text(byte[] utf8) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString();

@@ -6,26 +6,26 @@ import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * The bytes of an embeddings job's rows and results; docs/PROTOCOL.md §4. Floats are IEEE 754
+ * Encodes the rows and results of an embeddings job (docs/PROTOCOL.md §4). Floats are IEEE 754
  * single precision, big-endian.
  *
- * <p>Reading accepts NaN and infinities: judging them is the verifier's part, and a leaf with one
- * is a proof.
+ * <p>The readers accept NaN and infinities. The verifier rejects them, and uses the leaf as proof
+ * of a wrong result.
  */
 public final class EmbeddingLeaves {
 
-  /** Widest vector of any registered workload: bounds what is read before it is known what for. */
+  /** The largest supported vector size. It bounds parsing before the model is known. */
   public static final int DIMENSIONS_MAX = 8_192;
 
   private EmbeddingLeaves() {}
 
-  /** One row of a unit. */
-  // A record of an array: read once and compared number by number, never with equals.
+  /** The model's output vector for one token of a passage (a unit). */
+  // The values are compared one by one, never with equals.
   @SuppressWarnings("ArrayRecordComponent")
   public record Row(long unit, long token, float[] values) {}
 
-  /** One unit's embedding. */
-  @SuppressWarnings("ArrayRecordComponent") // as above
+  /** The embedding of one passage (a unit). */
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals.
   public record Result(long unit, float[] values) {}
 
   /** {@code u32 unit ‖ u32 token ‖ dim × float32}. */
@@ -63,9 +63,7 @@ public final class EmbeddingLeaves {
     return new Result(in.u32(), readFloats(in));
   }
 
-  /**
-   * Reads a result's plaintext: all embeddings, by unit. Refuses numbers that do not fit the bytes.
-   */
+  /** Decodes a result's embeddings in unit order, checking its counts against its length. */
   public static float[][] readPlaintext(byte[] plaintext) {
     ByteReader in = new ByteReader(plaintext);
     long units = in.u32();

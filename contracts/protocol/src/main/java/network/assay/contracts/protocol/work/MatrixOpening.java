@@ -11,13 +11,13 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * Opened rows of matrix work as bytes, written and read as they pass by: three rounds of 128 rows
- * are 25 MB at n = 16,384.
+ * Streams the sampled rows of a matrix job, which can be large: three rounds of 128 rows are 25 MB
+ * at n = 16,384.
  *
- * <p>For each drawn round, ascending: {@code u32 round ‖ root ‖ path}, for every round but the
- * first {@code root ‖ path} of the round before, then for each drawn row, ascending, {@code u32 row
- * ‖ path ‖ n × int32}. A path is {@code u8 count ‖ hashes}, bottom up. Which rows there are follows
- * from the draw, so nothing counts them, and nothing follows the last.
+ * <p>Sampled rounds appear in ascending order. Each starts with {@code u32 round ‖ root ‖ path}.
+ * Except in round 0, {@code root ‖ path} of the previous round follows. Then each sampled row
+ * appears in ascending order as {@code u32 row ‖ path ‖ n × int32}. A path is {@code u8 count ‖
+ * hashes}, bottom up. The reader knows the sample, so no round or row counts are written.
  */
 public final class MatrixOpening {
   private static final int PATH_MAX = 32;
@@ -25,14 +25,14 @@ public final class MatrixOpening {
   private MatrixOpening() {}
 
   /**
-   * A round that is opened.
+   * The header of a sampled round.
    *
-   * @param root its own
-   * @param previous the root from which this round's seed follows, with its own path; in round 0
-   *     nobody's: the seed is the commitment's
+   * @param root this round's root and its proof
+   * @param previous the previous round's root and its proof, from which this round's seed is
+   *     derived; a placeholder in round 0, which uses the commitment's seed
    */
   public record Round(int round, Proved root, Proved previous) {
-    /** What stands where round 0 has no round before it. */
+    /** The placeholder for the previous round of round 0. */
     public static final Proved NOBODY = new Proved(Bytes32.ZERO, List.of());
   }
 
@@ -44,12 +44,12 @@ public final class MatrixOpening {
   }
 
   /**
-   * A row that is opened.
+   * A sampled row of the product.
    *
-   * @param path from the row's root to the round's
-   * @param entries n of them
+   * @param path the Merkle proof from the row's root to the round's root
+   * @param entries the row's n entries
    */
-  @SuppressWarnings("ArrayRecordComponent") // megabytes, multiplied once, never compared
+  @SuppressWarnings("ArrayRecordComponent") // The arrays are large, and never compared.
   public record Row(int row, List<Bytes32> path, int[] entries) {
     public Row {
       path = List.copyOf(path);
@@ -85,9 +85,9 @@ public final class MatrixOpening {
   }
 
   /**
-   * Reads the round that must come next.
+   * Reads the header of round {@code want}.
    *
-   * @throws ProtocolException where another comes, or the bytes end
+   * @throws ProtocolException if a different round is next or the input is truncated
    */
   public static Round readRound(DataInputStream in, int want) throws IOException {
     try {
@@ -100,10 +100,10 @@ public final class MatrixOpening {
   }
 
   /**
-   * Reads the row that must come next.
+   * Reads row {@code want}.
    *
-   * @param n entries of a row
-   * @throws ProtocolException where another comes, or the bytes end
+   * @param n the number of entries in a row
+   * @throws ProtocolException if a different row is next or the input is truncated
    */
   public static Row readRow(DataInputStream in, int want, int n) throws IOException {
     try {
@@ -121,7 +121,7 @@ public final class MatrixOpening {
     }
   }
 
-  /** Refuses bytes after the last row. */
+  /** Checks that no bytes follow the last row. */
   public static void readEnd(DataInputStream in) throws IOException {
     if (in.read() >= 0) {
       throw new ProtocolException("TRAILING_BYTES", "none", "more after the last row");

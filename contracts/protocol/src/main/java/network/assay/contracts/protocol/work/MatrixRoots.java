@@ -8,23 +8,23 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Merkle;
 
 /**
- * What is committed of matrix work; docs/PROTOCOL.md, "Matrix work". A row's root is the tree over
- * its chunks of 64 entries (int32, big-endian), a round's root the tree over its rows' roots, the
- * work root the tree over the rounds' roots (leaf data: the root).
+ * Builds the Merkle trees that commit to a matrix job's work (docs/PROTOCOL.md, "Matrix work"). A
+ * row's tree covers its chunks of 64 entries (int32, big-endian), and a round's tree covers its row
+ * roots. The work tree has one leaf per round, whose data is the round's root.
  */
 public final class MatrixRoots {
-  /** Entries in a leaf. */
+  /** The number of matrix entries in one leaf. */
   public static final int CHUNK_ENTRIES = 64;
 
-  /** What WorkCommit.seed says where the operands are the consumer's, under operandRoot. */
+  /** The value of WorkCommit.seed when the consumer supplies the operands. */
   public static final Bytes32 OPERANDS_GIVEN = Keccak.hashUtf8(OperandGenerator.OPERANDS_GIVEN);
 
   private MatrixRoots() {}
 
   /**
-   * The tree over one row's chunks.
+   * Builds the tree over one row's chunks.
    *
-   * @param entries a multiple of 64 of them
+   * @param entries the row, whose length must be a multiple of 64
    */
   public static Merkle.Tree row(int[] entries) {
     List<Bytes32> leaves = new ArrayList<>(entries.length / CHUNK_ENTRIES);
@@ -36,17 +36,16 @@ public final class MatrixRoots {
     return Merkle.tree(leaves);
   }
 
-  /** The tree over a round's rows, by their roots. */
   public static Merkle.Tree round(List<Bytes32> rowRoots) {
     return Merkle.tree(rowRoots);
   }
 
-  /** The tree over all rounds, by their roots. */
+  /** Builds the tree whose root is the WorkCommit's workRoot. */
   public static Merkle.Tree work(List<Bytes32> roundRoots) {
     return Merkle.tree(roundRoots.stream().map(MatrixRoots::roundLeaf).toList());
   }
 
-  /** A round as leaf of the work root. */
+  /** Returns a round's leaf hash in the work tree. */
   public static Bytes32 roundLeaf(Bytes32 roundRoot) {
     return Merkle.leaf(roundRoot.toArray());
   }

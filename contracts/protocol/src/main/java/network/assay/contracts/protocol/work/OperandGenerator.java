@@ -9,18 +9,18 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * The operands of matrix work, and one entry of a product: the twin of {@code
- * contracts/src/libraries/GemmEntry.sol}; docs/PROTOCOL.md, "Matrix work".
+ * Generates the operands of matrix jobs and computes single entries of a product. It mirrors {@code
+ * contracts/src/libraries/GemmEntry.sol} (docs/PROTOCOL.md, "Matrix work").
  *
- * <p>A packed row holds n operands in [-8, 7] in n/2 bytes: operand k is hexadecimal digit k less
- * 8. It is {@code SHA-256(key ‖ u32 0) ‖ SHA-256(key ‖ u32 1) ‖ …} with {@code key =
+ * <p>A packed row holds n operands in [-8, 7] in n/2 bytes: operand k is hex digit k minus 8. The
+ * row is {@code SHA-256(key ‖ u32 0) ‖ SHA-256(key ‖ u32 1) ‖ …} with {@code key =
  * SHA-256("assay/gemm/v1" ‖ u8 matrix ‖ seed ‖ u32 row)}. n is a multiple of 64, at most 65,536.
  */
 public final class OperandGenerator {
   public static final int SIZE_MIN = 64;
   public static final int SIZE_MAX = 65_536;
 
-  /** What WorkCommit.seed says where the operands are the consumer's, under operandRoot. */
+  /** The text whose hash is WorkCommit.seed when the consumer supplies the operands. */
   public static final String OPERANDS_GIVEN = "assay/gemm/operands/v1";
 
   private static final int DIGEST_BYTES = 32;
@@ -42,15 +42,15 @@ public final class OperandGenerator {
 
   private OperandGenerator() {}
 
-  /** Whether there are matrices of n rows and columns. */
+  /** Whether n is a valid number of rows and columns. */
   public static boolean isSize(int n) {
     return n >= SIZE_MIN && n <= SIZE_MAX && n % OPERANDS_PER_DIGEST == 0;
   }
 
   /**
-   * One packed row.
+   * Generates one packed row from the seed.
    *
-   * @param row u32
+   * @param row the row's index, an unsigned 32-bit number
    * @return n/2 bytes
    */
   public static byte[] packedRow(Bytes32 seed, Matrix matrix, long row, int n) {
@@ -70,7 +70,7 @@ public final class OperandGenerator {
     return packed;
   }
 
-  /** What a packed row is expanded from. */
+  /** Derives the key from which a packed row is generated. */
   public static Bytes32 rowKey(Bytes32 seed, Matrix matrix, long row) {
     return Bytes32.of(rowKey(sha256(), seed, matrix, row));
   }
@@ -101,7 +101,7 @@ public final class OperandGenerator {
     return sum;
   }
 
-  /** The seed of the round after the one with this root. */
+  /** Derives the next round's seed from the root of the current round. */
   public static Bytes32 nextSeed(Bytes32 roundRoot) {
     return Bytes32.of(sha256().digest(Bytes.start().raw(SEED_TAG).raw(roundRoot).toArray()));
   }

@@ -36,7 +36,7 @@ public record Deduction(
     this(rule, part, field, timeMs, untilMs, readings, value, limit, "");
   }
 
-  /** One line for people. */
+  /** Returns a human-readable, one-line description. */
   public String describe() {
     String subject = part.isEmpty() ? field : part + "/" + field;
     return String.format(
