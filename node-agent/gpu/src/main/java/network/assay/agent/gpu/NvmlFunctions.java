@@ -55,10 +55,10 @@ final class NvmlFunctions {
   private final Optional<MethodHandle> systemGetConfidentialSettings;
 
   /**
-   * Binds all functions. Those of confidential computing are younger than the rest, and nothing
-   * depends on version and capability: a library without them answers everything else.
+   * Binds all functions. Those for confidential computing, the driver version and the compute
+   * capability are optional, so that an older library still works.
    *
-   * @throws NoSuchElementException when the library lacks one of them
+   * @throws NoSuchElementException if the library lacks a required function
    */
   NvmlFunctions(SymbolLookup library) {
     Binder binder = new Binder(library);
@@ -206,14 +206,14 @@ final class NvmlFunctions {
   }
 
   private record Binder(SymbolLookup library) {
-    @SuppressWarnings("restricted") // as below
+    @SuppressWarnings("restricted") // the descriptors match nvml.h
     Optional<MethodHandle> bindIfThere(String name, FunctionDescriptor descriptor) {
       return library
           .find(name)
           .map(symbol -> Linker.nativeLinker().downcallHandle(symbol, descriptor));
     }
 
-    @SuppressWarnings("restricted") // the descriptors above are NVML's own
+    @SuppressWarnings("restricted") // the descriptors match nvml.h
     MethodHandle bind(String name, FunctionDescriptor descriptor) {
       MemorySegment symbol =
           library

@@ -14,14 +14,14 @@ import network.assay.agent.execute.PortException;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * Attestation reports and certificates of cards in confidential-computing mode.
+ * Reads attestation reports and certificates from GPUs in confidential-computing mode.
  *
  * <p>Layouts: {@code nvmlConfComputeGpuAttestationReport_t} and {@code
  * nvmlConfComputeGpuCertificate_t} of NVIDIA's nvml.h, NVML API 12 (drivers 535 and newer, CUDA
- * 12.2 to 13): unsigned ints, then byte arrays of a fixed size, no padding between. The report's
- * bytes are request and response one after the other, which is what verifiers of NVIDIA read.
+ * 12.2 to 13): unsigned ints, then byte arrays of a fixed size, without padding. A report is the
+ * request followed by the response, which is the format that NVIDIA's verifiers read.
  *
- * <p>Assumption that breaks liveness: the driver answers; a card takes up to some seconds.
+ * <p>The calls have no timeout and rely on the driver to respond. A GPU can take several seconds.
  */
 final class NvmlReports {
   static final int NONCE_BYTES = 0x20;
@@ -63,7 +63,7 @@ final class NvmlReports {
     return MemoryLayout.sequenceLayout(count, JAVA_BYTE).withName(name);
   }
 
-  /** Asks one card. */
+  /** Requests one GPU's attestation report for the nonce, and its certificate chain. */
   static DeviceReports.Report ask(
       NvmlFunctions nvml, MemorySegment device, String name, Bytes32 nonce) throws PortException {
     try (Arena arena = Arena.ofConfined()) {
@@ -100,7 +100,7 @@ final class NvmlReports {
     }
   }
 
-  /** A driver that does not answer must have confidential computing on instead. */
+  /** Returns false if the query fails. The driver must then have confidential computing on. */
   static boolean isInProtectedPcieMode(NvmlFunctions nvml) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment settings = arena.allocate(SETTINGS);
@@ -126,7 +126,7 @@ final class NvmlReports {
                 : ""));
   }
 
-  /** The driver is the host's: what it says of sizes is bounded before it is used. */
+  /** Reads a byte array. Its size is checked first, because the host controls the driver. */
   private static byte[] read(
       StructLayout layout, MemorySegment from, String sizeName, String name, int max)
       throws PortException {

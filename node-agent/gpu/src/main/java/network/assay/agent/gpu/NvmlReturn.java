@@ -1,7 +1,7 @@
 package network.assay.agent.gpu;
 
 /**
- * The return codes of NVML that mean something to the agent.
+ * The NVML return codes that the agent handles.
  *
  * <p>Source: NVIDIA, "NVML API Reference Guide", chapter "Device Enums", type {@code nvmlReturn_t}.
  */
@@ -18,7 +18,7 @@ final class NvmlReturn {
 
   private NvmlReturn() {}
 
-  /** A sentence for a log; a code we do not know keeps its number. */
+  /** Returns a log message for the code. An unknown code is shown as its number. */
   static String describe(int code) {
     return switch (code) {
       case SUCCESS -> "success";

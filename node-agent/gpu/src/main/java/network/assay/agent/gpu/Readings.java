@@ -7,11 +7,11 @@ import java.math.BigDecimal;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.TelemetrySample;
 
-/** Numbers as vendors' programs print them, in the units of telemetry. */
+/** Converts the numbers that vendors' tools print to the units of telemetry. */
 final class Readings {
   private Readings() {}
 
-  /** A number times a factor; anything else, such as {@code [N/A]}, is unknown. */
+  /** Parses and scales a number. Other text, such as {@code [N/A]}, gives {@code unknown}. */
   private static long number(String text, long factor, long unknown) {
     String trimmed = text.strip();
     if (trimmed.length() > 30 || !trimmed.matches("[0-9]+(\\.[0-9]+)?")) {
@@ -30,7 +30,7 @@ final class Readings {
     return number(text, factor, UNKNOWN_U64);
   }
 
-  /** KiB of bytes; unknown stays so. */
+  /** Converts bytes to KiB, and preserves the marker for an unknown value. */
   static long kib(long bytes) {
     return bytes == UNKNOWN_U64 ? UNKNOWN_U64 : bytes >>> 10;
   }

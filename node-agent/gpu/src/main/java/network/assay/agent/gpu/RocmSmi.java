@@ -14,8 +14,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * AMD's {@code rocm-smi --json}: an object with a member for each card. Names of readings changed
- * over its versions (5 to 7), so each is looked for by all that it had.
+ * Parses the output of AMD's {@code rocm-smi --json}, an object with one member for each GPU. The
+ * field names differ between versions 5 and 7, so every known name of a reading is tried.
  */
 final class RocmSmi implements GpuDiscovery.Vendor {
 

@@ -11,14 +11,14 @@ import network.assay.agent.gpu.GpuDiscovery.Vendor;
 import network.assay.contracts.protocol.TelemetrySample;
 
 /**
- * Cards through their vendor's program, which is started for each reading. Slower than a library,
- * and there where a driver is.
+ * Reads GPUs by running the vendor's command-line tool for each reading. This is slower than a
+ * library, but the tool is installed with the driver.
  */
 final class VendorToolGpu implements Gpu {
   private static final int PRINTED_BYTES_MAX = 1 << 20;
   private static final int PATIENCE_S = 10;
 
-  /** Starts a program and gives what it printed. */
+  /** Runs a command and returns its standard output. */
   interface Run {
     String of(List<String> command) throws IOException;
   }
@@ -47,7 +47,7 @@ final class VendorToolGpu implements Gpu {
     }
   }
 
-  /** Bounded in time and length. */
+  /** Runs a command with a timeout and a limit on the size of its output. */
   static String run(List<String> command) throws IOException {
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
@@ -67,7 +67,7 @@ final class VendorToolGpu implements Gpu {
     }
   }
 
-  /** A driver that hangs must not hang the agent. */
+  /** Kills the process after the timeout, so that a hung driver cannot block the agent. */
   private static void endIn(Process process) {
     try {
       if (!process.waitFor(PATIENCE_S, TimeUnit.SECONDS)) {
@@ -78,7 +78,7 @@ final class VendorToolGpu implements Gpu {
     }
   }
 
-  /** What was there at the start; a card that does not answer now says nothing. */
+  /** Reads the GPUs found at startup. A GPU that does not respond gets unknown values. */
   @Override
   public List<TelemetrySample.Gpu> read() {
     List<Said> now;

@@ -1,6 +1,6 @@
 /**
- * Device adapters of the agent: what a card says about itself, read through the vendor's own
- * library.
+ * Adapters that read a GPU's properties and telemetry through its vendor's library or command-line
+ * tool.
  */
 @NullMarked
 package network.assay.agent.gpu;

@@ -12,8 +12,8 @@ import network.assay.oracle.replay.EmbeddingModel;
 import network.assay.oracle.replay.ModelId;
 
 /**
- * Sentence embeddings on the CPU: each passage of the input is one unit with a row for each token
- * (docs/PROTOCOL.md §4). The models are those that oracles replay, loaded once per process.
+ * Computes sentence embeddings on the CPU. Each input passage is one unit, with a row for each
+ * token (docs/PROTOCOL.md §4). The models are the oracles' own, loaded once per process.
  */
 public final class EmbeddingsRuntime implements WorkloadRuntime, AutoCloseable {
   private static final String WORKLOAD = "embeddings";
@@ -26,7 +26,7 @@ public final class EmbeddingsRuntime implements WorkloadRuntime, AutoCloseable {
     this.models = models;
   }
 
-  /** Loads these models; a second or so each, unless this process has them already. */
+  /** Loads the models. Each takes about a second, unless this process has already loaded it. */
   public static EmbeddingsRuntime load(List<ModelId> wanted) {
     Map<ModelId, ModelId> sameWeights = new LinkedHashMap<>();
     wanted.forEach(model -> sameWeights.put(model, model));
@@ -34,10 +34,10 @@ public final class EmbeddingsRuntime implements WorkloadRuntime, AutoCloseable {
   }
 
   /**
-   * Loads weights by what they are declared as.
+   * Loads models that may differ from the ones that are offered.
    *
-   * @param loadedByDeclared for each model that is offered, the model that is run; an honest
-   *     operator maps each to itself
+   * @param loadedByDeclared maps each offered model to the model that actually runs; an honest
+   *     provider maps each to itself
    */
   public static EmbeddingsRuntime load(Map<ModelId, ModelId> loadedByDeclared) {
     Map<Bytes32, Ready> models = new LinkedHashMap<>();

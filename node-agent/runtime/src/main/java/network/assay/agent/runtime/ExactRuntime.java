@@ -13,8 +13,8 @@ import network.assay.contracts.protocol.work.ChatAnswer;
 import network.assay.contracts.protocol.work.Conversation;
 
 /**
- * Another runtime, and besides it work whose every bit is defined: integer matrices and small
- * trainings.
+ * Extends another runtime with the bit-exact workloads: integer matrix products and small training
+ * jobs.
  */
 public final class ExactRuntime implements WorkloadRuntime {
   private final WorkloadRuntime others;

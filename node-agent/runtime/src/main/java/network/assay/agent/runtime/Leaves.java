@@ -6,7 +6,7 @@ import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.work.EmbeddingLeaves;
 
 /**
- * A unit's leaves as they are stored: the work leaves one after the other, and the result leaf
+ * Encodes a unit's Merkle leaves for storage: the concatenated work leaves, and the result leaf
  * ({@link EmbeddingLeaves}).
  */
 public final class Leaves {
@@ -15,7 +15,7 @@ public final class Leaves {
 
   private Leaves() {}
 
-  /** All work leaves of a unit, one after the other; each {@link #workLeafBytes} long. */
+  /** Returns a unit's concatenated work leaves, each {@link #workLeafBytes} bytes long. */
   public static byte[] work(UnitWork unit) {
     Bytes out = Bytes.start();
     for (int token = 0; token < unit.rows().length; token++) {
@@ -24,7 +24,6 @@ public final class Leaves {
     return out.toArray();
   }
 
-  /** The result leaf of a unit. */
   public static byte[] result(UnitWork unit) {
     return EmbeddingLeaves.result(unit.unit(), unit.embedding());
   }
@@ -33,12 +32,12 @@ public final class Leaves {
     return WORK_HEADER + Float.BYTES * dim;
   }
 
-  /** The width of a result leaf's vector. */
+  /** Returns the number of dimensions of a result leaf's vector. */
   static int dim(byte[] resultLeaf) {
     return (resultLeaf.length - RESULT_HEADER) / Float.BYTES;
   }
 
-  /** The vector's bytes of a result leaf, as they stand in the result plaintext. */
+  /** Returns the bytes of a result leaf's vector, as they appear in the result plaintext. */
   static byte[] vector(byte[] resultLeaf) {
     return Arrays.copyOfRange(resultLeaf, RESULT_HEADER, resultLeaf.length);
   }

@@ -13,7 +13,7 @@ import network.assay.contracts.protocol.work.Conversation;
 import network.assay.oracle.replay.ChatModel;
 import network.assay.oracle.replay.ModelId;
 
-/** All models of an agent on the CPU: those that embed, and those that answer. */
+/** Runs the agent's embedding models and chat models on the CPU. */
 public final class ModelsRuntime implements WorkloadRuntime, AutoCloseable {
   private final EmbeddingsRuntime embeddings;
   private final Map<Bytes32, ChatModel> talkers;
@@ -23,7 +23,7 @@ public final class ModelsRuntime implements WorkloadRuntime, AutoCloseable {
     this.talkers = talkers;
   }
 
-  /** Loads these models; a second or so each. */
+  /** Loads the models, which takes about a second each. */
   public static ModelsRuntime load(List<ModelId> wanted) {
     Map<Bytes32, ChatModel> talkers = new LinkedHashMap<>();
     of(Workload.CHAT, wanted)

@@ -12,8 +12,8 @@ import network.assay.contracts.protocol.OpenedRow;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * Everything a job computed, as hashes: the roots to commit to and the paths to open. The rows
- * themselves stay where they were stored, for a job may have a hundred megabytes of them.
+ * The Merkle trees of a job's work and result, with the roots to commit to and the paths for
+ * openings. The rows themselves stay in storage, because a job can have 100 MB of them.
  */
 public final class Transcript {
   private final Merkle.Tree work;
@@ -36,9 +36,9 @@ public final class Transcript {
   }
 
   /**
-   * Reads every stored unit once.
+   * Builds the trees, reading each stored unit once.
    *
-   * @param units reads a unit from 0 to {@code count} − 1
+   * @param units returns the unit with a given index, from 0 to {@code count} − 1
    */
   public static Transcript read(int count, IntFunction<StoredUnit> units) {
     List<Bytes32> workLeaves = new ArrayList<>();
@@ -74,7 +74,7 @@ public final class Transcript {
     return result.root();
   }
 
-  /** {@code u32 units ‖ u32 dim ‖ units × dim × float32}. */
+  /** Encodes the result as {@code u32 units ‖ u32 dim ‖ units × dim × float32}. */
   public byte[] resultPlaintext() {
     ByteBuffer out =
         ByteBuffer.allocate(Math.addExact(8, Math.multiplyExact(unitCount(), 4 * dim)));
@@ -85,7 +85,7 @@ public final class Transcript {
     return out.array();
   }
 
-  /** One row with its unit's embedding and both paths. */
+  /** Returns one row and its unit's embedding, with the Merkle paths of both. */
   public OpenedRow open(int row) {
     if (row < 0 || row >= rowCount()) {
       throw new ProtocolException("OUT_OF_RANGE", "a row below " + rowCount(), row);

@@ -6,31 +6,30 @@ import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A card (or whatever runs kernels) with memory of its own: what differs between OpenCL and CUDA.
- * Calls take effect in their order; every method throws {@link EngineException} where the driver
- * refuses.
+ * A GPU or other compute device with its own memory. Hides the differences between OpenCL and CUDA.
+ * Calls run in order, and every method throws {@link EngineException} on a driver error.
  */
 interface Accelerator extends AutoCloseable {
 
-  /** Memory on the card. */
+  /** A buffer in device memory. */
   record Buffer(long handle, long bytes) {}
 
   String describe();
 
-  /** False for the machine's own processor. */
+  /** Returns true for a GPU, and false for the machine's CPU. */
   boolean isCard();
 
   long memoryBytes();
 
-  /** Whether the vendor's library multiplies. */
+  /** Returns whether multiplication uses the vendor's optimized library. */
   default boolean isTuned() {
     return false;
   }
 
   /**
-   * Takes memory.
+   * Allocates device memory.
    *
-   * @throws EngineException where there is not enough
+   * @throws EngineException if there is not enough
    */
   Buffer allocate(long bytes);
 
@@ -38,30 +37,30 @@ interface Accelerator extends AutoCloseable {
 
   void write(Buffer to, byte[] bytes);
 
-  /** Waits for what runs, and copies to the whole of {@code to}, which is native memory. */
+  /** Waits for running kernels, then fills {@code to}, which must be native memory. */
   void read(Buffer from, long offset, MemorySegment to);
 
   /**
-   * Starts a kernel of common.h (or of the card's own source).
+   * Starts a kernel from common.h or from the device's own source file.
    *
-   * @param items threads that have something to do
+   * @param items the number of threads that have work
    * @param arguments {@link Buffer}, {@link Integer} for u32, {@link Long} for u64
    */
   void run(String kernel, long items, Object... arguments);
 
-  /** C = A·B for {@code rows} of A; operands as {@link #operands} makes them. */
+  /** Computes C = A·B for {@code rows} rows of A, in the format of {@link #operands}. */
   void multiply(Buffer a, Buffer b, Buffer c, int rows, int n);
 
-  /** The kernel that expands rows to this card's operands. */
+  /** Returns the name of the kernel that expands rows into this device's operand format. */
   String operands();
 
-  /** What one of those takes. */
+  /** Returns the size of one operand entry in bytes. */
   int operandBytes();
 
   @Override
   void close();
 
-  /** A kernel's source, from beside this class. */
+  /** Loads and concatenates kernel sources from this package's resources. */
   static String source(String... names) {
     StringBuilder text = new StringBuilder();
     for (String name : names) {

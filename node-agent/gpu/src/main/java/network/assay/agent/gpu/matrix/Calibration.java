@@ -10,18 +10,18 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.challenge.MemoryFill;
 
 /**
- * What a card of a class does in a challenge, measured on one that is known to be honest.
+ * The timings of a GPU class in a GPU challenge, measured on a trusted GPU of that class.
  *
- * @param profile what oracles are configured with
- * @param fillMs of the memory; 0 where none is filled
- * @param fastestMs of all runs
- * @param slowestMs of all runs
- * @param runs that the median is of; 30 or more for a class that pays
+ * @param profile the profile with which oracles are configured
+ * @param fillMs the time to fill the memory, or 0 if none is filled
+ * @param fastestMs the time of the fastest run
+ * @param slowestMs the time of the slowest run
+ * @param runs the number of runs behind the median; at least 30 for a class that earns rewards
  */
 public record Calibration(
     ClassProfile profile, long fillMs, long fastestMs, long slowestMs, int runs) {
   /**
-   * A draw must find a filled memory: of a fill that is begun anew less than half is done by then.
+   * The opening deadline as a share of the fill time. It is too short to refill half the memory.
    */
   private static final int OPEN_PERCENT_OF_FILL = 40;
 
@@ -31,12 +31,13 @@ public record Calibration(
   private static final long OPEN_MS_MAX = 1_000;
 
   /**
-   * What to measure.
+   * The parameters of a calibration.
    *
-   * @param n rows and columns of a round
-   * @param lastsMs how long the work should take at least
-   * @param memoryBytes to fill; 0 for none
-   * @param roundTripMs to the oracles, 95 of 100 times: measured where the class will be
+   * @param n the number of rows and columns of each round's matrices
+   * @param lastsMs the minimum duration of the work
+   * @param memoryBytes the memory to fill, or 0 for none
+   * @param roundTripMs the 95th percentile of the round trip from the class's devices to the
+   *     oracles
    */
   public record Wish(
       Bytes32 deviceClass,
@@ -48,9 +49,9 @@ public record Calibration(
       int runs) {}
 
   /**
-   * Measures; takes runs · (lastsMs + the fill).
+   * Runs the calibration, which takes about runs · (lastsMs + the fill time).
    *
-   * @param nanoTime a clock that only runs forward
+   * @param nanoTime a monotonic clock
    */
   public static Calibration measure(MatrixEngine engine, Wish wish, LongSupplier nanoTime) {
     long width = MemoryFill.widthIn(wish.memoryBytes());
@@ -95,8 +96,8 @@ public record Calibration(
   }
 
   /**
-   * As many as last so long twice in a row, beside the fill: a card allocates first, and plain
-   * Java's first rounds take ten times as long as later ones.
+   * Finds a number of rounds that takes the minimum duration twice in a row, without the fill. One
+   * run is not enough: a GPU allocates first, and Java's first rounds are ten times slower.
    */
   private static int rounds(MatrixEngine engine, Wish wish, LongSupplier nanoTime) {
     long rounds = ROUNDS_MIN;
@@ -105,7 +106,7 @@ public record Calibration(
       ClassProfile alone = profile(wish, (int) rounds, 0, 0, 0);
       long tookMs = Math.max(1, workMs(engine, alone, 0, nanoTime));
       if (tookMs < wish.lastsMs() && rounds < ROUNDS_MAX) {
-        // A tenth more, so that the next try lasts.
+        // Add a tenth, so that the next attempt is long enough.
         rounds = Math.min(ROUNDS_MAX, rounds * 11 * wish.lastsMs() / (10 * tookMs) + 1);
       } else if (lasted == rounds) {
         return (int) rounds;
@@ -120,7 +121,7 @@ public record Calibration(
     long start = nanoTime.getAsLong();
     ChallengeProver.answer(engine, profile, run, Address.ZERO, seed(run)).close();
     long tookMs = (nanoTime.getAsLong() - start) / 1_000_000;
-    engine.rest(); // as after a challenge
+    engine.rest(); // as after a real challenge
     return tookMs;
   }
 }

@@ -13,8 +13,8 @@ import network.assay.contracts.protocol.challenge.MemoryFill;
 import network.assay.contracts.protocol.challenge.MemoryOpening;
 
 /**
- * One challenge, answered: memory is filled first and stays so while the rounds are computed, until
- * this is closed.
+ * Computes the answer to one GPU challenge. It fills the memory first, and keeps it filled during
+ * the rounds and until this object is closed.
  */
 public final class ChallengeProver implements AutoCloseable {
   private final ClassProfile profile;
@@ -34,9 +34,9 @@ public final class ChallengeProver implements AutoCloseable {
   }
 
   /**
-   * Does the work.
+   * Fills the memory and computes the rounds.
    *
-   * @param seed from the oracles' nonces, {@link ChallengeDraws#seed}
+   * @param seed derived from the oracles' nonces by {@link ChallengeDraws#seed}
    */
   public static ChallengeProver answer(
       MatrixEngine engine, ClassProfile profile, long slot, Address device, Bytes32 seed) {
@@ -62,15 +62,15 @@ public final class ChallengeProver implements AutoCloseable {
     }
   }
 
-  /** What the device signs. */
+  /** Returns the commitment that the device signs. */
   public ChallengeCommit commit() {
     return commit;
   }
 
   /**
-   * Writes what was drawn: the memory, which is timed, before the rows.
+   * Writes the opening of the sample. The memory is written before the rows, because it is timed.
    *
-   * @param randomness {@link ChallengeDraws#randomness}
+   * @param randomness the value of {@link ChallengeDraws#randomness}
    */
   public void open(Bytes32 randomness, DataOutputStream out) throws IOException {
     if (memory.isPresent()) {
@@ -93,7 +93,7 @@ public final class ChallengeProver implements AutoCloseable {
     MemoryOpening.write(out, new MemoryOpening.Chunk(from.chunk(chunk), from.path(chunk)));
   }
 
-  /** Frees the card's memory. */
+  /** Frees the filled memory. */
   @Override
   public void close() {
     memory.ifPresent(FilledMemory::close);

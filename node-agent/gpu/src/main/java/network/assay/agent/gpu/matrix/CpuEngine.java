@@ -15,11 +15,11 @@ import network.assay.contracts.protocol.matrix.Operands;
 import network.assay.contracts.protocol.work.MatrixRoots;
 
 /**
- * Matrix work on the CPU that runs the agent. A subclass multiplies. Of the product only the leaves
- * of its chunks are kept: n²/2 bytes instead of 4·n².
+ * Base class of the matrix engines that run on the agent's CPU. Subclasses implement the
+ * multiplication. Only the product's Merkle leaves are kept: n²/2 bytes instead of 4·n².
  */
 public abstract class CpuEngine implements MatrixEngine {
-  /** Receives a part of a row of C, by the row's place among those wanted; from any thread. */
+  /** Receives part of a row of C, from any thread. {@code place} indexes the requested rows. */
   interface Pieces {
     void take(int place, int column, int[] entries);
   }
@@ -69,7 +69,7 @@ public abstract class CpuEngine implements MatrixEngine {
     return rootsOf(Arrays.stream(leaves)).toList();
   }
 
-  /** The root of each row's leaves, in order. */
+  /** Returns the Merkle root of each row's leaves, in order. */
   Stream<Bytes32> rootsOf(Stream<Bytes32[]> leaves) {
     return leaves.map(row -> Merkle.root(List.of(row)));
   }
@@ -89,7 +89,7 @@ public abstract class CpuEngine implements MatrixEngine {
     }
   }
 
-  /** A row's leaf over the 64 entries from {@code from} on. */
+  /** Returns the Merkle leaf of the 64 entries that start at {@code from}. */
   private static Bytes32 leaf(int[] entries, int from) {
     byte[] chunk = new byte[MatrixRoots.CHUNK_ENTRIES * Integer.BYTES];
     ByteBuffer.wrap(chunk).asIntBuffer().put(entries, from, MatrixRoots.CHUNK_ENTRIES);
@@ -154,7 +154,7 @@ public abstract class CpuEngine implements MatrixEngine {
 
     @Override
     public void close() {
-      // The heap's own business.
+      // The garbage collector frees the array.
     }
   }
 }

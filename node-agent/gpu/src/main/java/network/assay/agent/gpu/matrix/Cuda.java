@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * An NVIDIA card through CUDA's driver; tensor cores multiply bytes or bf16.
+ * An NVIDIA GPU, accessed through the CUDA driver API. Tensor cores multiply int8 or bf16 values.
  *
- * <p>Functions and numbers: NVIDIA, "CUDA Driver API" and cuda.h. The {@code _v2} names are what
- * the header's macros expand to. A context belongs to a thread, so each call makes it current.
+ * <p>Functions and constants: NVIDIA, "CUDA Driver API" and cuda.h. The header's macros expand to
+ * the {@code _v2} names. The current context is per thread, so every call sets it first.
  */
 final class Cuda implements Accelerator {
   private static final MemorySegment NULL = MemorySegment.NULL;
@@ -24,15 +24,15 @@ final class Cuda implements Accelerator {
   private static final int TILE = 128;
   private static final int TILE_GROUP = 256;
 
-  // cuda.h
+  // Constants from cuda.h.
   private static final int CAPABILITY_MAJOR = 75;
   private static final int CAPABILITY_MINOR = 76;
   private static final int OUT_OF_MEMORY = 2;
 
-  /** The mma instructions that are used came with compute capability 8.0. */
+  /** The kernels' mma instructions need compute capability 8.0. */
   static final int CAPABILITY_MIN = 80;
 
-  /** Which of the card's matrix paths multiplies; both are exact. */
+  /** The number format in which the tensor cores multiply. Both give exact results. */
   enum Path {
     INT8("operands_s8", "gemm_s8", 1),
     BF16("operands_bf16", "gemm_bf16", 2);
@@ -59,9 +59,9 @@ final class Cuda implements Accelerator {
   private Optional<CublasLt> cublas = Optional.empty();
 
   /**
-   * Opens a card.
+   * Opens a GPU and compiles the kernels for it.
    *
-   * @param number of the card, in the driver's order
+   * @param number the GPU's index, in the driver's order
    */
   Cuda(NativeLibrary cuda, PtxCompiler compiler, int number, Path path) {
     this.cuda = cuda;
@@ -91,7 +91,7 @@ final class Cuda implements Accelerator {
     }
   }
 
-  /** From now on NVIDIA's library multiplies. Only for {@link Path#INT8}. */
+  /** Switches multiplication to cuBLASLt. Valid only with {@link Path#INT8}. */
   void use(NativeLibrary cublasLt) {
     cublas = Optional.of(new CublasLt(cublasLt, allocate(CublasLt.WORKSPACE_BYTES)));
   }
@@ -117,7 +117,7 @@ final class Cuda implements Accelerator {
     }
   }
 
-  /** What a provider can do about the CUresult values that a machine's setup causes. */
+  /** Returns advice for the CUresult codes that a misconfigured machine causes. */
   private static String advice(int code) {
     return switch (code) {
       case 46 ->
@@ -132,7 +132,7 @@ final class Cuda implements Accelerator {
     };
   }
 
-  /** As {@link #check}, with the card's context in this thread. */
+  /** Like {@link #check}, but first makes the GPU's context current in this thread. */
   private void onCard(String function, Object... arguments) {
     check("cuCtxSetCurrent", context);
     check(function, arguments);

@@ -18,9 +18,9 @@ import network.assay.contracts.protocol.challenge.MemoryFill;
 import network.assay.contracts.protocol.matrix.Operands;
 import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 
-/** Matrix work and filled memory on a card: everything but 32 bytes a round stays there. */
+/** Runs matrix rounds and memory fills on a GPU. Only each round's 32-byte root is copied back. */
 public final class DeviceEngine implements MatrixEngine {
-  /** Numbers of the matrices in a row's key. */
+  /** The ids of the two matrices, from which a row's key is derived. */
   private static final int A = 0;
 
   private static final int B_TRANSPOSED = 1;
@@ -29,7 +29,7 @@ public final class DeviceEngine implements MatrixEngine {
   private final Lock turn = new ReentrantLock(true);
   private Optional<Workspace> workspace = Optional.empty();
 
-  /** Whose B the workspace has since the last {@link #multiply}. */
+  /** The operands whose matrix B the last {@link #multiply} left in the workspace. */
   private Optional<Operands> right = Optional.empty();
 
   DeviceEngine(Accelerator card) {
@@ -77,7 +77,7 @@ public final class DeviceEngine implements MatrixEngine {
     for (int first = 0; first < n; first += at.panel()) {
       card.multiply(at.a(), at.b(), at.c(), Math.min(at.panel(), n - first), n);
     }
-    int[] _ = row(at, 0); // waits
+    int[] _ = row(at, 0); // waits for the kernels to finish
   }
 
   @Override
@@ -110,7 +110,7 @@ public final class DeviceEngine implements MatrixEngine {
     return IntStream.range(from, to).boxed().toList();
   }
 
-  /** Rows of a matrix as this card's operands: expanded there from their seed, or sent. */
+  /** Loads matrix rows into a buffer. The GPU expands seeded rows; other rows are uploaded. */
   private void load(Workspace at, Operands operands, Matrix matrix, List<Integer> rows, Buffer to) {
     Optional<Bytes32> seed = operands.seed();
     if (seed.isEmpty()) {
@@ -129,7 +129,7 @@ public final class DeviceEngine implements MatrixEngine {
     expand(at, rows.size(), to);
   }
 
-  /** Signed bytes, or bf16: the upper half of the same number in single precision. */
+  /** Encodes rows as signed bytes, or as bf16 (the upper 16 bits of a float). */
   private byte[] sent(Operands operands, Matrix matrix, List<Integer> rows) {
     int each = card.operandBytes();
     ByteBuffer bytes =
@@ -147,7 +147,7 @@ public final class DeviceEngine implements MatrixEngine {
     return bytes.array();
   }
 
-  /** Leaves B's operands and the tree over all rows in the workspace. */
+  /** Computes a round, and leaves B and the Merkle tree of all rows in the workspace. */
   private Workspace compute(Bytes32 seed, int n) {
     right = Optional.empty();
     Workspace at = workspace(n);
@@ -206,7 +206,7 @@ public final class DeviceEngine implements MatrixEngine {
     }
   }
 
-  /** At most 64 rows from here and there; the operands of B are there. */
+  /** Computes up to 64 arbitrary rows. B must already be in the workspace. */
   private void multiply(Workspace at, List<Integer> numbers) {
     for (int i = 0; i < numbers.size(); i++) {
       card.run("row_keys", 1, at.seed(), A, numbers.get(i), 1, at.keys(), i);

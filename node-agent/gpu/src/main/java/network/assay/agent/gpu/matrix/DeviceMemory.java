@@ -10,7 +10,7 @@ import network.assay.agent.gpu.matrix.Accelerator.Buffer;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.challenge.MemoryFill;
 
-/** A card's filled memory, with its tree beside it (a thirty-second part more). */
+/** Filled GPU memory and its Merkle tree, which takes another 1/32 of the size. */
 record DeviceMemory(Accelerator card, Buffer labels, DeviceTree tree)
     implements MatrixEngine.FilledMemory {
 
@@ -32,12 +32,12 @@ record DeviceMemory(Accelerator card, Buffer labels, DeviceTree tree)
     card.run("memory_leaves", chunks, labels, chunks, tree.hashes());
     tree.grow(1);
     DeviceMemory filled = new DeviceMemory(card, labels, tree);
-    Bytes32 _ = filled.root(); // waits: what is filled is filled when this returns
+    Bytes32 _ = filled.root(); // waits until the fill has finished
     card.release(words);
     return filled;
   }
 
-  /** A hash as eight numbers, as the card has them. */
+  /** Encodes a hash as the eight little-endian 32-bit words that the kernels expect. */
   static byte[] words(Bytes32 hash) {
     ByteBuffer words = ByteBuffer.allocate(Bytes32.SIZE).order(ByteOrder.LITTLE_ENDIAN);
     ByteBuffer big = ByteBuffer.wrap(hash.toArray());

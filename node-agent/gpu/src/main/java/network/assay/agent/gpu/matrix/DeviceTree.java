@@ -10,17 +10,17 @@ import network.assay.agent.gpu.matrix.Accelerator.Buffer;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * Hash trees of one shape in a card's memory: each tree's levels one after the other, leaves first.
+ * Merkle trees of equal shape in GPU memory. Each tree is stored level by level, leaves first.
  *
- * @param counts hashes of each level, leaves first
+ * @param counts the number of hashes in each level, leaves first
  */
 record DeviceTree(Accelerator card, Buffer hashes, List<Long> counts) {
 
   /**
-   * Room for trees.
+   * Allocates memory for the trees.
    *
-   * @param number of trees
-   * @param memory gives so many bytes
+   * @param number the number of trees
+   * @param memory allocates a buffer of the given size in bytes
    */
   static DeviceTree of(Accelerator card, long number, long leaves, LongFunction<Buffer> memory) {
     List<Long> counts = counts(leaves);
@@ -39,17 +39,17 @@ record DeviceTree(Accelerator card, Buffer hashes, List<Long> counts) {
     return counts.stream().mapToLong(Long::longValue).sum();
   }
 
-  /** Hashes from one tree to the next. */
+  /** Returns the number of hashes in one tree, which is the offset to the next tree. */
   long stride() {
     return sum(counts);
   }
 
-  /** Where each tree has its root. */
+  /** Returns the index of the root within a tree. */
   long rootAt() {
     return stride() - 1;
   }
 
-  /** From the leaves, which are there, to the roots. */
+  /** Computes all levels above the leaves, which must already be written. */
   void grow(long trees) {
     long from = 0;
     for (long count : counts.subList(0, counts.size() - 1)) {
@@ -59,7 +59,7 @@ record DeviceTree(Accelerator card, Buffer hashes, List<Long> counts) {
     }
   }
 
-  /** {@code count} hashes of the first tree. */
+  /** Reads {@code count} hashes of the first tree, starting at index {@code from}. */
   List<Bytes32> read(long from, int count) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment bytes = arena.allocate((long) count * Bytes32.SIZE, Long.BYTES);
@@ -76,7 +76,7 @@ record DeviceTree(Accelerator card, Buffer hashes, List<Long> counts) {
     return read(rootAt(), 1).getFirst();
   }
 
-  /** Siblings of a leaf of the first tree, bottom up. */
+  /** Returns the Merkle path of a leaf in the first tree, from the bottom up. */
   List<Bytes32> path(long leaf) {
     List<Bytes32> path = new ArrayList<>();
     long from = 0;

@@ -1,6 +1,6 @@
 package network.assay.agent.gpu.matrix;
 
-/** A processor that did not do what it was asked; the message says what to do about it. */
+/** Thrown when a matrix engine fails. The message tells the provider how to fix the cause. */
 public final class EngineException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -10,12 +10,12 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.matrix.Operands;
 
 /**
- * Jobs' matrices on whatever engine this machine has. Where a card refuses (it may be filled for a
- * challenge, or lost), the processor does that part: the entries are the same, and a job that was
- * accepted must not fail by it.
+ * Multiplies jobs' matrices with this machine's engine. If the GPU fails, for example because a
+ * challenge has filled its memory or it is lost, the CPU computes that part. The results are the
+ * same, so an accepted job still succeeds.
  */
 public final class EngineMultiplier implements Multiplier, AutoCloseable {
-  /** Of C at a time: 16 MiB, and seconds at most until somebody else has his turn. */
+  /** Entries of C per batch (16 MiB), so that other callers wait a few seconds at most. */
   private static final int ENTRIES_AT_ONCE = 1 << 22;
 
   private static final int RUNS_MEASURED = 4;
@@ -28,10 +28,10 @@ public final class EngineMultiplier implements Multiplier, AutoCloseable {
   private final long productsPerS;
 
   /**
-   * Measures the engine for a moment.
+   * Creates the multiplier and briefly measures the engine's speed.
    *
-   * @param nanoTime a clock that only runs forward
-   * @param trouble is told, in a sentence, whenever the engine refuses
+   * @param nanoTime a monotonic clock
+   * @param trouble receives a message whenever the engine fails
    */
   public EngineMultiplier(MatrixEngine engine, LongSupplier nanoTime, Consumer<String> trouble) {
     this.engine = engine;
@@ -40,8 +40,8 @@ public final class EngineMultiplier implements Multiplier, AutoCloseable {
   }
 
   /**
-   * Half of the best of a few: the first ones allocate and compile, and it will not always have the
-   * machine for itself.
+   * Returns half the best speed of a few runs, in products per second. The first runs allocate and
+   * compile, and real jobs may have to share the machine.
    */
   private long measure(LongSupplier nanoTime) {
     int n = engine.isCard() ? SIZE_MEASURED_ON_CARD : SIZE_MEASURED;
@@ -56,7 +56,7 @@ public final class EngineMultiplier implements Multiplier, AutoCloseable {
     return Math.max(1, (long) (0.5e9 * rows.size() * n * n / tookNs));
   }
 
-  /** For people: the engine, and what it is believed to do. */
+  /** Returns the engine's name and estimated speed, for display. */
   public String describe() {
     return engine.describe() + ", " + productsPerS / 1_000_000 + " million products a second";
   }
@@ -77,7 +77,7 @@ public final class EngineMultiplier implements Multiplier, AutoCloseable {
     try {
       rows(operands, List.copyOf(rows), sink);
     } finally {
-      engine.rest(); // a challenge wants all of the card's memory
+      engine.rest(); // a GPU challenge needs all of the GPU's memory
     }
   }
 

@@ -9,9 +9,9 @@ import java.util.function.Function;
 import network.assay.agent.execute.Gpu;
 import network.assay.contracts.protocol.Bytes32;
 
-/** Finds an engine by name. */
+/** Opens a matrix engine by name. */
 public final class Engines {
-  /** What {@link #open} takes. */
+  /** The engine names that {@link #open} accepts. */
   public static final List<String> NAMES =
       List.of("auto", "cublas", "onnx", "cuda", "cuda-bf16", "opencl", "java");
 
@@ -24,10 +24,10 @@ public final class Engines {
   /**
    * Opens an engine.
    *
-   * @param name of {@link #NAMES}; auto takes a GPU if there is one, else the CPU, and prefers the
-   *     tuned libraries (cublas, onnx) to our own kernels
-   * @param card which one, in the driver's order, from 0
-   * @throws EngineException where this machine has none such, saying what is missing
+   * @param name one of {@link #NAMES}; auto picks a GPU if there is one, otherwise the CPU, and
+   *     prefers the optimized libraries (cublas, onnx) to our own kernels
+   * @param card the GPU's index in the driver's order, from 0
+   * @throws EngineException if the engine is unavailable; the message names what is missing
    */
   public static MatrixEngine open(String name, int card) {
     return switch (name.toLowerCase(Locale.ROOT)) {
@@ -44,7 +44,7 @@ public final class Engines {
     };
   }
 
-  /** Cards that OpenCL knows: name and memory, without readings. */
+  /** Returns the name and memory size of each GPU that OpenCL reports. */
   public static List<Gpu.Card> openClCards() {
     return OpenCl.devices().stream()
         .filter(device -> !device.isProcessor())
@@ -52,7 +52,7 @@ public final class Engines {
         .toList();
   }
 
-  /** Why {@link #openClCards} is empty, for people. */
+  /** Returns a message that explains why {@link #openClCards} is empty. */
   public static String whyNoOpenClCard() {
     return SignalChaining.isOn() ? "OpenCL reports no GPU" : SignalChaining.ADVICE;
   }
@@ -66,8 +66,8 @@ public final class Engines {
   }
 
   /**
-   * The first engine that opens. All give the same bits, but a slower one earns a lower class, so
-   * every CUDA failure on a machine with NVIDIA's driver is reported.
+   * Returns the first engine that opens. All give identical results, but a slower one earns a lower
+   * class, so every CUDA failure on a machine with NVIDIA's driver is reported.
    */
   static MatrixEngine best(
       Function<String, MatrixEngine> open,

@@ -27,7 +27,7 @@ public final class JavaEngine extends CpuEngine {
     return false;
   }
 
-  /** These rows of C, piece by piece: each panel of columns for all of them, then the next. */
+  /** Computes the given rows of C, one panel of columns at a time. */
   @Override
   void product(Operands operands, List<Integer> rows, Pieces pieces) {
     int n = operands.n();
@@ -47,7 +47,7 @@ public final class JavaEngine extends CpuEngine {
     }
   }
 
-  /** Columns of B from {@code column} on, by rows of B: [k][j]. */
+  /** Expands the panel of B that starts at {@code column}, indexed as [row k][column j]. */
   private static float[][] panel(Operands operands, int column) {
     int n = operands.n();
     int width = Math.min(PANEL, n - column);
@@ -68,7 +68,7 @@ public final class JavaEngine extends CpuEngine {
     }
   }
 
-  /** a·b, a few rows of B at a time: they stay in the cache for all rows of a. */
+  /** Computes a·b in blocks of B's rows, so that each block stays in the CPU cache. */
   private static int[][] multiply(float[][] a, float[][] b) {
     float[][] sums = new float[a.length][b[0].length];
     for (int from = 0; from < b.length; from += DEPTH) {
@@ -87,7 +87,7 @@ public final class JavaEngine extends CpuEngine {
     return entries;
   }
 
-  /** Eight rows of B a time: each sum is read and written once for eight products. */
+  /** Processes eight rows of B at once, with one load and store of each sum. */
   private static void addEight(float[] sums, float[] a, float[][] b, int k) {
     float a0 = a[k];
     float a1 = a[k + 1];

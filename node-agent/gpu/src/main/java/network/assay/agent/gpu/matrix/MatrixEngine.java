@@ -7,82 +7,82 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.matrix.Operands;
 
 /**
- * A processor that does rounds of matrix work (docs/PROTOCOL.md, 9). Every engine gives the same
- * bits: entries are exact integers.
+ * Computes rounds of matrix work on a GPU or CPU (docs/PROTOCOL.md §9). All engines give identical
+ * results, because the entries are exact integers.
  *
- * <p>Not for several threads at once, but where a method says so. What a processor refuses (memory,
- * a lost card) is an {@link EngineException} that says what to do.
+ * <p>Methods are not thread-safe unless their comment states otherwise. A device failure, such as
+ * exhausted memory or a lost GPU, throws an {@link EngineException} that explains what to do.
  */
 public interface MatrixEngine extends AutoCloseable {
 
-  /** Which processor, through which interface: one line for people. */
+  /** Returns one line for display that names the device and the API that drives it. */
   String describe();
 
   /**
-   * Whether a tuned library multiplies. A class that is calibrated with a slower kernel can be
-   * passed by a weaker device with a faster one.
+   * Returns whether multiplication uses an optimized library. If a class is calibrated with a slow
+   * kernel, a weaker device with a faster kernel can pass as that class.
    */
   boolean isTuned();
 
   /** Runs the multiplication of one round without its hashing, for benchmarks. */
   void multiplyOnly(int n);
 
-  /** The root of the round with this seed, n rows and columns; nothing of the round is kept. */
+  /** Computes one round of n × n matrices and returns its Merkle root. Keeps no results. */
   Bytes32 round(Bytes32 seed, int n);
 
   /**
-   * Computes the round once more, for some of its rows.
+   * Recomputes a round in order to open some of its rows.
    *
-   * @param wanted numbers of rows, below n
-   * @param rows gets the roots of all n rows first, then the wanted rows, ascending, one at a time
+   * @param wanted the row indices, each below n
+   * @param rows receives the roots of all n rows, then the wanted rows in ascending order
    */
   void reopen(Bytes32 seed, int n, SortedSet<Integer> wanted, Rows rows) throws IOException;
 
   /**
-   * Computes rows of C = A·B, whosever operands they are. Several threads may ask at once.
+   * Computes rows of C = A·B for arbitrary operands. This method is thread-safe.
    *
-   * @param wanted numbers of rows, below n, ascending; their entries must fit into memory
-   * @return the entries of each
+   * @param wanted ascending row indices, each below n; the rows must fit into memory together
+   * @return the entries of each requested row
    */
   int[][] multiply(Operands operands, List<Integer> wanted);
 
   /**
-   * Fills this processor's memory.
+   * Fills the device's memory with labels derived from the seed.
    *
    * @param width see {@link network.assay.contracts.protocol.challenge.MemoryFill}
    */
   FilledMemory fill(Bytes32 seed, long width);
 
-  /** Whether it is a card with memory of its own, and not the processor that runs this. */
+  /** Returns true for a GPU with its own memory, and false for the CPU. */
   boolean isCard();
 
-  /** Memory of the processor, in bytes; what the driver says. */
+  /** Returns the device's memory in bytes as its driver reports it, or the maximum Java heap. */
   long memoryBytes();
 
-  /** Gives back the memory that is kept from one round to the next. From any thread. */
+  /** Frees the memory that is cached between rounds. This method is thread-safe. */
   default void rest() {}
 
   @Override
   void close();
 
-  /** Takes a round that is opened, as it comes. */
+  /** Receives the opening of a round as it is computed. */
   interface Rows {
-    /** The roots of all rows. */
+    /** Receives the Merkle roots of all rows. */
     void roots(List<Bytes32> rowRoots) throws IOException;
 
-    /** One wanted row: n entries. */
+    /** Receives the n entries of one requested row. */
     void row(int number, int[] entries) throws IOException;
   }
 
   /** Memory that stays filled until it is closed. */
   interface FilledMemory extends AutoCloseable {
-    /** The root over all of it. */
+    /** Returns the Merkle root of the whole fill. */
     Bytes32 root();
 
-    /** A chunk's labels, as they lie there. */
+    /** Returns a chunk's labels as raw bytes. */
     byte[] chunk(long number);
 
-    /** From a chunk's leaf to the root, bottom up. */
+    /** Returns the Merkle path from a chunk's leaf up to the root. */
     List<Bytes32> path(long number);
 
     @Override

@@ -13,10 +13,10 @@ import network.assay.contracts.protocol.work.MatrixRoots;
 import network.assay.contracts.protocol.work.OperandGenerator;
 
 /**
- * Chained rounds of one seed, and their openings.
+ * Computes a chain of matrix rounds from one seed, and writes their openings.
  *
- * <p>Of each round only the root is kept, 32 bytes; a round that is drawn is computed once more
- * (three of them, however many there were) and its rows pass by one at a time.
+ * <p>Only the 32-byte root of each round is kept. A sampled round is recomputed and its rows are
+ * streamed one at a time. A sample covers three rounds, however many were computed.
  */
 public final class MatrixProver {
   private final MatrixEngine engine;
@@ -34,10 +34,10 @@ public final class MatrixProver {
   }
 
   /**
-   * Does the work.
+   * Computes all rounds.
    *
-   * @param n rows and columns
-   * @param rounds 1 to {@link MatrixDraw#ROUNDS_MAX}
+   * @param n the number of rows and columns
+   * @param rounds from 1 to {@link MatrixDraw#ROUNDS_MAX}
    */
   public static MatrixProver prove(MatrixEngine engine, Bytes32 seed, int n, int rounds) {
     if (rounds < 1 || rounds > MatrixDraw.ROUNDS_MAX || !OperandGenerator.isSize(n)) {
@@ -56,12 +56,12 @@ public final class MatrixProver {
     return new MatrixProver(engine, seed, n, roots);
   }
 
-  /** What is committed. */
+  /** Returns the Merkle root of all rounds, to which the device commits. */
   public Bytes32 workRoot() {
     return work.root();
   }
 
-  /** Writes the opening of a draw; what is buffered is a row. */
+  /** Writes the opening of a sample as a stream of rows. */
   public void open(MatrixDraw draw, DataOutputStream out) throws IOException {
     for (var drawn : draw.rows().entrySet()) {
       int round = drawn.getKey();
@@ -88,7 +88,7 @@ public final class MatrixProver {
       this.round = round;
     }
 
-    /** A card that answers differently twice must not sign either answer. */
+    /** Fails if the recomputed root differs, because then neither result can be trusted. */
     @Override
     public void roots(List<Bytes32> rowRoots) {
       tree = MatrixRoots.round(rowRoots);

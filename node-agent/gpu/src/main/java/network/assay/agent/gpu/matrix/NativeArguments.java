@@ -7,7 +7,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import network.assay.agent.gpu.matrix.Accelerator.Buffer;
 
-/** Arguments of kernels as they lie in memory. */
+/** Copies kernel arguments into native memory. */
 final class NativeArguments {
   private NativeArguments() {}
 

@@ -18,16 +18,16 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A C library whose functions take 32-bit integers ({@link Integer}), 64-bit integers and sizes
- * ({@link Long}) and pointers ({@link MemorySegment}), and return an int or a pointer: all of
- * OpenCL, NVRTC and CUDA's driver that is used here. A function's signature is what it is first
- * called with.
+ * ({@link Long}) and pointers ({@link MemorySegment}), and return an int or a pointer. This covers
+ * all functions of OpenCL, NVRTC and the CUDA driver that the agent uses. A function's signature is
+ * inferred from the arguments of its first call.
  */
 final class NativeLibrary {
   private interface Loader {
     SymbolLookup load(String name, Arena lifetime);
   }
 
-  @SuppressWarnings("restricted") // loading the driver's library is what this class is for
+  @SuppressWarnings("restricted") // this class exists to load native libraries
   private static final Loader LOADER = SymbolLookup::libraryLookup;
 
   private final SymbolLookup symbols;
@@ -37,7 +37,7 @@ final class NativeLibrary {
     this.symbols = symbols;
   }
 
-  /** The first of these that the machine has. */
+  /** Loads the first of the named libraries that is installed. */
   static Optional<NativeLibrary> open(String... names) {
     return Arrays.stream(names).flatMap(name -> lookup(name).stream()).findFirst();
   }
@@ -72,7 +72,7 @@ final class NativeLibrary {
     }
   }
 
-  @SuppressWarnings("restricted") // as above
+  @SuppressWarnings("restricted") // this class exists to call native libraries
   private MethodHandle bind(String name, MemoryLayout result, Object... arguments) {
     MemorySegment symbol =
         symbols

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** NVIDIA's compiler as a program of its own. */
+/** Compiles kernels by running NVIDIA's nvcc as a separate process. */
 record Nvcc(Path program) implements PtxCompiler {
   private static final int PATIENCE_S = 120;
 

@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * NVIDIA's run-time compiler: from CUDA C to PTX, which the driver translates for the card. It
- * comes with the CUDA toolkit (and every framework), not with the driver.
+ * NVIDIA's run-time compiler from CUDA C to PTX, which the driver then compiles for the GPU. It is
+ * installed with the CUDA toolkit or a machine-learning framework, but not with the driver.
  *
  * <p>Source: NVIDIA, "NVRTC", functions and nvrtcResult.
  */
@@ -22,7 +22,7 @@ final class Nvrtc implements PtxCompiler {
     this.nvrtc = nvrtc;
   }
 
-  /** Where the toolkit's own folder is not on the loader's path, it is looked for there. */
+  /** Loads NVRTC from the library path, or else from the toolkit's default directory. */
   static Optional<PtxCompiler> open() {
     return NativeLibrary.open(
             "libnvrtc.so.13",

@@ -15,11 +15,11 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Any OpenCL 1.2 device: cards of every vendor, and processors through PoCL.
+ * An OpenCL 1.2 device: a GPU of any vendor, or a CPU through PoCL.
  *
- * <p>Functions and numbers: Khronos, "The OpenCL Specification", 1.2, and cl.h. Assumptions that
- * break liveness: the driver compiles the kernels, and gives a quarter of its memory (or more) as
- * one piece; many give no more than that quarter, so a fill of most of a card wants CUDA or ROCm.
+ * <p>Functions and constants: Khronos, "The OpenCL Specification", 1.2, and cl.h. The driver must
+ * be able to compile the kernels, and to allocate at least a quarter of its memory as one buffer.
+ * Many drivers allow no more than that, so filling most of a GPU's memory needs CUDA or ROCm.
  */
 final class OpenCl implements Accelerator {
   private static final MemorySegment NULL = MemorySegment.NULL;
@@ -28,7 +28,7 @@ final class OpenCl implements Accelerator {
   private static final int TILE_GROUP = 256;
   private static final int NAMES_MAX = 16;
 
-  // cl.h
+  // Constants from cl.h.
   private static final long DEVICE_TYPE_ALL = 0xffffffffL;
   private static final int DEVICE_TYPE = 0x1000;
   private static final int DEVICE_MEMORY = 0x101f;
@@ -38,9 +38,9 @@ final class OpenCl implements Accelerator {
   private static final long READ_WRITE = 1;
 
   /**
-   * A device that could be used.
+   * An available OpenCL device.
    *
-   * @param isProcessor whether it is the machine's own processor, and no card
+   * @param isProcessor true for the machine's CPU, false for a GPU
    */
   record Device(NativeLibrary cl, MemorySegment id, String name, long bytes, boolean isProcessor) {}
 
@@ -52,9 +52,9 @@ final class OpenCl implements Accelerator {
   private final Map<String, MemorySegment> kernels = new ConcurrentHashMap<>();
 
   /**
-   * All devices, cards first; none where there is no OpenCL, or no {@link SignalChaining}. One
-   * caller at a time: PoCL crashes the process when a second one asks while its devices are being
-   * set up.
+   * Returns all devices, GPUs first, or an empty list without OpenCL or {@link SignalChaining}. The
+   * method is synchronized because PoCL crashes the process if a second thread calls it during its
+   * device setup.
    */
   static synchronized List<Device> devices() {
     if (!SignalChaining.isOn()) {
@@ -70,7 +70,7 @@ final class OpenCl implements Accelerator {
       MemorySegment count = arena.allocate(JAVA_INT);
       MemorySegment platforms = arena.allocate(ADDRESS, NAMES_MAX);
       if (cl.call("clGetPlatformIDs", NAMES_MAX, platforms, count) != 0) {
-        return List.of(); // a loader without any driver says so by an error
+        return List.of(); // the loader returns an error if no driver is installed
       }
       for (int p = 0; p < Math.min(count.get(JAVA_INT, 0), NAMES_MAX); p++) {
         MemorySegment platform = platforms.getAtIndex(ADDRESS, p);
@@ -131,7 +131,7 @@ final class OpenCl implements Accelerator {
     return code == 0 ? text.getString(0).strip() : "no log";
   }
 
-  /** Numbers of cl.h. */
+  /** Throws unless the code means success. The error codes are those of cl.h. */
   private static void check(String function, int code) {
     if (code == 0) {
       return;

@@ -2,19 +2,19 @@ package network.assay.agent.gpu.matrix;
 
 import java.util.Optional;
 
-/** Turns CUDA C into PTX, which the driver translates for its card. */
+/** Compiles CUDA C to PTX, which the driver then compiles for its GPU. */
 interface PtxCompiler {
 
   /**
-   * Compiles.
+   * Compiles the source for one GPU architecture.
    *
-   * @param capability major · 10 + minor
-   * @return PTX as the driver takes it: text with a NUL behind
-   * @throws EngineException with the compiler's words
+   * @param capability the compute capability, as major · 10 + minor
+   * @return the PTX as NUL-terminated text, which the driver expects
+   * @throws EngineException with the compiler's output, if compilation fails
    */
   byte[] compile(String source, int capability);
 
-  /** NVRTC where there is one, else nvcc; both come with the toolkit, none with the driver. */
+  /** Returns NVRTC if installed, otherwise nvcc. Both are part of the CUDA toolkit. */
   static Optional<PtxCompiler> find() {
     return Nvrtc.open().or(Nvcc::find);
   }

@@ -9,22 +9,22 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * Whether this process survives a library that installs signal handlers of its own.
+ * Detects whether this process can safely load a library that installs its own signal handlers.
  *
- * <p>Java stops its threads and finds null pointers by SIGSEGV. OpenCL drivers that are built on
- * LLVM (PoCL, ROCm) take that signal over, for one use: when two threads next stop at once, the
- * process dies without a word. With the JDK's {@code libjsig.so} preloaded their handlers come
- * after Java's ("Signal Chaining" in the JDK's Troubleshooting Guide); the launcher sees to that.
+ * <p>The JVM uses SIGSEGV for safepoints and null checks. OpenCL drivers built on LLVM (PoCL, ROCm)
+ * replace its handler with a one-shot handler, so the process dies silently when two threads next
+ * stop at once. With the JDK's {@code libjsig.so} preloaded, which the launcher does, their
+ * handlers run after the JVM's (see "Signal Chaining" in the JDK's Troubleshooting Guide).
  */
 final class SignalChaining {
-  /** For whoever started Java some other way. */
+  /** The message for users who started Java without the launcher. */
   static final String ADVICE =
       "OpenCL is disabled, because its drivers can crash Java without signal chaining: start"
           + " through ./assay, or with LD_PRELOAD=$JAVA_HOME/lib/libjsig.so";
 
   private SignalChaining() {}
 
-  /** False also where the system does not say. */
+  /** Returns whether libjsig.so is loaded, or false if that cannot be determined. */
   static boolean isOn() {
     try (Stream<String> mapped = Files.lines(Path.of("/proc/self/maps"), ISO_8859_1)) {
       return mapped.anyMatch(line -> line.contains("/libjsig.so"));

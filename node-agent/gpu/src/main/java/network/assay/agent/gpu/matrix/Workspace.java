@@ -8,12 +8,12 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.work.MatrixRoots;
 
 /**
- * What a card needs for rounds of one size. C is made in panels of rows, so that a card whose
- * memory is filled has room for it: 1.1 GiB at n = 16,384.
+ * The GPU buffers for rounds of one size. C is computed in panels of rows, so that the buffers fit
+ * next to a memory fill: they take 1.1 GiB at n = 16,384.
  *
- * @param panel rows of C that are there at once
- * @param chunks a tree for each row of the panel
- * @param rows the tree over all rows
+ * @param panel the number of rows of C that are held at once
+ * @param chunks a Merkle tree for each row of the panel
+ * @param rows the Merkle tree of all rows
  */
 record Workspace(
     int n,
@@ -26,7 +26,7 @@ record Workspace(
     DeviceTree chunks,
     DeviceTree rows) {
 
-  /** Kernels make tiles of so many rows. */
+  /** The height in rows of the tiles that the kernels compute. */
   static final int ROWS_MIN = 64;
 
   private static final long PANEL_BYTES = 256L << 20;

@@ -1,6 +1,7 @@
 /**
- * Matrix work and filled memory, docs/PROTOCOL.md 9 and 17: one small port, {@link
- * network.assay.agent.gpu.matrix.MatrixEngine}, and the same bits from plain Java, OpenCL and CUDA.
+ * Matrix work and memory fills (docs/PROTOCOL.md §9 and §17). The Java, OpenCL and CUDA
+ * implementations of {@link network.assay.agent.gpu.matrix.MatrixEngine} all give bit-identical
+ * results.
  */
 @NullMarked
 package network.assay.agent.gpu.matrix;

@@ -14,11 +14,11 @@ import java.util.regex.Pattern;
 import network.assay.agent.execute.container.Counters;
 
 /**
- * Reads what the kernel counted for a control group, in the words of version 1 and of version 2
- * (kernel documentation, admin-guide/cgroup-v1 and cgroup-v2). What cannot be read is unknown.
+ * Reads the kernel's usage counters of a cgroup, in version 1 or 2 format (kernel documentation,
+ * admin-guide/cgroup-v1 and cgroup-v2). A counter that cannot be read is left empty.
  */
 public final class CgroupCounters {
-  /** The files that are read, of both versions. */
+  /** The names of the counter files of both cgroup versions. */
   public static final Set<String> FILES =
       Set.of(
           "cpuacct.usage",
@@ -37,7 +37,7 @@ public final class CgroupCounters {
 
   private CgroupCounters() {}
 
-  /** From the texts of the files by name. */
+  /** Parses the counters from a map of file names to file contents. */
   static Counters parse(Map<String, String> files) {
     return new Counters(
         first(
@@ -51,9 +51,7 @@ public final class CgroupCounters {
         io(files));
   }
 
-  /**
-   * From what our runtime wrapper saved: for each file a line {@code == name} and then its text.
-   */
+  /** Parses the runtime wrapper's output: per file, a line {@code == name} and the content. */
   public static Counters parseSaved(String saved) {
     Map<String, String> files = new HashMap<>();
     for (String part : saved.split("(?m)^== ", -1)) {
@@ -69,7 +67,7 @@ public final class CgroupCounters {
     return one.length() >= other.length() ? one : other;
   }
 
-  /** Where the kernel counts for a process: its groups, as the host sees them. */
+  /** Returns the cgroup directories of a process, as the host sees them. */
   public static List<Path> groups(long pid) throws IOException {
     List<Path> found = new ArrayList<>();
     Path file = Path.of("/proc", Long.toString(pid), "cgroup");
@@ -92,7 +90,7 @@ public final class CgroupCounters {
     return found.stream().filter(Files::isDirectory).distinct().toList();
   }
 
-  /** From the control group's folders, one a hierarchy. */
+  /** Reads the counters from a cgroup's directories, one for each hierarchy. */
   public static Counters read(Iterable<Path> folders) {
     Map<String, String> files = new HashMap<>();
     for (Path folder : folders) {
@@ -105,7 +103,7 @@ public final class CgroupCounters {
                 name, text.substring(0, Math.min(text.length(), FILE_MAX)), CgroupCounters::longer);
           }
         } catch (IOException e) {
-          // Gone or unreadable: unknown.
+          // The file is gone or unreadable, so its counter stays unknown.
         }
       }
     }

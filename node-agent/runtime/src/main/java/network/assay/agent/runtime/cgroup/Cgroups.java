@@ -9,18 +9,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The control groups of this machine: one folder a hierarchy in version 1, one in version 2. */
+/** Manages this machine's cgroups. Version 1 has a directory per hierarchy; version 2 has one. */
 public final class Cgroups {
   private static final Path ROOT = Path.of("/sys/fs/cgroup");
 
   private Cgroups() {}
 
-  /** Whether controllers are in the unified hierarchy, version 2. */
+  /** Returns whether this machine uses the unified hierarchy of cgroup version 2. */
   static boolean isUnified() {
     return Files.exists(ROOT.resolve("cgroup.controllers"));
   }
 
-  /** Where a hierarchy is mounted: of version 1, each real one; of version 2, the only one. */
+  /** Returns the mount points of the cgroup hierarchies, without symbolic links. */
   static List<Path> hierarchies() throws IOException {
     if (isUnified()) {
       return List.of(ROOT);
@@ -34,7 +34,7 @@ public final class Cgroups {
     return found;
   }
 
-  /** Ends what still runs in a group or below it, and removes them, in all hierarchies. */
+  /** Kills the processes of a cgroup and its children, and removes them in all hierarchies. */
   public static void remove(String name) throws IOException, InterruptedException {
     for (Path hierarchy : hierarchies()) {
       removeBelow(hierarchy.resolve(name));
@@ -54,7 +54,7 @@ public final class Cgroups {
     try {
       Files.delete(group);
     } catch (DirectoryNotEmptyException e) {
-      // Its files are the kernel's and go with it: this is a child that came meanwhile.
+      // A child cgroup was created meanwhile. The kernel's own files never block removal.
     }
   }
 }

@@ -14,8 +14,8 @@ import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.Counters;
 
 /**
- * A control group made by hand, in version 1 (one folder a controller) or version 2 (one folder),
- * whichever this machine has its controllers in.
+ * A cgroup that the agent creates itself, without a container engine. Supports both version 1 (one
+ * directory per controller) and version 2 (a single directory).
  */
 public final class ManualCgroup {
   private static final Path ROOT = Path.of("/sys/fs/cgroup");
@@ -38,12 +38,12 @@ public final class ManualCgroup {
     return new ManualCgroup(ROOT, parent, name);
   }
 
-  /** Below another root, for tests of the version that this machine does not have. */
+  /** Uses another root directory, so that tests can cover both cgroup versions. */
   public static ManualCgroup below(Path root, String parent, String name) {
     return new ManualCgroup(root, parent, name);
   }
 
-  /** Why there are none of the limits here; empty where all are. */
+  /** Returns why cgroup limits cannot be enforced here, or empty if they can. */
   public static Optional<String> unfit(Path root) {
     if (isUnified(root)) {
       try {
@@ -71,7 +71,6 @@ public final class ManualCgroup {
     return Files.exists(root.resolve("cgroup.controllers"));
   }
 
-  /** The group's folders. */
   public List<Path> folders() throws IOException {
     Set<Path> folders = new LinkedHashSet<>();
     if (isUnified(root)) {
@@ -81,14 +80,14 @@ public final class ManualCgroup {
     for (String controller : Stream.concat(NEEDED.stream(), USEFUL.stream()).toList()) {
       Path hierarchy = root.resolve(controller);
       if (Files.isDirectory(hierarchy)) {
-        // cpu and cpuacct are often two names of one.
+        // cpu and cpuacct are often links to the same hierarchy.
         folders.add(hierarchy.toRealPath().resolve(parent).resolve(name));
       }
     }
     return List.copyOf(folders);
   }
 
-  /** Makes the group with its limits. */
+  /** Creates the cgroup and sets its limits. */
   public void make(ContainerLimits limits) throws IOException {
     if (isUnified(root)) {
       Files.createDirectories(root.resolve(parent));
@@ -135,7 +134,7 @@ public final class ManualCgroup {
     Files.writeString(group(controller).resolve(file), value);
   }
 
-  /** A machine without swap has no such file. */
+  /** Writes the file only if it exists. A machine without swap has no swap limit files. */
   private static void optional(Path file, String value) throws IOException {
     if (Files.exists(file)) {
       Files.writeString(file, value);
@@ -154,18 +153,18 @@ public final class ManualCgroup {
             .map(Long::parseLong)
             .forEach(found::add);
       } catch (NoSuchFileException e) {
-        // Not made, or removed: nobody is in it.
+        // The cgroup does not exist, so it has no processes.
       }
     }
     return found.stream().distinct().toList();
   }
 
-  /** Kills everything inside, until nothing is. */
+  /** Kills the cgroup's processes repeatedly until none is left. */
   public void kill() throws IOException, InterruptedException {
     killIn(folders());
   }
 
-  /** Kills everything inside groups, given by their folders, until nothing is. */
+  /** Kills the processes in these cgroup directories repeatedly until none is left. */
   static void killIn(List<Path> folders) throws IOException, InterruptedException {
     for (int round = 0; round < KILL_ROUNDS; round++) {
       List<Long> processes = processes(folders);
@@ -186,7 +185,7 @@ public final class ManualCgroup {
     }
   }
 
-  /** The names of all groups below a parent. */
+  /** Returns the names of a cgroup's direct children. */
   public static Set<String> below(String parent) throws IOException {
     Path folder = (isUnified(ROOT) ? ROOT : ROOT.resolve("memory")).resolve(parent);
     Set<String> names = new LinkedHashSet<>();

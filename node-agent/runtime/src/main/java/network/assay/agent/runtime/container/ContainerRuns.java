@@ -41,8 +41,8 @@ import network.assay.contracts.protocol.cluster.internal.RelayRoute;
 import network.assay.contracts.support.AtomicWriter;
 
 /**
- * The sandbox for every engine: it starts or resumes a run, follows it, and judges its outcome.
- * Each step leaves a file, so that the agent continues from there after kill -9.
+ * The sandbox implementation that all engines share. It starts or resumes a run, monitors it, and
+ * determines its outcome. Each step writes a file, so that the agent can resume after kill -9.
  */
 public final class ContainerRuns implements Sandbox {
   private final ContainerHome home;
@@ -61,9 +61,9 @@ public final class ContainerRuns implements Sandbox {
   }
 
   /**
-   * Runs in this home.
+   * Creates a sandbox that keeps its state in {@code home}.
    *
-   * @param egress how far containers may be let out; empty for not at all
+   * @param egress the policy for outbound connections, or empty to allow none
    */
   ContainerRuns(ContainerHome home, Engine engine, Optional<EgressPolicy> egress) {
     this.home = home;
@@ -239,7 +239,7 @@ public final class ContainerRuns implements Sandbox {
     return CgroupCounters.read(known);
   }
 
-  /** None before its container is there. */
+  /** Returns the run's cgroup directories, or an empty list before its container exists. */
   private List<Path> groupsOf(RunId run) {
     try {
       OptionalLong pid = engine.pid(folder(run));

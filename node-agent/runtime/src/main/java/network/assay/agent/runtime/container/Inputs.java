@@ -15,11 +15,11 @@ import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.files.Utf8Paths;
 import network.assay.contracts.protocol.content.ContentHasher;
 
-/** Lays a run's inputs out, each checked against its content root on the way. */
+/** Copies a run's input files into place, and checks each against its content root. */
 final class Inputs {
   private Inputs() {}
 
-  /** Empty where all is as declared, else what is not. */
+  /** Writes the inputs. Returns a description of the first mismatch, or empty if all match. */
   static Optional<String> lay(ContainerSpec spec, InputSource source, Path into)
       throws IOException {
     StateFiles.removeAll(into);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Outcomes as they lie on disk. */
+/** Stores run outcomes as JSON files. */
 final class Outcomes {
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
@@ -25,7 +25,7 @@ final class Outcomes {
 
   private record SavedFile(String path, long bytes, String root) {}
 
-  /** The members of an outcome; what is unknown is null. */
+  /** The JSON form of an outcome. Unknown values are null. */
   private record Saved(
       EndReason reason,
       @Nullable Integer exitCode,

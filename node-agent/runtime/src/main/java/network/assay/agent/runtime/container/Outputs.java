@@ -31,12 +31,12 @@ import network.assay.contracts.protocol.FileNames;
 import network.assay.contracts.protocol.content.ContentHasher;
 
 /**
- * Takes what a container left: declared paths only, regular files only. Every step goes from an
- * open folder by name without following links, so that nothing outside can be made to look like a
- * result.
+ * Collects a container's output files, accepting only regular files under declared paths. Each path
+ * component is opened relative to an open directory without following links, so that a container
+ * cannot pass off a host file as its result.
  */
 final class Outputs {
-  /** What was left is not what was declared; the message says what. */
+  /** Thrown when the container's outputs do not match their declaration. */
   static final class RefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -55,9 +55,9 @@ final class Outputs {
   }
 
   /**
-   * Copies every declared output to {@code into}, named by number in the order of the answer.
+   * Copies every declared output to {@code into}, naming each copy by its index in the result.
    *
-   * @return the files by path, ascending
+   * @return the files, sorted by path
    */
   static List<OutputFile> collect(
       Path out, List<OutputRule> rules, Set<ContainerFeature> features, Path into)
@@ -69,7 +69,7 @@ final class Outputs {
     }
   }
 
-  /** The same from an open folder, into one that is there. */
+  /** Collects the outputs from an open directory. {@code into} must already exist. */
   static List<OutputFile> collect(
       SecureDirectoryStream<Path> root,
       List<OutputRule> rules,
@@ -93,7 +93,7 @@ final class Outputs {
     throw new IOException("this system cannot open a folder without following links");
   }
 
-  /** What is left of a rule. */
+  /** The number of files and bytes that an output rule still allows. */
   private static final class Budget {
     final OutputRule rule;
     int files;
@@ -149,7 +149,7 @@ final class Outputs {
     }
   }
 
-  /** What was a folder a moment ago and is a link now is refused, not followed. */
+  /** Opens a subdirectory. Rejects it if it was replaced by a link after it was checked. */
   private static SecureDirectoryStream<Path> open(
       SecureDirectoryStream<Path> folder, Path name, String shown)
       throws IOException, RefusedException {

@@ -25,11 +25,11 @@ import network.assay.agent.runtime.container.podman.store.PodmanSetup;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 
-/** Opens the sandboxes of this machine. */
+/** Creates a sandbox for each supported container engine. */
 public final class Sandboxes {
   private Sandboxes() {}
 
-  /** Podman by its command line. */
+  /** Returns a sandbox that drives podman through its command line. */
   public static Sandbox podman(ContainerHome home, Optional<EgressPolicy> egress)
       throws IOException, InterruptedException {
     return podman(home, PodmanSetup.open(home), egress);
@@ -50,13 +50,13 @@ public final class Sandboxes {
     return PodmanSetup.missing().or(() -> OptIns.missing(true, true));
   }
 
-  /** Bubblewrap with control groups made by hand. */
+  /** Returns a sandbox that uses bubblewrap, with cgroups that the agent manages. */
   public static Sandbox bubblewrap(ContainerHome home, Optional<EgressPolicy> egress)
       throws IOException, InterruptedException {
     return new ContainerRuns(home, BubblewrapEngine.open(home), egress);
   }
 
-  /** A Docker engine of this machine. */
+  /** Returns a sandbox that uses this machine's Docker engine. */
   public static Sandbox docker(ContainerHome home) {
     return docker(home, DockerSetup.open());
   }
@@ -66,7 +66,7 @@ public final class Sandboxes {
   }
 
   /**
-   * Pods on this machine's node of a cluster. Only this method loads the Kubernetes client.
+   * Returns a sandbox that runs pods on this Kubernetes node. Only this method loads the client.
    *
    * @param cards all GPUs that the cluster may assign
    * @throws SandboxException with the reason, if the cluster or the machine cannot isolate a job
@@ -77,17 +77,17 @@ public final class Sandboxes {
     return new ContainerRuns(home, KubernetesEngine.open(home, settings, cards), egress);
   }
 
-  /** A sandbox that lets nobody out. */
+  /** Returns the named sandbox, with all outbound connections blocked. */
   public static Sandbox byName(String name, ContainerHome home)
       throws IOException, InterruptedException {
     return byName(name, home, Optional.empty());
   }
 
   /**
-   * A sandbox by its name; {@code auto} is podman or else bubblewrap, whichever is fit, or else
-   * podman, which says why it is not.
+   * Returns the named sandbox. {@code auto} prefers podman and falls back to bubblewrap. If neither
+   * is usable, it returns podman, which reports the reason.
    *
-   * @param egress how far containers may be let out; empty for not at all
+   * @param egress the policy for outbound connections, or empty to allow none
    */
   public static Sandbox byName(String name, ContainerHome home, Optional<EgressPolicy> egress)
       throws IOException, InterruptedException {
@@ -109,7 +109,7 @@ public final class Sandboxes {
     };
   }
 
-  /** Removes every image that podman keeps for this home, and with it what is mounted for them. */
+  /** Removes all images that podman stores for this home, together with their mounts. */
   public static void dropImages(ContainerHome home)
       throws SandboxException, IOException, InterruptedException {
     PodmanSetup setup = PodmanSetup.open(home);
@@ -123,7 +123,7 @@ public final class Sandboxes {
     }
   }
 
-  /** Removes what a home leaves outside its folder, and ends what still runs of it. */
+  /** Kills a home's remaining processes, and removes its cgroups and its /run directory. */
   public static void removeTraces(ContainerHome home) throws IOException, InterruptedException {
     Cgroups.remove("assay-" + home.journalId());
     StateFiles.removeAll(Path.of("/run/assay-" + home.journalId()));

@@ -41,11 +41,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Containers by bubblewrap, for machines without an engine: namespaces by bubblewrap, which runs as
- * nobody; limits by control groups made by hand; system calls by our own filter. No devices.
+ * Runs containers with bubblewrap, on machines without a container engine. Bubblewrap runs as the
+ * user nobody and creates the namespaces. The agent adds cgroups and a seccomp filter. Devices are
+ * not supported.
  *
- * <p>A small shell watches each container from outside and writes its exit code down, so that it
- * need not be us.
+ * <p>A shell outside each container records its exit code, so the agent may restart meanwhile.
  */
 public final class BubblewrapEngine implements Engine {
   private static final int OWNER = ContainerUser.OWNER;
@@ -93,7 +93,7 @@ public final class BubblewrapEngine implements Engine {
         "bubblewrap with control groups by hand");
   }
 
-  /** Bubblewrap runs as nobody and must reach what it mounts. */
+  /** Returns an error if the user nobody, which runs bubblewrap, cannot reach this folder. */
   private static Optional<String> closed(Path state) {
     for (Path folder = state; folder != null; folder = folder.getParent()) {
       try {
@@ -109,7 +109,7 @@ public final class BubblewrapEngine implements Engine {
     return Optional.empty();
   }
 
-  /** Some machines forbid user namespaces to those who are not root. */
+  /** Test-runs bubblewrap, because some machines allow user namespaces only for root. */
   private static Optional<String> tried() {
     try {
       Commands.Answer answer =
@@ -202,7 +202,7 @@ public final class BubblewrapEngine implements Engine {
 
   private boolean evict(String handle) throws IOException {
     if (!ManualCgroup.below(cgroup()).isEmpty()) {
-      // Some container may still have it as its root.
+      // A running container may still use this image as its root file system.
       return false;
     }
     StateFiles.removeAll(rootFs(handle));
@@ -272,7 +272,7 @@ public final class BubblewrapEngine implements Engine {
     return new Launch.Started();
   }
 
-  /** A pipe on which a container waits that has a way out; gone as soon as it may go on. */
+  /** The FIFO on which a container waits for its network setup. Deleted on release. */
   private static Path gateFile(RunFolder folder) {
     return folder.path().resolve("gate");
   }
@@ -290,7 +290,7 @@ public final class BubblewrapEngine implements Engine {
         : OptionalLong.empty();
   }
 
-  /** Bubblewrap says when the container is made; what comes before is its own fault or ours. */
+  /** Waits until bubblewrap has created the container. Earlier failures are not the job's. */
   private static void awaitBegin(RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
     long endNs = System.nanoTime() + PATIENCE.toNanos();
@@ -306,9 +306,9 @@ public final class BubblewrapEngine implements Engine {
   }
 
   /**
-   * Arguments: file for its own id, file for the exit code, file for the status, filter, gate,
-   * environment, n, n control groups, command. The container joins the groups before it becomes
-   * anything else; the shell stays outside.
+   * The shell script that supervises a container. Its arguments are the files for its pid, the exit
+   * code, the status, the seccomp filter, the gate and the environment, then a count n, n cgroups
+   * and the command. The container joins the cgroups before exec; the shell stays outside.
    */
   private static final String SUPERVISOR =
       """
@@ -374,14 +374,14 @@ public final class BubblewrapEngine implements Engine {
     return words.toString();
   }
 
-  /** Where the command starts: as the job says, or its image. */
+  /** Returns the job's working directory, or else the image's, or else the root. */
   private static String begin(JsonNode config, ContainerSpec spec) {
     String ofImage = config.path("WorkingDir").asString("");
     String folder = spec.workingDirectory().isEmpty() ? ofImage : spec.workingDirectory();
     return folder.isEmpty() ? "/" : folder;
   }
 
-  /** Whether the folder lies in what is put over the image. */
+  /** Returns whether the folder is inside one of the mounts on top of the image. */
   private static boolean isMounted(String folder) {
     return List.of("/tmp", "/assay/in", "/assay/out", "/proc", "/dev").stream()
         .anyMatch(mount -> (folder + "/").startsWith(mount + "/"));
@@ -445,7 +445,7 @@ public final class BubblewrapEngine implements Engine {
     if (!thorough || (isSupervised(folder) && !Files.exists(gateFile(folder)))) {
       return new State.Running();
     }
-    // Between the two looks it may have ended.
+    // If it exited between the two checks, the next poll reads its exit code.
     return Files.exists(exitFile(folder)) ? new State.Running() : new State.Absent();
   }
 
@@ -455,7 +455,7 @@ public final class BubblewrapEngine implements Engine {
       return false;
     }
     try {
-      // Another process may have got the number.
+      // Check the command line, because the pid may have been reused.
       return Files.readString(Path.of("/proc", id.get(), "cmdline"))
           .contains(folder.path().toString());
     } catch (IOException e) {

@@ -8,9 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A system call filter for bubblewrap, which brings none: a classic BPF program (linux/seccomp.h,
- * linux/bpf_common.h) that refuses with EPERM what no work in a container needs and what kernels
- * were broken by: namespaces and mounts, modules, keys, BPF, tracing, handles, raw io, clocks.
+ * Builds a seccomp filter for bubblewrap, which has no default one. It is a classic BPF program
+ * (linux/seccomp.h, linux/bpf_common.h) that returns EPERM for calls that jobs do not need and that
+ * exploits have used: namespaces, mounts, modules, keys, BPF, tracing, file handles, raw I/O and
+ * clocks.
  */
 final class Seccomp {
   private static final int LOAD_WORD = 0x20;
@@ -30,18 +31,18 @@ final class Seccomp {
   private static final int SECOND_ARGUMENT_AT = 24;
   private static final int X32_BIT = 0x4000_0000;
 
-  /** CLONE_NEWTIME of unshare, NEWNS, NEWCGROUP, NEWUTS, NEWIPC, NEWUSER, NEWPID, NEWNET. */
+  /**
+   * The flags CLONE_NEWTIME (unshare), NEWNS, NEWCGROUP, NEWUTS, NEWIPC, NEWUSER, NEWPID, NEWNET.
+   */
   private static final int NAMESPACES = 0x7e02_0080;
 
   private static final int TIOCSTI = 0x5412;
   private static final int CLONE3 = 435;
 
-  /** A processor's numbers: its audit code, clone, ioctl, and what is refused. */
+  /** A CPU architecture's audit code, and its numbers for clone, ioctl and the denied calls. */
   private record Machine(int audit, int cloneCall, int ioctlCall, List<Integer> refused) {}
 
-  /**
-   * From 424 on all machines have the same numbers; open_tree … fspick, io_uring, mount_setattr.
-   */
+  /** Denied calls with one number on all architectures: io_uring and the new mount API. */
   private static final List<Integer> COMMON =
       List.of(425, 426, 427, 428, 429, 430, 431, 432, 433, 442);
 
@@ -71,7 +72,7 @@ final class Seccomp {
 
   private Seccomp() {}
 
-  /** The filter for this processor; empty where its numbers are not known here. */
+  /** Returns the filter for a CPU architecture, or empty if it is not supported. */
   static Optional<byte[]> filter(String architecture) {
     return Optional.ofNullable(MACHINES.get(architecture))
         .map(machine -> new Seccomp().of(machine));
@@ -82,10 +83,10 @@ final class Seccomp {
     add(JUMP_EQUAL, 1, 0, machine.audit());
     add(RETURN, 0, 0, KILL);
     add(LOAD_WORD, 0, 0, NUMBER_AT);
-    // The x32 numbers are other names for the same calls.
+    // Deny the x32 ABI, which reaches the same calls under other numbers.
     add(JUMP_AT_LEAST, 0, 1, X32_BIT);
     add(RETURN, 0, 0, ENOSYS);
-    // Its flags lie in memory, where no filter can read: libraries fall back on clone.
+    // A filter cannot read clone3's flags from memory. On ENOSYS, libraries fall back to clone.
     add(JUMP_EQUAL, 0, 1, CLONE3);
     add(RETURN, 0, 0, ENOSYS);
     for (int number : machine.refused()) {

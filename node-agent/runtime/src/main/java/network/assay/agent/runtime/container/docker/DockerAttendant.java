@@ -18,14 +18,14 @@ import network.assay.agent.execute.container.Counters;
 import network.assay.agent.runtime.cgroup.CgroupCounters;
 
 /**
- * Attends one running container of a Docker engine: copies its log until there is one byte too
- * much, and reads the control group's counters now and then, for they are gone with the container.
- * What was not seen before the end is unknown.
+ * Monitors one running Docker container. It copies the log up to one byte past the limit, and
+ * samples the cgroup's counters periodically, because they disappear with the container. Usage
+ * after the last sample is not counted.
  */
 final class DockerAttendant implements AutoCloseable {
   private static final long SAMPLE_NS = 50_000_000L;
 
-  /** What a container wrote is there when it has ended; some engines never end the stream. */
+  /** How long to wait for the log stream to end after the exit. Some engines never end it. */
   private static final long LOG_END_MS = 1_500;
 
   private static final long REREAD_MS = 120_000;
@@ -39,7 +39,7 @@ final class DockerAttendant implements AutoCloseable {
   private Counters last = Counters.unknown();
   private long sampledNs;
 
-  /** Begins; the log is written anew from its first byte. */
+  /** Starts monitoring, and rewrites the log file from its first byte. */
   DockerAttendant(DockerClient docker, String id, long pid, Path log, int logBytesMax)
       throws IOException {
     this.groups = CgroupCounters.groups(pid);
@@ -57,7 +57,7 @@ final class DockerAttendant implements AutoCloseable {
     return docker.logContainerCmd(id).withStdOut(true).withStdErr(true);
   }
 
-  /** Takes log frames until there is enough. */
+  /** Writes log frames to a stream, up to a byte limit. */
   private static final class Copy extends ResultCallback.Adapter<Frame> {
     private final OutputStream out;
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -80,7 +80,7 @@ final class DockerAttendant implements AutoCloseable {
       left -= taken;
     }
 
-    /** The library's own waiting closes what it waits for. */
+    /** Waits for the stream's end. The library's own wait method would close the stream. */
     boolean awaitEnd(long ms) throws InterruptedException {
       return ended.await(ms, TimeUnit.MILLISECONDS);
     }
@@ -93,7 +93,7 @@ final class DockerAttendant implements AutoCloseable {
     }
   }
 
-  /** Reads the counters, if the last look is some time ago. */
+  /** Samples the counters, unless the last sample is less than 50 ms old. */
   void look() {
     long nowNs = System.nanoTime();
     if (nowNs - sampledNs < SAMPLE_NS && sampledNs != 0) {
@@ -110,12 +110,12 @@ final class DockerAttendant implements AutoCloseable {
     return last;
   }
 
-  /** Whether the log has ended, as it does with its container. */
+  /** Returns whether the log stream has ended, which happens when the container exits. */
   boolean isOver() throws InterruptedException {
     return log.awaitEnd(0);
   }
 
-  /** Completes the log of an ended container. A request that does not follow it always ends. */
+  /** Completes the log after the exit, if necessary with a request without follow mode. */
   void awaitLog() throws IOException, InterruptedException {
     if (log.awaitEnd(LOG_END_MS) || Files.size(file) > logBytesMax) {
       return;

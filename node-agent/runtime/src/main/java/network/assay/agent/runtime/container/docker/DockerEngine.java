@@ -42,11 +42,11 @@ import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.support.AtomicWriter;
 
 /**
- * Containers by a Docker engine's own interface. It cannot make a container and hold it before its
- * first instruction: so there is no way out, and a device is looked for right after the start.
+ * Runs containers through the Docker Engine API. Docker cannot hold a container before its first
+ * instruction, so outbound connections are not supported, and devices are checked after the start.
  *
- * <p>Assumed, for safety: the engine passes our limits on, and its default system call filter is
- * on. For liveness: it answers.
+ * <p>Safety relies on Docker enforcing our limits and its default seccomp filter. Liveness relies
+ * on Docker responding.
  */
 public final class DockerEngine implements Engine {
   private static final String JOURNAL_LABEL = "network.assay.journal";
@@ -137,7 +137,7 @@ public final class DockerEngine implements Engine {
     }
   }
 
-  /** Its id is the configuration's digest, or, with containerd's store, says nothing of it. */
+  /** Compares the layers, because with containerd's store the image id is not the config digest. */
   private void requireSame(OciImage image, String name) throws ImageRefusedException {
     List<String> want = new ArrayList<>();
     image.configuration().path("rootfs").path("diff_ids").forEach(id -> want.add(id.asString("")));
@@ -183,7 +183,7 @@ public final class DockerEngine implements Engine {
     }
   }
 
-  /** An interface may drop what it does not know: only what is seen inside is there. */
+  /** Checks the devices inside the container, because the API may ignore unknown requests. */
   private Optional<String> missing(ContainerSpec spec, long pid) throws IOException {
     if (spec.devices().isEmpty()) {
       return Optional.empty();
@@ -265,7 +265,7 @@ public final class DockerEngine implements Engine {
       }
       InspectContainerResponse.ContainerState state = state(id.get());
       if (attendant == null) {
-        // Of an earlier life: its log is copied anew.
+        // The container was started before the agent restarted, so copy its log again.
         long pid = Optional.ofNullable(state.getPidLong()).orElse(0L);
         attendant = attend(folder, id.get(), pid, Integer.MAX_VALUE - 1);
       }
@@ -319,13 +319,13 @@ public final class DockerEngine implements Engine {
         kill(id);
       }
     } catch (NotFoundException e) {
-      // It is gone.
+      // The container is already gone.
     } catch (DockerException e) {
       throw failed("killing a container", e);
     }
   }
 
-  /** Engines answer in different ways that there is nothing to kill. */
+  /** Kills the container, and ignores errors if it is not running. Engines differ in those. */
   private void kill(String id) {
     try {
       docker.killContainerCmd(id).withSignal("KILL").exec();
@@ -347,7 +347,7 @@ public final class DockerEngine implements Engine {
         docker.removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();
       }
     } catch (NotFoundException e) {
-      // It is gone.
+      // The container is already gone.
     } catch (DockerException e) {
       throw failed("removing a container", e);
     }

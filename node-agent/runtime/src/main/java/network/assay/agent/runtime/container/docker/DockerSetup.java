@@ -32,22 +32,22 @@ import network.assay.agent.runtime.container.host.ProcessLimits;
 import network.assay.agent.runtime.container.host.RunFolder;
 
 /**
- * A Docker engine as we call it: where it listens, whether it is fit, and what our limits are in
- * its words.
+ * The client of a Docker engine, the result of checking that engine, and our limits in Docker's
+ * format.
  *
- * @param unfit why nothing may be sold with it, in a sentence; empty where it is fit
+ * @param unfit why the engine cannot run jobs, or empty if it can
  */
 public record DockerSetup(DockerClient client, Optional<String> unfit, String describe) {
   private static final URI STANDARD = URI.create("unix:///var/run/docker.sock");
   public static final String USER = "assay";
   private static final long OPEN_FILES_MAX = 1_024;
 
-  /** The kernel counts these by user, over all our containers: the control group is what limits. */
+  /** The nproc limit is per user, across all containers. The cgroup sets the real limit. */
   private static final long PROCESSES_MAX = 32_768;
 
   private static final int SHOWN_MAX = 500;
 
-  /** Where {@code DOCKER_HOST} says, or at the usual socket. */
+  /** Connects to {@code DOCKER_HOST}, or to the default socket if it is not set. */
   public static DockerSetup open() {
     String host = System.getenv("DOCKER_HOST");
     return open(host == null || host.isEmpty() ? STANDARD : URI.create(host));
@@ -112,7 +112,7 @@ public record DockerSetup(DockerClient client, Optional<String> unfit, String de
         .toList();
   }
 
-  /** Docker runs containers as a user that no image lists. */
+  /** Writes a passwd file, because Docker runs containers as a user that no image lists. */
   public static void writePasswd(RunFolder folder) throws IOException {
     String entry =
         USER + ":x:" + ContainerUser.OWNER + ":" + ContainerUser.OWNER + "::/tmp:/bin/sh\n";
@@ -120,7 +120,7 @@ public record DockerSetup(DockerClient client, Optional<String> unfit, String de
     Files.setPosixFilePermissions(folder.passwd(), PosixFilePermissions.fromString("rw-r--r--"));
   }
 
-  /** Every limit and every right, given explicitly: the engine's own defaults are for friends. */
+  /** Sets every limit and privilege explicitly, because Docker's defaults assume trusted code. */
   static HostConfig limits(ContainerSpec spec, RunFolder folder) throws IOException {
     ContainerLimits limits = spec.limits();
     long processes = ProcessLimits.hardLimit("Max processes", PROCESSES_MAX);
@@ -144,7 +144,7 @@ public record DockerSetup(DockerClient client, Optional<String> unfit, String de
         .withLogConfig(
             new LogConfig(
                 LogConfig.LoggingType.JSON_FILE,
-                // Its frames take more room than what they hold; a flood is cut there, too.
+                // Docker's log format adds overhead, but its file needs a limit too.
                 Map.of("max-size", (8L * limits.logBytesMax() + (1 << 20)) + "b")))
         .withBinds(
             Arrays.asList(
@@ -154,7 +154,7 @@ public record DockerSetup(DockerClient client, Optional<String> unfit, String de
                 new Bind(folder.tmp().toString(), new Volume("/tmp"), AccessMode.rw)));
   }
 
-  /** What the engine complained about, short enough for a message. */
+  /** Returns Docker's error message, truncated for display. */
   static String said(DockerException e) {
     String all = String.valueOf(e.getMessage()).strip();
     return all.length() > SHOWN_MAX ? all.substring(0, SHOWN_MAX) + "…" : all;

@@ -7,7 +7,7 @@ import network.assay.agent.execute.container.EndReason;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.FileNames;
 
-/** A sentence about an end, with the limit that was hit. */
+/** Builds the messages that explain why a container ended, including any limit that it hit. */
 public final class EndMessages {
   /** How runc, podman and Docker reject a command, a working directory, a user or a mount. */
   private static final Pattern ABOUT_THE_JOB =
@@ -29,7 +29,7 @@ public final class EndMessages {
     return ABOUT_THE_JOB.matcher(complaint).find();
   }
 
-  /** Why a container did not start, from what its engine said. */
+  /** Explains why a container did not start, given its engine's error message. */
   public static String notStarted(ContainerSpec spec, String complaint) {
     boolean notFound =
         complaint.contains("executable file not found")

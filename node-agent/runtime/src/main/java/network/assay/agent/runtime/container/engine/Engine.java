@@ -17,8 +17,8 @@ import network.assay.agent.runtime.image.OciImage;
 import network.assay.contracts.protocol.ContainerFeature;
 
 /**
- * What differs between the container engines. A container, once started, lives without us: its log
- * goes to {@link RunFolder#log} through a pipe that keeps at most the limit and one byte.
+ * The operations that differ between container engines. A started container keeps running without
+ * the agent. Its log is piped to {@link RunFolder#log}, up to one byte past the limit.
  */
 public interface Engine {
 
@@ -28,7 +28,7 @@ public interface Engine {
 
   Optional<String> refusal(ContainerSpec spec);
 
-  /** The features that a provider must opt in to, as far as this engine has them. */
+  /** Returns the opt-in features that the provider has enabled and this engine supports. */
   default Set<ContainerFeature> optIns() {
     return Set.of();
   }
@@ -43,7 +43,7 @@ public interface Engine {
     return Optional.empty();
   }
 
-  /** The user, outside, that a container's root is. */
+  /** Returns the host's user id to which a container's root user is mapped. */
   int owner();
 
   /** Whether starting waits for a scheduler. That wait is not part of the job's run time. */
@@ -63,14 +63,14 @@ public interface Engine {
       throws ImageRefusedException, SandboxException, IOException, InterruptedException;
 
   /**
-   * Starts the container; inputs and disk are laid out.
+   * Starts the container. Its inputs and disk must already be prepared.
    *
-   * @param gate passed by every container that has a way out, or devices
+   * @param gate called for every container that has network access or devices
    */
   Launch start(ContainerSpec spec, String image, RunFolder folder, Gate gate)
       throws SandboxException, IOException, InterruptedException;
 
-  /** The first process of a running container, as the host numbers it; empty where none runs. */
+  /** Returns the host pid of the container's first process, or empty if it is not running. */
   OptionalLong pid(RunFolder folder) throws SandboxException, IOException, InterruptedException;
 
   /** The first process of the job's own command, or 0. */
@@ -85,46 +85,46 @@ public interface Engine {
     return () -> {};
   }
 
-  /** Finishing it leaves a running job for the next agent to resume. */
+  /** The supervision of a run's services. Finishing it leaves the job running and resumable. */
   interface Supervision {
     void finish() throws SandboxException, IOException, InterruptedException;
   }
 
   /**
-   * How it is.
+   * Returns the container's current state.
    *
-   * @param thorough also asks the engine itself, where that takes long
+   * @param thorough whether to query the engine itself too, which can be slow
    */
   State state(RunFolder folder, boolean thorough)
       throws SandboxException, IOException, InterruptedException;
 
-  /** Kills everything inside; nothing where nothing is there. */
+  /** Kills all processes in the container. Does nothing if the container does not exist. */
   void kill(RunFolder folder) throws SandboxException, IOException, InterruptedException;
 
-  /** Removes the container and the engine's marks of it; nothing where nothing is there. */
+  /** Removes the container and the engine's state for it. Does nothing if it does not exist. */
   void remove(RunFolder folder) throws SandboxException, IOException, InterruptedException;
 
-  /** All containers that bear our label and the id of our journal. */
+  /** Returns the runs of all containers that are labelled with this agent's journal id. */
   Set<RunId> mine() throws SandboxException, IOException, InterruptedException;
 
-  /** Where a container waits when it is made, before anything of the stranger runs. */
+  /** A callback that runs after a container is created, before the consumer's code starts. */
   @FunctionalInterface
   interface Gate {
     void made(long pid) throws SandboxException, IOException, InterruptedException;
   }
 
-  /** What came of starting. */
+  /** The result of an attempt to start a container. */
   sealed interface Launch {
     record Started() implements Launch {}
 
-    /** The command is not there, or cannot be run. */
+    /** The job's command does not exist or cannot be executed. */
     record NotStarted(String why) implements Launch {}
 
-    /** A device that was asked for is not inside; nothing runs. */
+    /** A requested device is missing inside the container, so the job is not run. */
     record DeviceMissing(String why) implements Launch {}
   }
 
-  /** How a container is. */
+  /** The current state of a container. */
   sealed interface State {
     record Running() implements State {}
 

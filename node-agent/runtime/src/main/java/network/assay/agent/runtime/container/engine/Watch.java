@@ -15,7 +15,7 @@ import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.support.AtomicWriter;
 
-/** Watches a container until it has ended, and ends it where it runs too long or talks too much. */
+/** Polls a container until it ends, and kills it if it exceeds its time limit or its log limit. */
 public final class Watch {
   private static final long LOOK_MS = 20;
   private static final long THOROUGH_NS = 2_000_000_000L;
@@ -32,12 +32,12 @@ public final class Watch {
     this.isResumed = isResumed;
   }
 
-  /** Begins now. */
+  /** Returns a watch for a run that starts now. */
   public static Watch begun() {
     return new Watch(System.nanoTime(), false);
   }
 
-  /** Began in an earlier life, by the clock on the wall. */
+  /** Returns a watch for a run that started at this wall-clock time, before an agent restart. */
   public static Watch resumed(long wallMs) {
     long elapsedMs = Math.max(0, System.currentTimeMillis() - wallMs);
     return new Watch(System.nanoTime() - elapsedMs * 1_000_000, true);
@@ -87,7 +87,7 @@ public final class Watch {
     }
   }
 
-  /** Somebody else removed it: nobody knows what it used. */
+  /** Reports a container that another process removed. Its resource usage is unknown. */
   private static Engine.State.Ended vanished(RunFolder folder) throws IOException {
     noteKilled(folder);
     return new Engine.State.Ended(ABSENT_EXIT, Counters.unknown());
@@ -100,13 +100,13 @@ public final class Watch {
     }
   }
 
-  /** Whether it is to be killed; the reason is written down first. */
+  /** Returns whether the container must be killed, and records the reason first. */
   private boolean stopped(RunFolder folder, ContainerSpec spec) throws IOException {
     if (StateFiles.read(folder.stopped()).isPresent()) {
       return true;
     }
     if (Files.exists(folder.servicesEnd())) {
-      return false; // It ended in time, and its supervisor kills the rest.
+      return false; // The job ended in time; its supervisor kills the other services.
     }
     Optional<EndReason> reason = Optional.empty();
     ContainerLimits limits = spec.limits();

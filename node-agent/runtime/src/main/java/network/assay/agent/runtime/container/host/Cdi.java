@@ -19,8 +19,8 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.YAMLException;
 
 /**
- * What this machine's Container Device Interface files say (CNCF CDI specification 0.5–1.0),
- * written by the driver's tools, such as {@code nvidia-ctk cdi generate}.
+ * Reads this machine's Container Device Interface files (CNCF CDI specification 0.5–1.0), which the
+ * driver's tools write, for example {@code nvidia-ctk cdi generate}.
  */
 public final class Cdi {
   /** The kind of the CDI files that the agent writes for its own runs. */
@@ -29,7 +29,7 @@ public final class Cdi {
   private static final int FILE_BYTES_MAX = 4 << 20;
   public static final Path DYNAMIC = Path.of("/var/run/cdi");
 
-  /** In the order of precedence. NVIDIA's service keeps a current file in the first. */
+  /** The CDI directories by precedence. NVIDIA's service keeps the first one up to date. */
   private static final List<Path> STANDARD = List.of(DYNAMIC, Path.of("/etc/cdi"));
 
   private final List<Path> folders;
@@ -38,7 +38,7 @@ public final class Cdi {
     this.folders = List.copyOf(folders);
   }
 
-  /** The folders that engines read. */
+  /** Returns an instance for the directories that container engines read by default. */
   public static Cdi standard() {
     return new Cdi(STANDARD);
   }
@@ -78,7 +78,7 @@ public final class Cdi {
     return Optional.empty();
   }
 
-  /** The {@code containerEdits} of these devices in their order, with each file's own once. */
+  /** Returns these devices' {@code containerEdits} in order, with file-wide edits only once. */
   public List<Map<?, ?>> edits(List<String> names) throws SandboxException, IOException {
     List<Map<?, ?>> specs = specs();
     List<Map<?, ?>> all = new ArrayList<>();
@@ -95,7 +95,7 @@ public final class Cdi {
     return all;
   }
 
-  /** The nodes that a device brings; empty for an unknown device. */
+  /** Returns the device nodes that a CDI device adds, or empty for an unknown device. */
   public Optional<List<Node>> nodes(String name) throws IOException {
     return find(specs(), name)
         .map(device ->
@@ -121,10 +121,10 @@ public final class Cdi {
   }
 
   /**
-   * Whether every node of these devices is inside, and is the same device as outside.
+   * Checks that each node of these devices is in the container and matches the host's node.
    *
    * @param root the container's root as the host sees it
-   * @return what is missing; empty where nothing is
+   * @return a description of the first missing node, or empty if all are present
    */
   public Optional<String> missing(List<String> devices, Path root) throws IOException {
     for (String device : devices) {
@@ -177,7 +177,7 @@ public final class Cdi {
     return name.endsWith(".json") || name.endsWith(".yaml") || name.endsWith(".yml");
   }
 
-  /** JSON is YAML, too. What cannot be read gives no device. */
+  /** Parses a YAML or JSON file. Returns empty if it is missing, malformed or too large. */
   private static Optional<Map<?, ?>> read(Path file) throws IOException {
     try {
       if (Files.size(file) > FILE_BYTES_MAX) {

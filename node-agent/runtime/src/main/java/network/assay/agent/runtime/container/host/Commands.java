@@ -21,19 +21,19 @@ import java.util.concurrent.TimeoutException;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.files.Utf8Paths;
 
-/** Runs programs of this machine, with a bound on time and on what they may say. */
+/** Runs programs on the host, with a timeout and a limit on their output. */
 public final class Commands {
   private static final int OUTPUT_MAX = 4 << 20;
   private static final int SHOWN_MAX = 500;
 
-  /** The final x keeps a word's trailing line breaks. */
+  /** A script that unescapes its arguments. The appended x preserves trailing line breaks. */
   private static final String UNESCAPE =
       "for w; do w=$(printf '%bx' \"$w\"); shift; set -- \"$@\" \"${w%x}\"; done; exec \"$@\"";
 
   private Commands() {}
 
   /**
-   * What a program answered.
+   * The exit code and output of a program.
    *
    * @param out all of stdout
    * @param err the first 4 MiB of stderr
@@ -43,7 +43,7 @@ public final class Commands {
       return exitCode == 0;
     }
 
-    /** The end of what it complained about, for a message. */
+    /** Returns the end of stderr, or of stdout if stderr is blank, for an error message. */
     public String complaint() {
       String all = (err.isBlank() ? out : err).strip();
       return all.length() > SHOWN_MAX ? "…" + all.substring(all.length() - SHOWN_MAX) : all;
@@ -51,8 +51,8 @@ public final class Commands {
   }
 
   /**
-   * Runs it, and reads its output to the end. An exit code other than 0 is an answer, but partial
-   * output never is. A daemon that it starts must not keep its stdout or stderr.
+   * Runs a command and reads all its output. A nonzero exit code is returned, but incomplete output
+   * throws. A daemon that the command starts must not keep its stdout or stderr open.
    */
   public static Answer run(Map<String, String> env, Duration patience, List<String> command)
       throws SandboxException, InterruptedException {
@@ -106,7 +106,7 @@ public final class Commands {
     return words;
   }
 
-  /** Runs it and wants exit code 0. */
+  /** Runs a command and returns its stdout. Throws unless the exit code is 0. */
   public static String must(Duration patience, String... command)
       throws SandboxException, InterruptedException {
     List<String> words = Arrays.asList(command);
@@ -123,7 +123,7 @@ public final class Commands {
     return all.length() > SHOWN_MAX ? all.substring(0, SHOWN_MAX) + "…" : all;
   }
 
-  /** Where a program lies, by PATH and the usual places for administrators. */
+  /** Finds a program on the PATH or in the sbin directories. */
   public static Optional<Path> find(String program) {
     String path = System.getenv().getOrDefault("PATH", "") + ":/usr/local/sbin:/usr/sbin:/sbin";
     return Arrays.stream(path.split(":", -1))

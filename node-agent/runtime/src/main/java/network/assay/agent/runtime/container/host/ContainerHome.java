@@ -14,13 +14,13 @@ import network.assay.agent.runtime.image.PullRules;
 import network.assay.contracts.support.AtomicWriter;
 
 /**
- * Where an agent keeps its containers, and how much.
+ * The directories and size limits for an agent's containers.
  *
- * @param state a folder of ours alone, on a disk
- * @param journalId random, made once per folder: every container bears it
- * @param imageFolders where OCI layouts lie, as folders or tar archives; nothing there is changed
- * @param imageBytesMax of one image, unpacked
- * @param cacheBytesMax of all images that we loaded; the least recently used go first
+ * @param state a directory on disk that only this agent uses
+ * @param journalId a random id, created once per state directory, that labels every container
+ * @param imageFolders read-only directories with OCI layouts, as directories or tar archives
+ * @param imageBytesMax the maximum unpacked size of one image
+ * @param cacheBytesMax the maximum size of all loaded images, evicted least recently used first
  */
 public record ContainerHome(
     Path state,
@@ -64,7 +64,7 @@ public record ContainerHome(
         state, journalId, imageFolders, imageBytesMax, cacheBytesMax, pulls, more);
   }
 
-  /** Opens or makes the folder, with its id. It also sets this process's {@link Umask}. */
+  /** Opens or creates the state directory and its id. Also sets this process's {@link Umask}. */
   public static ContainerHome open(
       Path state, List<Path> imageFolders, long imageBytesMax, long cacheBytesMax)
       throws IOException {

@@ -13,9 +13,9 @@ import network.assay.agent.execute.container.SandboxException;
 import network.assay.contracts.support.AtomicWriter;
 
 /**
- * A run's disk: a file of exactly its size, taken from the host when the run begins, with a file
- * system of its own, so that neither bytes nor inodes can be had beyond the limit. Where there are
- * no loop devices it is a file system in memory, of the same bounds.
+ * A run's disk: a preallocated file with its own file system, so that the container cannot exceed
+ * its limits on bytes and inodes. On a host without loop devices, it is a tmpfs with the same
+ * limits.
  */
 public final class Disk {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -25,7 +25,7 @@ public final class Disk {
 
   private Disk() {}
 
-  /** Makes and mounts it, with {@code out} and {@code tmp} that belong to {@code owner}. */
+  /** Creates and mounts the disk. {@code owner} owns its {@code out} and {@code tmp}. */
   public static void mount(RunFolder folder, ContainerLimits limits, int owner)
       throws SandboxException, InterruptedException, IOException {
     if (isMounted(folder.disk())) {
@@ -52,9 +52,9 @@ public final class Disk {
     Files.deleteIfExists(folder.diskImage());
     String image = folder.diskImage().toString();
     long inodes = limits.filesMax() + (long) INODES_RESERVED;
-    // Its own bookkeeping is on us: the limit is what the container may fill.
+    // Add room for the file system's metadata, so that the container can use its whole limit.
     long bytes = limits.diskBytes() + METADATA_BYTES + inodes * INODE_BYTES;
-    // Taken now, so that no run fails later because the host is full.
+    // Preallocate the file, so that the run cannot fail later because the host's disk is full.
     String _ = Commands.must(PATIENCE, "fallocate", "-l", Long.toString(bytes), image);
     String _ =
         Commands.must(
@@ -79,8 +79,8 @@ public final class Disk {
   }
 
   /**
-   * Mounts a disk again after a reboot, and returns whether it is mounted. It has no journal, so
-   * one that was not unmounted in order stays closed.
+   * Mounts a disk again after a reboot, and returns whether it is mounted. The file system has no
+   * journal, so it is mounted only if it was unmounted cleanly.
    */
   public static boolean remount(RunFolder folder)
       throws SandboxException, InterruptedException, IOException {
@@ -112,7 +112,7 @@ public final class Disk {
     }
   }
 
-  /** Whether no room is left, in bytes or in files. */
+  /** Returns whether the disk has run out of bytes or inodes. */
   public static boolean isFull(RunFolder folder) throws SandboxException, InterruptedException {
     Commands.Answer inodes =
         Commands.run(
@@ -120,7 +120,7 @@ public final class Disk {
     return lacksBytes(folder) || (inodes.ok() && inodes.out().strip().equals("0"));
   }
 
-  /** Notes a disk without free bytes, since the job may delete files before it ends. */
+  /** Records that the disk is full, because the job may delete files before it ends. */
   public static void noteIfFull(RunFolder folder) throws IOException {
     if (lacksBytes(folder) && !Files.exists(folder.diskWasFull())) {
       AtomicWriter.STATE.write(folder.diskWasFull(), "");

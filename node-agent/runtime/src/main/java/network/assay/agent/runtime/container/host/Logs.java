@@ -19,22 +19,24 @@ import network.assay.agent.execute.container.SandboxException;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.content.ContentHasher;
 
-/** The log of a run: a pipe into a file that ends one byte after the limit, or that rotates. */
+/**
+ * Pipes a run's output into its log file, which either rotates or stops one byte past the limit.
+ */
 public final class Logs {
   public static final Duration END_TIMEOUT = Duration.ofMinutes(1);
   private static final int COMPLAINT_BYTES_MAX = 2_000;
   private static final long DROP_PATIENCE_NS = 20_000_000_000L;
 
-  /** Conmon leaves files in the folder that it was started in. */
+  /** Changes to the run's folder first, because conmon leaves files in its working directory. */
   private static final String START = "cd \"${pipe%/*}\" && exec \"$@\" >\"$pipe\" 2>&1 </dev/null";
 
   private Logs() {}
 
   /**
-   * A command that starts {@code inner} with stdout and stderr going to the run's log. It works on
-   * when we are gone. Unless the log rotates, whoever writes beyond the limit finds a closed pipe.
+   * Returns a command that starts {@code inner} with stdout and stderr piped to the run's log. The
+   * pipe outlives the agent. Unless the log rotates, the pipe closes when the limit is exceeded.
    *
-   * @param engineBytes what the engine itself writes first
+   * @param engineBytes the number of bytes that the engine itself writes first
    */
   public static List<String> piped(
       RunFolder folder, ContainerSpec spec, int engineBytes, List<String> inner) {
@@ -68,7 +70,7 @@ public final class Logs {
         || Commands.run(Map.of(), END_TIMEOUT.multipliedBy(2), wait).ok();
   }
 
-  /** A command that starts {@code inner} on the log of a container that is already there. */
+  /** Returns a command that starts {@code inner} with its output in an existing container's log. */
   public static List<String> joined(RunFolder folder, List<String> inner) {
     return shell("pipe=$1; shift; " + START, List.of(folder.logPipe().toString()), inner);
   }
@@ -85,7 +87,7 @@ public final class Logs {
         : Optional.empty();
   }
 
-  /** Takes away what the engine itself said, so many bytes, before the container is started. */
+  /** Waits for the engine's own output of this length, and clears it before the job starts. */
   public static void drop(Path log, int bytes) throws IOException, InterruptedException {
     long endNs = System.nanoTime() + DROP_PATIENCE_NS;
     while (!Files.exists(log) || Files.size(log) < bytes) {
@@ -100,7 +102,7 @@ public final class Logs {
     }
   }
 
-  /** Cuts the log to its limit and says what is kept. */
+  /** Truncates the log to its limit, and returns its size and content root. */
   public static ContainerOutcome.Log keep(Path log, int logBytesMax) throws IOException {
     if (!Files.exists(log)) {
       return ContainerOutcome.Log.empty();

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import network.assay.agent.execute.container.RunId;
 
-/** Where the files of one run lie. What decides is written by rename: it is there wholly or not. */
+/** The paths of one run's files. State files are written atomically, by renaming. */
 public record RunFolder(RunId run, Path path) {
   public static final String LAYERS = "layers";
 
@@ -14,7 +14,7 @@ public record RunFolder(RunId run, Path path) {
     return new RunFolder(run, runs.resolve(run.text()));
   }
 
-  /** The specification's mark and the moment of its start; made before anything runs. */
+  /** Holds the specification's hash and the start time. Written before anything runs. */
   public Path begun() {
     return path.resolve("begun");
   }
@@ -24,17 +24,17 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("launched");
   }
 
-  /** Read-only inside as {@code /assay/in}. */
+  /** The input files, mounted read-only in the container at {@code /assay/in}. */
   public Path inputs() {
     return path.resolve("in");
   }
 
-  /** What names mean inside, where it has a way out. */
+  /** The {@code /etc/hosts} file of a container that may make outbound connections. */
   public Path hosts() {
     return path.resolve("hosts");
   }
 
-  /** Environment variables on their way to the engine; removed once the container has started. */
+  /** The environment variables to pass to the engine. Removed once the container has started. */
   public Path environment() {
     return path.resolve("environment");
   }
@@ -48,7 +48,7 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("disk.img");
   }
 
-  /** Where the run's disk is mounted; {@code out} and {@code tmp} below it are seen inside. */
+  /** The mount point of the run's disk. The container sees its {@code out} and {@code tmp}. */
   public Path disk() {
     return path.resolve("disk");
   }
@@ -86,12 +86,12 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("netns");
   }
 
-  /** The process id of its slirp4netns. */
+  /** Holds the process id of the run's slirp4netns. */
   public Path slirp() {
     return path.resolve("slirp");
   }
 
-  /** The process id of its Nebula, where it is a node of a cluster. */
+  /** Holds the process id of the run's Nebula daemon, if the run is a node of a cluster. */
   public Path nebula() {
     return path.resolve("nebula");
   }
@@ -101,7 +101,7 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("access");
   }
 
-  /** What became of the volume's last snapshot. */
+  /** Holds the result of the volume's last snapshot. */
   public Path snapshots() {
     return path.resolve("snapshots");
   }
@@ -139,12 +139,12 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("log.pipe");
   }
 
-  /** What the engine calls the container. */
+  /** Holds the engine's id for the container. */
   public Path engineId() {
     return path.resolve("engine-id");
   }
 
-  /** The id of the main service, if the first container is only a holder. */
+  /** Holds the main service's container id, if the first container only holds the namespaces. */
   public Path mainId() {
     return path.resolve("service-main");
   }
@@ -164,31 +164,30 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("runc");
   }
 
-  /** The identifiers of its GPUs, one on each line, if the engine chose them. */
+  /** Holds the ids of the run's GPUs, one on each line, if the engine chose them. */
   public Path assignedGpus() {
     return path.resolve("gpus");
   }
 
-  /** Why we stopped it, written before we do. */
+  /** Holds the reason why the agent stopped the run. Written before the run is stopped. */
   public Path stopped() {
     return path.resolve("stopped");
   }
 
-  /** What came of it. */
   public Path outcome() {
     return path.resolve("outcome.json");
   }
 
-  /** The outputs that were taken, by number. */
+  /** The collected output files, each named by its index. */
   public Path kept() {
     return path.resolve("kept");
   }
 
   /**
-   * Other local users cannot enter it. No folder above can keep them out, because podman before 5.2
-   * opens every parent of its store.
+   * Creates the folder, closed to other local users. A parent folder cannot keep them out, because
+   * podman before 5.2 makes every parent of its store accessible.
    *
-   * @param owner the container's root as the host sees it, which must reach what is mounted for it
+   * @param owner the host's id of the container's root user, which must reach the mounted files
    */
   public void make(int owner) throws IOException {
     Files.createDirectories(path);

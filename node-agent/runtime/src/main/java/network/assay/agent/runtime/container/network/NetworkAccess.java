@@ -22,8 +22,8 @@ import network.assay.contracts.support.AtomicWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run's ways through its wall: out to whom its specification lists, and in to the ports that it
- * serves; neither without being asked for.
+ * Manages a run's network access: outbound connections to the hosts that its specification lists,
+ * and inbound connections to the ports that it serves. Both are closed unless requested.
  */
 public final class NetworkAccess implements AutoCloseable {
   private final NetworkRule rule;
@@ -38,9 +38,9 @@ public final class NetworkAccess implements AutoCloseable {
   private volatile @Nullable ServicePort service;
 
   /**
-   * Doors that are not open yet.
+   * Prepares the run's network access without opening it.
    *
-   * @param policy empty where the operator lets nobody out
+   * @param policy the policy for outbound connections, or empty if the provider allows none
    */
   public NetworkAccess(ContainerSpec spec, Optional<EgressPolicy> policy, ContainerHome home) {
     RunFolder folder = RunFolder.of(home.runs(), spec.run());
@@ -67,14 +67,14 @@ public final class NetworkAccess implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** Writes down what names mean inside. */
+  /** Writes the container's hosts file, if it may make outbound connections. */
   public void lay(RunFolder folder) throws IOException {
     if (rule instanceof NetworkRule.Egress egress) {
       AtomicWriter.STATE.write(folder.hosts(), EgressPlan.of(egress).hosts());
     }
   }
 
-  /** Opens them in the network namespace of the container's first process. */
+  /** Opens network access in the network namespace of the container's first process. */
   public void open(long pid) throws SandboxException, IOException, InterruptedException {
     if (open.isPresent()) {
       open.get().open(pid);
@@ -107,7 +107,7 @@ public final class NetworkAccess implements AutoCloseable {
     return overlay;
   }
 
-  /** Opens them again for a run of an earlier life, if that still runs. */
+  /** Restores network access after an agent restart, if the container is still running. */
   public void reopen(OptionalLong pid) throws InterruptedException {
     try {
       if (pid.isPresent() && refusal().isEmpty()) {
@@ -116,11 +116,11 @@ public final class NetworkAccess implements AutoCloseable {
         listen(pid.getAsLong());
       }
     } catch (IOException e) {
-      // It ended meanwhile; and if not, it goes on behind its wall, and says so by failing.
+      // The container has ended, or else it continues without network access.
     }
   }
 
-  /** A sentence about its end, with whom it wanted to reach in vain. */
+  /** Appends the outbound connections that failed to a run's end message. */
   public String told(String detail) {
     EgressProxy known = proxy;
     String complaint = known == null ? "" : known.complaint();
