@@ -8,18 +8,18 @@ import network.assay.coordinator.match.Placement.NoMatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why no offer fits. Kinds and shapes that fail twice cost one look, shapes that fail once a count
- * in their index; only the offers of shapes that would do are looked at one by one.
+ * Explains why no offer matches a request. To keep this cheap, it counts whole kinds and groups of
+ * offers at once, and checks individual offers only in groups that meet the request.
  */
 final class Explanation {
   private static final Filter[] FILTERS = Filter.values();
 
-  /** Beyond this many nobody cares how many more another kind of card would do. */
+  /** The limit for counting the offers that fail only one given condition. */
   static final int ALONE_MAX = 1_000;
 
   /**
-   * Offers that are looked at one by one; of a larger market this many say what there is to say,
-   * and a request that nothing fits costs less than a millisecond.
+   * The most offers that are checked individually. The limit keeps the explanation for a large
+   * market below one millisecond.
    */
   static final int LOOKED_AT_MAX = 4_096;
 
@@ -28,10 +28,10 @@ final class Explanation {
   private final Query query;
   private final long nowS;
 
-  /** Offers by the first condition that they fail. */
+  /** For each condition, the offers for which it is the first that fails. */
   private final Tally[] first = tallies();
 
-  /** Offers that fail one condition. */
+  /** For each condition, the offers that fail only that condition. */
   private final Tally[] alone = tallies();
 
   private int offers;
@@ -51,9 +51,9 @@ final class Explanation {
   }
 
   /**
-   * Explains a refusal.
+   * Explains why the query matched no offer.
    *
-   * @param cheapest what would be chosen at any price; null for nothing
+   * @param cheapest the offer that would be chosen without a price limit, or null if there is none
    */
   static NoMatch of(Query query, Collection<Kind> kinds, long nowS, @Nullable Slot cheapest) {
     Explanation why = new Explanation(query, nowS);
@@ -69,7 +69,7 @@ final class Explanation {
   private void look(Kind kind) {
     offers += kind.offers;
     int failed = query.failed(kind);
-    // The region is the first condition that tells a kind's groups apart.
+    // The groups of a kind give the same result for every condition before REGION.
     boolean sameFirst = (failed & (Filter.REGION.bit() - 1)) != 0;
     if (sameFirst && !worthCounting(failed)) {
       note(first, failed, kind.any(), kind.offers);
@@ -103,7 +103,7 @@ final class Explanation {
     }
   }
 
-  /** So many more offers that fail only this are worth counting. */
+  /** Returns how many more offers that fail only this condition should be counted. */
   private int enough(int failed) {
     return ALONE_MAX - alone[Integer.numberOfTrailingZeros(failed)].count;
   }
@@ -137,8 +137,8 @@ final class Explanation {
         before = first[i].count;
       }
     }
-    // A condition that alone keeps an offer out is the one worth changing, and of those the last:
-    // whoever asks for a card would sooner pay more for it than take another.
+    // List first the conditions that are an offer's only obstacle, and later filters before earlier
+    // ones: a consumer would rather pay more for the requested GPU than take another.
     out.sort(
         Comparator.comparing((Refusal refusal) -> refusal.alone() == 0)
             .thenComparing(Refusal::filter, Comparator.reverseOrder()));

@@ -17,13 +17,13 @@ import network.assay.contracts.protocol.Bytes32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Jobs that wait for room. Each turn goes to the consumer with the smallest {@link FairShare}; of
- * his jobs the oldest that fits is placed. A job that waited for its patience while others went
- * past it gets a node kept for it: what runs there ends by its run window, so nothing starves. One
- * node at a time is kept, so that large jobs never stop the network.
+ * The queue of jobs that wait for capacity. The consumer with the lowest {@link FairShare} tag is
+ * served next, with its oldest job that fits. To prevent starvation, a node is reserved for a job
+ * that has waited longer than {@code patienceMs}; the node becomes free when its jobs' run windows
+ * end. Only one node is reserved at a time, so that large jobs cannot block the network.
  */
 public final class FairQueue {
-  /** Jobs of one consumer that are tried in one turn, so that no queue of one delays the others. */
+  /** The most jobs tried in one consumer's turn, so that a long queue delays nobody else. */
   private static final int LOOKED_AT_MAX = 32;
 
   private final FairShare share;
@@ -34,13 +34,13 @@ public final class FairQueue {
   private Address kept = Address.ZERO;
 
   /**
-   * A job that waits.
+   * A queued job.
    *
-   * @param sinceMs when it came
+   * @param sinceMs the time at which the job was queued
    */
   public record Waiting(Bytes32 id, Address consumer, Request request, long sinceMs) {}
 
-  /** A job and the offer that it got. */
+  /** A job and the offer that was assigned to it. */
   public record Placed(Waiting job, OfferView offer) {}
 
   public FairQueue(FairShare share, long patienceMs) {
@@ -48,14 +48,14 @@ public final class FairQueue {
     this.patienceMs = patienceMs;
   }
 
-  /** Adds a job; nothing where it waits already. */
+  /** Adds a job, unless it is already queued. */
   public void add(Waiting job) {
     if (byId.putIfAbsent(job.id(), job) == null) {
       byConsumer.computeIfAbsent(job.consumer(), c -> new LinkedHashMap<>()).put(job.id(), job);
     }
   }
 
-  /** Effects: the job waits no longer, and a node kept for it is everybody's. */
+  /** Removes the job from the queue, and releases the node reserved for it, if any. */
   public void remove(Bytes32 id, OfferBook book) {
     Waiting job = byId.remove(id);
     if (job == null) {
@@ -77,7 +77,7 @@ public final class FairQueue {
     return byId.size();
   }
 
-  /** Places what fits now, in the order of turns. Effects: room is taken, shares are charged. */
+  /** Places all jobs that fit now, in fair order, taking capacity and charging shares. */
   public List<Placed> drain(OfferBook book, Moment now) {
     List<Placed> out = new ArrayList<>();
     serveFavoured(book, now, out);
@@ -99,8 +99,8 @@ public final class FairQueue {
   }
 
   /**
-   * The jobs in the order in which turns would come now if every job fitted; the one that a node is
-   * kept for first. Nothing changes.
+   * Returns the order in which the jobs would be placed if all of them fitted, without changing the
+   * queue. The job with a reserved node is first.
    */
   public List<Waiting> order() {
     List<Waiting> out = new ArrayList<>(byId.size());
@@ -125,7 +125,7 @@ public final class FairQueue {
     return out;
   }
 
-  /** Jobs that wait, as they came. */
+  /** Returns the queued jobs in order of arrival. */
   public List<Waiting> waiting() {
     return List.copyOf(byId.values());
   }
@@ -143,7 +143,7 @@ public final class FairQueue {
         break;
       }
       if (refused.contains(job.request())) {
-        continue; // room only shrinks while we place
+        continue; // Capacity only shrinks during a drain, so it would fail again.
       }
       Optional<OfferView> offer = book.tryTake(job.request(), now);
       if (offer.isPresent()) {
@@ -167,14 +167,14 @@ public final class FairQueue {
     }
     if (!book.isSetAside(kept, job.request())) {
       book.endSetAside(kept);
-      favoured = null; // the node went away, or asks more now
+      favoured = null; // The reserved node is gone, or no longer matches the request.
       return;
     }
     book.takeSetAside(kept, job.request(), now)
         .ifPresent(offer -> out.add(settle(job, offer, book)));
   }
 
-  /** The oldest job whose patience ended, of those for which some node would do. */
+  /** Reserves a node for the oldest overdue job that some node could run. */
   private void favour(OfferBook book, Moment now) {
     if (favoured != null) {
       return;

@@ -5,32 +5,31 @@ import java.util.Map;
 import network.assay.contracts.protocol.Address;
 
 /**
- * Whose turn it is: start-time fair queueing over the seconds of GPU that consumers were given.
+ * Decides which consumer is served next, by start-time fair queueing over GPU seconds.
  *
- * <p>Each consumer has a tag, the seconds given to him so far; who has the lowest goes first. A tag
- * never lies behind the turn that was last given, so that nobody saves up while he asks for
- * nothing, and nobody who comes new or was away goes behind those who had much. Of two consumers
- * who both always wait for what can be placed, neither ever gets more than the other by more than
- * their two largest jobs together.
+ * <p>Each consumer has a tag that grows by the GPU seconds assigned to it, and the lowest tag is
+ * served first. A tag is raised to at least the start tag of the last job served, so an idle
+ * consumer cannot save up credit, and a new one does not wait behind heavy users. If two consumers
+ * always have a job queued that fits, their shares differ by at most the sum of their largest jobs.
  */
 public final class FairShare {
-  /** Beyond this many consumers those whose tag means nothing any more are forgotten. */
+  /** Above this many consumers, tags that are not ahead of the current turn are dropped. */
   private static final int REMEMBERED_MAX = 100_000;
 
   private final Map<Address, Long> tags = new HashMap<>();
   private long turn;
 
-  /** What a job costs: its places for as long as it may run. Never 0. */
+  /** Returns a job's cost in GPU seconds: its GPU count times its run window, at least 1. */
   public static long cost(Request request) {
     return Math.max(1, request.hardware().cards()) * Math.max(1, request.runWindowS());
   }
 
-  /** Lower goes first. */
+  /** Returns the start tag of the consumer's next job. The lowest tag is served first. */
   public long start(Address consumer) {
     return Math.max(turn, tags.getOrDefault(consumer, 0L));
   }
 
-  /** Effects: the consumer was given this many seconds of GPU. */
+  /** Records that the consumer was assigned {@code cost} GPU seconds. */
   public void charge(Address consumer, long cost) {
     long start = start(consumer);
     turn = start;

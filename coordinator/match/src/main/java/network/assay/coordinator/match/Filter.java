@@ -8,8 +8,8 @@ import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Offer;
 
 /**
- * The hard conditions, in the order in which they are asked. A refusal names the one that left no
- * node.
+ * The conditions that an offer must meet to match a request, in the order of evaluation. A refusal
+ * names the condition that eliminated the last offers.
  */
 public enum Filter {
   UNIT {
@@ -393,7 +393,7 @@ public enum Filter {
   PRICE {
     @Override
     boolean admits(Slot slot, Request request, long nowS) {
-      // The market refuses a price of zero: nothing would be at stake.
+      // The market contract rejects a price of zero, because no stake would be locked.
       return slot.view.offer().price().signum() > 0
           && slot.view.offer().price().compareTo(request.priceMax()) <= 0;
     }
@@ -405,7 +405,7 @@ public enum Filter {
 
     @Override
     void note(Tally tally, Slot slot, Request request) {
-      if (slot.band <= tally.band) { // only the cheapest is of interest
+      if (slot.band <= tally.band) { // Only the cheapest offer is reported.
         tally.band = slot.band;
         tally.price(slot.view.offer().price());
       }
@@ -498,7 +498,7 @@ public enum Filter {
         tally.sold += slot.sold ? 1 : 0;
         tally.busy += slot.sold ? 0 : 1;
       } else if (slot.bare >= need(slot, request)) {
-        tally.held++; // by quotes, or for a job that waits for the whole node
+        tally.held++; // Held by quotes, or reserved for a job that needs the whole node.
       } else {
         tally.partly++;
       }
@@ -511,7 +511,7 @@ public enum Filter {
     }
   };
 
-  /** Conditions that say the same to all offers of one {@link Kind}. */
+  /** The conditions that give the same result for all offers of one {@link Kind}. */
   static final List<Filter> OF_KIND =
       List.of(
           UNIT,
@@ -526,36 +526,36 @@ public enum Filter {
           MODEL,
           LIMITS);
 
-  /** One bit of an int for each. */
-  @SuppressWarnings("EnumOrdinal") // nothing outlives the process
+  /** Returns this filter's bit in a bit set of filters. */
+  @SuppressWarnings("EnumOrdinal") // The bits are never stored or sent.
   int bit() {
     return 1 << ordinal();
   }
 
-  /** Whether the offer passes; a pure function of its arguments. */
+  /** Returns whether the offer meets this condition. It has no side effects. */
   abstract boolean admits(Slot slot, Request request, long nowS);
 
-  /** What the request says about this condition. */
+  /** Describes what the request asks for under this condition. */
   abstract String got(Request request, long nowS);
 
-  /** Gathers what an offer that fails says about this condition. */
+  /** Adds the relevant value of an offer that fails this condition to the tally. */
   void note(Tally tally, Slot slot, Request request) {}
 
-  /** What would have let in some of the offers that were noted. */
+  /** Describes what the request would have to ask for to match some of the tallied offers. */
   abstract String want(Tally tally);
 
-  /** Got and want for a person. */
+  /** Formats the requested and the available values as a message for the user. */
   String sentence(Refusal refusal) {
     return "requested: " + refusal.got() + "; available: " + refusal.want();
   }
 
-  /** A node that never had so many cards fails by their count, not by what is free of them. */
+  /** Returns the places needed, capped at the node's GPUs, as GPU_COUNT reports any excess. */
   private static int need(Slot slot, Request request) {
     int cards = request.hardware().cards();
     return slot.shared || cards <= 1 ? 1 : Math.min(cards, slot.cards);
   }
 
-  /** A model's hash, or what stands in its place for containers. */
+  /** Describes a model by its hash, or a container feature that is encoded as such a hash. */
   private static String ready(Bytes32 model) {
     return ContainerNeeds.meaning(model).orElseGet(() -> "model " + model.hex());
   }

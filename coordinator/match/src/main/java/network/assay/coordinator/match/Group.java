@@ -6,27 +6,27 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The offers of one shape, indexed by price band and free places. */
+/** The offers that have the same {@link Shape}, indexed by price band and free places. */
 final class Group {
-  /** Nodes with more free places than this lie together; none asks for so many. */
+  /** Nodes with this many free places or more share one set. No request needs that many. */
   private static final int ROOM_MAX = 63;
 
   final Shape shape;
   final Kind kind;
 
-  // Of the shape, where every search looks.
+  // Copied from the shape, because every search reads them.
   final long regions;
   final long durationMinS;
   final long durationMaxS;
   final int reputationLevel;
   private final boolean shared;
 
-  /** In no order that matters. */
+  /** All slots of this group, in no particular order. */
   final List<Slot> members = new ArrayList<>();
 
   private final List<Band> bands = new ArrayList<>();
 
-  // Of the best slot with room, whoever asks: most groups need no closer look.
+  // The sort keys of the best slot with free places. They let a search skip most groups.
   private int firstBand = Integer.MAX_VALUE;
   private int firstFit;
   private long firstPrice;
@@ -36,7 +36,7 @@ final class Group {
     final int number;
     final List<@Nullable NavigableSet<Slot>> byRoom = new ArrayList<>();
 
-    /** Bit i: some slot has i free places. */
+    /** Bit i is set if some slot has i free places. */
     long rooms;
 
     Band(int number) {
@@ -86,7 +86,7 @@ final class Group {
     }
   }
 
-  /** Effects: the slot lies where what is free of it now belongs. */
+  /** Moves the slot within the index after its number of free places has changed. */
   void reindex(Slot slot) {
     unindex(slot);
     index(slot);
@@ -105,12 +105,12 @@ final class Group {
     firstPrice = first.price;
   }
 
-  /** Of these numbers of free places the one that fits best. */
+  /** Picks a free-place count from the bit set: the largest if shared, else the smallest. */
   private int bestOf(long rooms) {
     return shared ? ROOM_MAX - Long.numberOfLeadingZeros(rooms) : Long.numberOfTrailingZeros(rooms);
   }
 
-  /** Whether no slot here is as good. */
+  /** Returns whether every slot of this group ranks below {@code other}. */
   private boolean isBeatenBy(Slot other) {
     if (firstBand != other.band) {
       return firstBand > other.band;
@@ -148,7 +148,7 @@ final class Group {
     }
   }
 
-  /** Index of the band, or where it would be inserted as {@code -1 - index}. */
+  /** Returns the band's index, or {@code -1 - insertionPoint} if the band is absent. */
   private int find(int number) {
     int low = 0;
     int high = bands.size() - 1;
@@ -177,7 +177,7 @@ final class Group {
     return band;
   }
 
-  /** The better one of {@code best} and the best slot here that admits the query. */
+  /** Returns the better of {@code best} and this group's best slot that matches the query. */
   @Nullable Slot best(Query query, @Nullable Slot best) {
     if (firstBand > query.bandMax || (best != null && isBeatenBy(best))) {
       return best;
@@ -203,7 +203,7 @@ final class Group {
           && best.band == band.number
           && room < ROOM_MAX
           && (shared ? -room : room) > best.fit) {
-        return null; // and what follows fits worse still
+        return null; // The remaining sets fit even worse.
       }
       for (Slot slot : band.of(room)) {
         if (query.admits(slot)) {
@@ -214,7 +214,7 @@ final class Group {
     return null;
   }
 
-  /** Slots here that would do if all shapes did; most are counted without a look at each. */
+  /** Counts the slots that match the query apart from their shape, in bulk where possible. */
   int count(Query query) {
     int places = Math.min(query.places(shared), shape.hardware().cards());
     int count = 0;

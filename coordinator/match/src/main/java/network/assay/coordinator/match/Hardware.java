@@ -9,19 +9,18 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.admission.Resources;
 
 /**
- * What a node says that it has: claims until a job's grade has them attested, all but {@code
- * confirmed}.
+ * The hardware that a node declares. All values except {@code confirmed} are unverified claims,
+ * unless a job's grade requires attestation.
  *
- * @param gpuModel family in small letters, as {@code h100} or {@code rtx-4090}; empty for unknown
- * @param cards how many of them
- * @param shared whether several jobs run on one card at once; then a job gets a share and nobody a
- *     whole card
- * @param vramBytes of one card; 0 for unknown
- * @param computeCapability major · 10 + minor, as 90 for Hopper; 0 for unknown or not of NVIDIA
- * @param confirmed whether a quorum of oracles challenged the device lately and found its class;
- *     never what the node says
+ * @param gpuModel the GPU family in lower case, such as {@code h100}; empty if unknown
+ * @param cards the number of GPUs
+ * @param shared whether several jobs share one GPU, so that no job gets a whole GPU
+ * @param vramBytes the memory of one GPU; 0 if unknown
+ * @param computeCapability major · 10 + minor, such as 90 for Hopper; 0 if unknown or not NVIDIA
+ * @param confirmed whether a quorum of oracles recently confirmed the device's class with a GPU
+ *     challenge; the node cannot set this
  * @param cpuModels offered models that run on the CPU, so that no GPU condition can select them
- * @param limits the most that one job gets; an older agent declares none
+ * @param limits the most resources that one job gets; an older agent declares none
  */
 public record Hardware(
     String gpuModel,
@@ -33,12 +32,12 @@ public record Hardware(
     boolean confirmed,
     Set<Bytes32> cpuModels,
     Resources limits) {
-  /** More cards than any one machine has. */
+  /** The limit on a node's GPU count, which is higher than that of any real machine. */
   public static final int CARDS_MAX = 62;
 
   public static final int MODEL_CHARS_MAX = 32;
 
-  /** One device that takes as many jobs as its offer says, of which nothing else is known. */
+  /** The default for undeclared hardware: one shared GPU, with as many jobs as offered. */
   public static final Hardware UNKNOWN = new Hardware("", 1, true, 0, 0, Tee.NONE);
 
   public Hardware {
@@ -54,7 +53,7 @@ public record Hardware(
     }
   }
 
-  /** A node that names no CPU models. */
+  /** Creates hardware without CPU models and without resource limits. */
   public Hardware(
       String gpuModel,
       int cards,
@@ -75,13 +74,13 @@ public record Hardware(
         Resources.NONE);
   }
 
-  /** What a node says by itself. */
+  /** Creates hardware that the oracles have not confirmed. */
   public Hardware(
       String gpuModel, int cards, boolean shared, long vramBytes, int computeCapability, Tee tee) {
     this(gpuModel, cards, shared, vramBytes, computeCapability, tee, false);
   }
 
-  /** The same with what oracles found. */
+  /** Returns a copy that records whether the oracles confirmed the device's class. */
   public Hardware confirmed(boolean found) {
     return new Hardware(
         gpuModel, cards, shared, vramBytes, computeCapability, tee, found, cpuModels, limits);
@@ -97,15 +96,15 @@ public record Hardware(
         gpuModel, cards, shared, vramBytes, computeCapability, tee, confirmed, cpuModels, most);
   }
 
-  /** Words of a driver's name that say who made a card, or how it is built in. */
+  /** Words in a driver's GPU name that give the vendor, brand, form factor or memory. */
   private static final Pattern NOISE =
       Pattern.compile(
           "nvidia|amd|intel|geforce|tesla|quadro|radeon|instinct|graphics|gpu|laptop|generation"
               + "|sxm[0-9]*|pcie|nvl|oem|hbm[0-9]*e?|[0-9]+gb");
 
   /**
-   * A card's family out of the driver's name for it, or out of what a person calls it: "NVIDIA H100
-   * 80GB HBM3" and "H100" are {@code h100}, "NVIDIA GeForce RTX 4090" is {@code rtx-4090}.
+   * Extracts the GPU family from a driver's or a user's name for it: "NVIDIA H100 80GB HBM3" and
+   * "H100" give {@code h100}, and "NVIDIA GeForce RTX 4090" gives {@code rtx-4090}.
    */
   public static String family(String name) {
     String family =
@@ -116,7 +115,7 @@ public record Hardware(
     return normal(clipped);
   }
 
-  /** Small letters, digits and single dashes: "NVIDIA H100 80GB" is {@code nvidia-h100-80gb}. */
+  /** Normalizes a name, so that "NVIDIA H100 80GB" becomes {@code nvidia-h100-80gb}. */
   public static String normal(String text) {
     String dashed = text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
     return dashed.replaceAll("^-|-$", "");

@@ -5,19 +5,19 @@ import java.util.TreeSet;
 import network.assay.contracts.protocol.Address;
 
 /**
- * What a job asks of the node: its hardware, how it did before, and whose it is.
+ * A job's requirements for a node's hardware, reputation and provider.
  *
- * @param gpuModels any of these families; empty for any at all
- * @param cards whole cards of one node; 0 for a share of one, or one where nobody shares
- * @param vramMinBytes of one card
- * @param vramMaxBytes of one card, so that small jobs can leave large cards alone; Long.MAX_VALUE
- *     for no bound
+ * @param gpuModels the acceptable GPU families; empty for any
+ * @param cards the number of whole GPUs in one node; 0 for a share, or one GPU on an unshared node
+ * @param vramMinBytes the minimum memory per GPU
+ * @param vramMaxBytes the maximum memory per GPU, so that small jobs can leave large GPUs free;
+ *     Long.MAX_VALUE for no limit
  * @param computeCapabilityMin major · 10 + minor; 0 for any
  * @param reputationMin 0 to 1,000
- * @param confirmed whether oracles must have confirmed the device's class lately
- * @param avoided devices that the consumer does not want, whatever they have
- * @param owners whose node it may be
- * @param link the least that the oracles must have measured of its connection
+ * @param confirmed whether oracles must have confirmed the device's class recently
+ * @param avoided devices that the consumer excludes, regardless of their hardware
+ * @param owners the providers that are allowed or excluded
+ * @param link the minimum connection quality, as measured by the oracles
  */
 public record HardwareAsk(
     Set<String> gpuModels,
@@ -48,7 +48,7 @@ public record HardwareAsk(
     }
   }
 
-  /** Of any such node, whosever it is. */
+  /** Creates requirements that accept any device, provider and connection quality. */
   public HardwareAsk(
       Set<String> gpuModels,
       int cards,
@@ -72,7 +72,7 @@ public record HardwareAsk(
         LinkQuality.NONE);
   }
 
-  /** Of any node with such hardware. */
+  /** Creates requirements for the hardware only. */
   public HardwareAsk(
       Set<String> gpuModels,
       int cards,
@@ -83,7 +83,7 @@ public record HardwareAsk(
     this(gpuModels, cards, vramMinBytes, vramMaxBytes, computeCapabilityMin, teeMin, 0, false);
   }
 
-  /** The same of a device whose class oracles confirmed lately. */
+  /** Returns a copy that requires a recent confirmation of the device's class by oracles. */
   public HardwareAsk ofConfirmed() {
     return new HardwareAsk(
         gpuModels,
@@ -99,7 +99,7 @@ public record HardwareAsk(
         link);
   }
 
-  /** The same, but of none of these devices. */
+  /** Returns a copy that excludes the given devices. */
   public HardwareAsk avoiding(Set<Address> devices) {
     return new HardwareAsk(
         gpuModels,
@@ -115,7 +115,7 @@ public record HardwareAsk(
         link);
   }
 
-  /** The same with a minimum uptime and bandwidth. */
+  /** Returns a copy that requires a minimum uptime and bandwidth. */
   public HardwareAsk withLink(LinkQuality least) {
     return new HardwareAsk(
         gpuModels,
@@ -131,7 +131,7 @@ public record HardwareAsk(
         least);
   }
 
-  /** The same of these owners. */
+  /** Returns a copy with the given restriction on providers. */
   public HardwareAsk of(OwnerAsk wanted) {
     return new HardwareAsk(
         gpuModels,
@@ -147,12 +147,12 @@ public record HardwareAsk(
         link);
   }
 
-  /** Whole cards, of any of these models. */
+  /** Returns requirements for a number of whole GPUs of any of the given models. */
   public static HardwareAsk cards(int cards, String... gpuModels) {
     return new HardwareAsk(Set.of(gpuModels), cards, 0, Long.MAX_VALUE, 0, Tee.NONE);
   }
 
-  /** The models for a person. */
+  /** Formats the acceptable GPU models for a message to the user. */
   String models() {
     return gpuModels.isEmpty() ? "any GPU" : String.join(" or ", new TreeSet<>(gpuModels));
   }

@@ -3,12 +3,12 @@ package network.assay.coordinator.match;
 import network.assay.contracts.protocol.Address;
 
 /**
- * Room that a quote keeps for a while.
+ * A temporary reservation of a node's capacity for a quote.
  *
- * @param id counted by the book
- * @param device of the node; its offers may change meanwhile
- * @param holder whoever asked; what one holder may hold is bounded
- * @param places of the node
- * @param untilMs the coordinator's time after which the room is free by itself
+ * @param id a sequence number that the offer book assigns
+ * @param device the node's device, whose offers may change during the hold
+ * @param holder identifies the client that requested the quote; each has a limited number of holds
+ * @param places the number of the node's places that are reserved
+ * @param untilMs the expiry time, by the coordinator's clock
  */
 public record Hold(long id, Address device, String holder, int places, long untilMs) {}

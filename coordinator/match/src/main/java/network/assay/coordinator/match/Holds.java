@@ -12,9 +12,9 @@ import java.util.TreeSet;
 import network.assay.contracts.protocol.Address;
 import org.jspecify.annotations.Nullable;
 
-/** Live holds by id, device, holder and end. */
+/** The active holds, indexed by id, device, holder and expiry time. */
 final class Holds {
-  /** What one holder may keep from others for nothing. */
+  /** The most holds per holder. Holds cost nothing, but deny capacity to other consumers. */
   static final int OF_HOLDER_MAX = 4;
 
   private final Map<Long, Hold> byId = new HashMap<>();
@@ -33,7 +33,7 @@ final class Holds {
     return hold;
   }
 
-  /** The hold that must go before this holder may have another. */
+  /** Returns the holder's oldest hold if it must be released to stay within the limit. */
   Optional<Hold> beforeOneMore(String holder) {
     Deque<Hold> his = byHolder.get(holder);
     return his == null || his.size() < OF_HOLDER_MAX
@@ -45,12 +45,12 @@ final class Holds {
     return Optional.ofNullable(byId.get(id));
   }
 
-  /** A device's, oldest first. */
+  /** Returns the holds on a device, oldest first. */
   List<Hold> of(Address device) {
     return List.copyOf(byDevice.getOrDefault(device, List.of()));
   }
 
-  /** A holder's, oldest first. */
+  /** Returns a holder's holds, oldest first. */
   List<Hold> by(String holder) {
     Deque<Hold> his = byHolder.get(holder);
     return his == null ? List.of() : List.copyOf(his);
@@ -71,7 +71,7 @@ final class Holds {
         hold.holder(), (who, all) -> all.remove(hold) && all.isEmpty() ? null : all);
   }
 
-  /** Removes and returns a hold whose time is over. */
+  /** Removes and returns the earliest expired hold, or null if none has expired. */
   @Nullable Hold pollEnded(long nowMs) {
     if (byEnd.isEmpty() || byEnd.getFirst().untilMs() > nowMs) {
       return null;

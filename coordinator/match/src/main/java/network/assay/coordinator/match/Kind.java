@@ -3,16 +3,14 @@ package network.assay.coordinator.match;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Groups of nodes of one build; what a request asks of hardware and grade is asked once of each.
- */
+/** The groups of offers with the same hardware and grades, which a search checks only once. */
 final class Kind {
   final List<Group> groups = new ArrayList<>();
 
-  /** In all its groups. */
+  /** The total number of offers in all groups. */
   int offers;
 
-  /** A member that stands for all, as far as {@link Filter#OF_KIND} asks. */
+  /** Returns any member. All members give the same result for {@link Filter#OF_KIND}. */
   Slot any() {
     return groups.getFirst().members.getFirst();
   }

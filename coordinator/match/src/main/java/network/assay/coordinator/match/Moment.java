@@ -1,10 +1,10 @@
 package network.assay.coordinator.match;
 
 /**
- * When something is asked; the engine has no clock of its own.
+ * The current time on two clocks. The matching engine reads no clock itself.
  *
- * @param chainS chain time, Unix seconds: offers end by it
- * @param ms the coordinator's own time, milliseconds: held quotes end by it, so that they end also
- *     while the chain stands still
+ * @param chainS the chain's time in Unix seconds, by which offers expire
+ * @param ms the coordinator's time in milliseconds, by which holds expire, so that they also expire
+ *     while the chain is halted
  */
 public record Moment(long chainS, long ms) {}

@@ -19,30 +19,29 @@ import network.assay.coordinator.match.Placement.Match;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Standing offers, indexed so that a placement looks at few of them, and what quotes hold of them.
- * Pure: time is an argument, and the same calls in the same order come to the same end. Not
- * thread-safe: its owner guards it.
+ * The current offers, indexed for fast matching, and the holds that quotes have on them. It is
+ * deterministic, because time is an argument. It is not thread-safe, so the caller must lock.
  *
- * <p>Of the offers that meet every condition the one with the lowest price band is taken; within a
- * band (at most 1/16 wide) the one that packs best; then the cheapest; then the lowest hash.
+ * <p>Among the offers that meet every condition, it chooses the lowest price band (at most 1/16
+ * wide), then the best packing, then the lowest price, then the lowest hash.
  *
- * <p>A quote's hold keeps room from other quotes, and from payers only while another offer does for
- * them: who pays goes before who only asked, so asking locks nothing up. Nor does a holder's own
- * unpaid quote ever refuse him: where nothing else is free, the room that he holds himself is his
- * to be quoted again, and what he held of it gives way, oldest first.
+ * <p>A quote's hold blocks other quotes. It blocks a paid order only if another offer can serve
+ * that order, so unpaid quotes cannot lock up the market. A holder is never refused because of its
+ * own holds: if nothing else is free, they are released, oldest first, to make room for its new
+ * quote.
  */
 public final class OfferBook {
-  /** Kinds that fit, remembered for this many different requests. */
+  /** The size of the cache that maps a request's requirements to the matching kinds. */
   private static final int REMEMBERED_MAX = 1_024;
 
-  /** More than any offer can ask. */
+  /** A price limit above the price of any possible offer. */
   private static final BigInteger PRICE_MAX = BigInteger.TWO.pow(96);
 
   private final Map<Bytes32, Slot> byHash = new HashMap<>();
   private final Map<Address, Slot> byDevice = new HashMap<>();
   private final Map<Shape, Group> groups = new LinkedHashMap<>();
 
-  /** By the end of their offers; those that ended are no longer in it. */
+  /** The slots with unexpired offers, ordered by expiry time. */
   private final TreeSet<Slot> ending =
       new TreeSet<>(
           Comparator.comparingLong((Slot slot) -> slot.view.offer().expiry())
@@ -50,7 +49,7 @@ public final class OfferBook {
 
   private final Holds holds = new Holds();
 
-  /** Slots of which quotes hold something. */
+  /** The slots that have at least one hold. */
   private final Set<Slot> held = new LinkedHashSet<>();
 
   private final Map<Shape.Build, Kind> kinds = new LinkedHashMap<>();
@@ -61,8 +60,8 @@ public final class OfferBook {
   private Consumer<Hold> freed = hold -> {};
 
   /**
-   * Adds a node's offer, or replaces the one that it had: a node has one. What is left of it is
-   * what the view says; what quotes hold of the node stays held.
+   * Adds a node's offer, replacing its previous one, since a node has only one offer. The remaining
+   * capacity is taken from the view. Existing holds on the node are kept.
    */
   public void put(OfferView view) {
     Slot slot = byDevice.get(view.offer().device());
@@ -118,7 +117,7 @@ public final class OfferBook {
     }
   }
 
-  /** Effects: the offer and the holds on its node are gone. */
+  /** Removes the offer, and releases all holds on its node. */
   public void remove(Bytes32 offerHash) {
     Slot slot = byHash.get(offerHash);
     if (slot == null) {
@@ -137,12 +136,12 @@ public final class OfferBook {
     return byHash.size();
   }
 
-  /** Quotes that hold room now. */
+  /** Returns the number of active holds. */
   public int holds() {
     return holds.size();
   }
 
-  /** All offers, cheapest first; a copy. */
+  /** Returns a copy of all offers, cheapest first. */
   public List<OfferView> all() {
     return byHash.values().stream()
         .map(slot -> slot.view)
@@ -150,7 +149,7 @@ public final class OfferBook {
         .toList();
   }
 
-  /** Effects: what ended by now is free. Neither time ever runs backwards here. */
+  /** Expires the offers and holds that have ended by now. An earlier time undoes nothing. */
   public void advance(Moment now) {
     chainS = Math.max(chainS, now.chainS());
     while (!ending.isEmpty() && ending.getFirst().view.offer().expiry() < chainS) {
@@ -163,14 +162,14 @@ public final class OfferBook {
     }
   }
 
-  /** What would be chosen for somebody who only asks; nothing is kept. */
+  /** Returns the offer that would be chosen for the request, without reserving it. */
   public Placement match(Request request, Moment now) {
     advance(now);
     Slot slot = best(new Query(request));
     return slot == null ? refuse(request) : new Match(slot.view);
   }
 
-  /** All that would do, cheapest first; nothing is kept. */
+  /** Returns all offers that match the request, cheapest first, without reserving any. */
   public List<OfferView> matching(Request request, Moment now) {
     advance(now);
     Query query = new Query(request);
@@ -184,8 +183,8 @@ public final class OfferBook {
   }
 
   /**
-   * Like {@link #match}, and keeps the room for a while. A holder's earliest hold gives way where
-   * he has too many, and where only his own holds keep the room.
+   * Like {@link #match}, but also holds the capacity for {@code lifeMs}. The holder's oldest holds
+   * are released if it has too many, or if only they block the request.
    */
   public Placement quote(Request request, String holder, long lifeMs, Moment now) {
     advance(now);
@@ -204,10 +203,10 @@ public final class OfferBook {
   }
 
   /**
-   * Keeps room for a quote that another coordinator gave: also more than there is, since his book
-   * may know what this one does not yet.
+   * Adds the hold of a quote that another coordinator gave, even beyond the node's free capacity,
+   * because that coordinator may have newer information.
    *
-   * @return empty where no node has the device
+   * @return the hold, or empty if the device has no offer in this book
    */
   public Optional<Hold> adopt(Address device, String holder, int places, long untilMs) {
     Slot slot = byDevice.get(device);
@@ -219,20 +218,21 @@ public final class OfferBook {
     return Optional.of(hold);
   }
 
-  /** Told of each hold that gives way or is dropped or paid, not of those whose time is over. */
+  /** Sets the listener for holds that are displaced, dropped or redeemed, but not expired. */
   public void onFreed(Consumer<Hold> told) {
     this.freed = told;
   }
 
-  /** Effects: what the quote held is free. */
+  /** Releases the hold, if it still exists. */
   public void drop(long holdId) {
     holds.find(holdId).ifPresent(this::free);
   }
 
   /**
-   * Chooses for one who pays and takes the room.
+   * Chooses an offer for a paid order, and takes its capacity.
    *
-   * @param holdId of his quote, 0 for none: its offer is taken where it still does
+   * @param holdId the hold of the order's quote, whose offer is chosen if it still matches; 0 for
+   *     none
    */
   public Placement take(Request request, long holdId, Moment now) {
     advance(now);
@@ -240,7 +240,7 @@ public final class OfferBook {
     return slot == null ? refuse(request) : new Match(taken(slot, request));
   }
 
-  /** {@link #take} for a queue, which asks often and needs no reasons. */
+  /** Like {@link #take}, but skips the explanation of a refusal, as the queue retries often. */
   Optional<OfferView> tryTake(Request request, Moment now) {
     advance(now);
     return Optional.ofNullable(choose(new Query(request), 0)).map(slot -> taken(slot, request));
@@ -300,7 +300,7 @@ public final class OfferBook {
     return known;
   }
 
-  /** All conditions but room. */
+  /** Returns whether the slot meets every condition except free capacity. */
   private static boolean fits(Query query, Slot slot) {
     return slot.band <= query.bandMax
         && query.suits(slot.group.kind)
@@ -320,7 +320,7 @@ public final class OfferBook {
     return best;
   }
 
-  /** Among the few nodes of which he holds something: what does once none of it counts. */
+  /** Finds the best node held by this holder that would fit without the holder's own holds. */
   private @Nullable Slot despiteOwn(Query query, String holder) {
     Slot best = null;
     for (Hold hold : holds.by(holder)) {
@@ -338,7 +338,7 @@ public final class OfferBook {
     return best;
   }
 
-  /** His own holds on the node give way, oldest first, until the request fits. */
+  /** Releases the holder's own holds on the node, oldest first, until the request fits. */
   private void makeWay(Slot slot, Request request, String holder) {
     for (Hold own : holds.of(slot.view.offer().device())) {
       if (slot.free() >= slot.view.places(request)) {
@@ -350,7 +350,7 @@ public final class OfferBook {
     }
   }
 
-  /** The youngest holds give way until what is left of the node covers the others. */
+  /** Releases the newest holds until the node's remaining capacity covers the rest. */
   private void makeRoom(Slot slot) {
     while (slot.heldJobs > 0 && overheld(slot)) {
       List<Hold> here = holds.of(slot.view.offer().device());
@@ -395,7 +395,7 @@ public final class OfferBook {
     slot.group.reindex(slot);
   }
 
-  /** Gives back what {@link #take} took. */
+  /** Restores the capacity that {@link #take} took. */
   public void release(OfferView taken, Request request) {
     Slot slot = byDevice.get(taken.offer().device());
     if (slot != null) {
@@ -417,10 +417,10 @@ public final class OfferBook {
   }
 
   /**
-   * Keeps a node for a job that waits for more free cards than any node has: what runs there ends,
-   * and nothing new begins.
+   * Reserves a node for a job that needs more free GPUs than any node has. The node's running jobs
+   * continue, but it gets no new ones.
    *
-   * @return its device; empty where no node would do even if it were empty
+   * @return the node's device, or empty if no node could run the job even when idle
    */
   public Optional<Address> setAside(Request request, Moment now) {
     advance(now);
@@ -446,7 +446,7 @@ public final class OfferBook {
         && view.offer().concurrentMax() > 0;
   }
 
-  /** Effects: the node is everybody's again. */
+  /** Ends the node's reservation, so that any job can use it again. */
   public void endSetAside(Address device) {
     Slot slot = byDevice.get(device);
     if (slot != null) {
@@ -454,7 +454,7 @@ public final class OfferBook {
     }
   }
 
-  /** Takes room of a node that was set aside for this request, once there is enough. */
+  /** Takes capacity on the node reserved for this request, if enough has become free. */
   Optional<OfferView> takeSetAside(Address device, Request request, Moment now) {
     advance(now);
     Slot slot = byDevice.get(device);
@@ -465,7 +465,7 @@ public final class OfferBook {
     return Optional.of(taken(slot, request));
   }
 
-  /** Whether the node is still kept, and would still do if it were empty. */
+  /** Returns whether the node is still reserved, and could still run the job when idle. */
   boolean isSetAside(Address device, Request request) {
     Slot slot = byDevice.get(device);
     return slot != null && slot.setAside && !slot.expired && couldServe(new Query(request), slot);
@@ -476,7 +476,7 @@ public final class OfferBook {
     slot.group.reindex(slot);
   }
 
-  /** Every slot; for tests that look inside. */
+  /** Returns every slot, for white-box tests. */
   Stream<Slot> slots() {
     return byHash.values().stream();
   }

@@ -8,17 +8,17 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Offer;
 
 /**
- * A standing offer of a node, with what is left of it.
+ * A node's current offer and its remaining capacity.
  *
  * @param offerHash the offer's EIP-712 digest
- * @param offer as signed
- * @param operator who owns the node; the device itself where that is unknown
- * @param models hints: hashes of the models that the node has ready
+ * @param offer the offer as the device signed it
+ * @param operator the provider that owns the node, or the device itself if that is unknown
+ * @param models the hashes of the models that the node reports as ready
  * @param reputation 0 to 1,000
- * @param volumeLeft token base units that may still join this offer
- * @param concurrentLeft jobs that the node may still take
- * @param cardsLeft cards that no job has; of no meaning where the cards are shared
- * @param link as the oracles measured it
+ * @param volumeLeft the total price of further jobs that the offer allows, in token base units
+ * @param concurrentLeft the number of further jobs that the node can run at once
+ * @param cardsLeft the number of free GPUs; meaningless if the GPUs are shared
+ * @param link the connection quality that the oracles measured
  */
 public record OfferView(
     Bytes32 offerHash,
@@ -33,7 +33,7 @@ public record OfferView(
     LinkQuality link) {
   public static final int REPUTATION_MAX = 1_000;
 
-  /** Cheapest first; between equal prices the lower hash, so that every replica lists alike. */
+  /** Orders by price, then by hash, so that all replicas list offers in the same order. */
   public static final Comparator<OfferView> CHEAPEST_FIRST =
       Comparator.comparing((OfferView view) -> view.offer().price())
           .thenComparing(OfferView::offerHash);
@@ -52,7 +52,7 @@ public record OfferView(
     }
   }
 
-  /** Of a device that is not measured. */
+  /** Creates the view for a device whose connection the oracles have not measured. */
   public OfferView(
       Bytes32 offerHash,
       Offer offer,
@@ -76,18 +76,18 @@ public record OfferView(
         LinkQuality.NONE);
   }
 
-  /** The same offer with other room. */
+  /** Returns a copy with the given remaining capacity. */
   public OfferView withRoom(BigInteger volume, int concurrent, int cards) {
     return new OfferView(
         offerHash, offer, operator, models, hardware, reputation, volume, concurrent, cards, link);
   }
 
-  /** Places that a job takes here: one where cards are shared, else as many cards as it asks. */
+  /** Returns the places that the job takes: one if GPUs are shared, else one for each GPU. */
   int places(Request request) {
     return hardware.shared() ? 1 : Math.max(1, request.hardware().cards());
   }
 
-  /** Places that are free once quotes hold so many; 0 where nothing more can be sold. */
+  /** Returns the free places after subtracting holds, or 0 if no further job can be sold. */
   int room(int heldJobs, int heldPlaces) {
     BigInteger price = offer.price();
     if (concurrentLeft <= heldJobs
@@ -98,7 +98,7 @@ public record OfferView(
     return hardware.shared() ? concurrentLeft - heldJobs : Math.max(0, cardsLeft - heldPlaces);
   }
 
-  /** Whether the volume is what keeps the next job out. */
+  /** Returns whether the node could run another job, but the offer's volume is used up. */
   boolean soldOut() {
     return concurrentLeft > 0 && volumeLeft.compareTo(offer.price()) < 0;
   }

@@ -4,13 +4,13 @@ import java.util.Set;
 import network.assay.contracts.protocol.Address;
 
 /**
- * Whose devices may do a job: what a consumer learnt about owners is his own.
+ * A consumer's own restriction on the providers whose devices may run a job.
  *
- * @param only the one owner; zero for any
- * @param not owners whose devices get nothing of it
+ * @param only the only provider allowed, or zero for any
+ * @param not the providers that are excluded
  */
 public record OwnerAsk(Address only, Set<Address> not) {
-  /** A consumer who excludes more had better name whom he wants. */
+  /** The most excluded providers. Beyond that, a consumer should name the one it wants. */
   public static final int NOT_MAX = 200;
 
   public static final OwnerAsk ANY = new OwnerAsk(Address.ZERO, Set.of());

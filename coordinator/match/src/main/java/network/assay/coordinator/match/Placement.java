@@ -3,14 +3,14 @@ package network.assay.coordinator.match;
 import java.util.List;
 import java.util.Optional;
 
-/** What matching came to. */
+/** The result of matching a request with the offers. */
 public sealed interface Placement {
 
   /**
    * The offer that serves the request.
    *
-   * @param offer as it was when it was chosen
-   * @param hold the quote's hold on its room; empty where none was asked
+   * @param offer the offer's state when it was chosen
+   * @param hold the quote's hold on the offer's capacity, or empty if no hold was requested
    */
   record Match(OfferView offer, Optional<Hold> hold) implements Placement {
     public Match(OfferView offer) {
@@ -19,15 +19,14 @@ public sealed interface Placement {
   }
 
   /**
-   * No offer does.
+   * The result when no offer matches.
    *
-   * @param refusals one for each condition that some offer fails, those that alone stand in the way
-   *     first; empty where there are no offers at all
-   * @param offers how many were looked at
-   * @param last the condition that left none when all are asked in their order; EXPIRY where there
-   *     are no offers
-   * @param before offers that met everything before {@code last}
-   * @param asked the GPU models asked for, for the sentence
+   * @param refusals one for each condition that some offer fails, starting with the conditions that
+   *     are an offer's only obstacle; empty if there are no offers
+   * @param offers the number of offers considered
+   * @param last the condition that eliminated the last offers; EXPIRY if there are no offers
+   * @param before the number of offers that met every condition before {@code last}
+   * @param asked the requested GPU models, formatted for the message
    */
   record NoMatch(List<Refusal> refusals, int offers, Filter last, int before, String asked)
       implements Placement {
@@ -35,7 +34,7 @@ public sealed interface Placement {
       refusals = List.copyOf(refusals);
     }
 
-    /** One sentence for a person: what left no node, and what would have matched. */
+    /** Tells the user which condition eliminated the offers, and what would have matched. */
     public String sentence() {
       if (offers == 0) {
         return "no device offers anything at the moment";

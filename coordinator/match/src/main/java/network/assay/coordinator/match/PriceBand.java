@@ -3,9 +3,9 @@ package network.assay.coordinator.match;
 import java.math.BigInteger;
 
 /**
- * Prices that count as equal when a node is chosen. Below 32 every price is a band of its own;
- * above that a band is as wide as a sixteenth of its lowest price, or less. So good packing costs a
- * consumer less than 1/16 over the cheapest that fits, and never more than he allows.
+ * Groups prices that count as equal when a node is chosen. Below 32, each price is its own band.
+ * Above that, a band's width is at most 1/16 of its lowest price. Better packing therefore costs a
+ * consumer less than 1/16 above the cheapest match, and never exceeds its price limit.
  */
 final class PriceBand {
   private static final int BITS = 5;

@@ -5,7 +5,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.admission.Resources;
 
-/** A request, with what the index asks of it worked out. */
+/** A request, with the values that an index search needs computed in advance. */
 final class Query {
   final Request request;
   final int bandMax;
@@ -13,7 +13,7 @@ final class Query {
   private final int level;
   private final boolean excludes;
 
-  /** What decides which kinds a request may have at all. */
+  /** The parts of a request that determine which kinds match it, used as a cache key. */
   record Key(
       int unit,
       Bytes32 deviceClass,
@@ -49,7 +49,7 @@ final class Query {
     return shared ? 1 : Math.max(1, request.hardware().cards());
   }
 
-  /** Bits of {@link Filter#OF_KIND} that a kind fails. */
+  /** Returns the bits of the {@link Filter#OF_KIND} conditions that the kind fails. */
   int failed(Kind kind) {
     Slot any = kind.any();
     int bits = 0;
@@ -59,7 +59,7 @@ final class Query {
     return bits;
   }
 
-  /** Bits of {@link Filter#REGION} and {@link Filter#DURATION} that a group fails. */
+  /** Returns the bits of {@link Filter#REGION} and {@link Filter#DURATION} that fail. */
   int failed(Group group) {
     boolean region = request.regions() == 0 || (request.regions() & group.regions) != 0;
     boolean duration =
@@ -67,17 +67,16 @@ final class Query {
     return (region ? 0 : Filter.REGION.bit()) | (duration ? 0 : Filter.DURATION.bit());
   }
 
-  /** Whether some offer of this kind might do. */
   boolean suits(Kind kind) {
     return failed(kind) == 0;
   }
 
-  /** Whether some offer of this group, of a suitable kind, might do. */
+  /** Returns whether the group may contain a match, assuming that its kind matches. */
   boolean suits(Group group) {
     return group.reputationLevel >= level && failed(group) == 0;
   }
 
-  /** Whether a slot of a suitable group, with room, in a band that may be paid, does. */
+  /** Checks a slot whose group, capacity and price band are already known to match. */
   boolean admits(Slot slot) {
     if (slot.band == bandMax && slot.view.offer().price().compareTo(priceMax) > 0) {
       return false;
@@ -92,7 +91,7 @@ final class Query {
             && Filter.INPUT_KEY.admits(slot, request, 0));
   }
 
-  /** Whether every slot of the group in this band passes {@link #admits}; false where unknown. */
+  /** Returns true only if all of the group's slots in this band must pass {@link #admits}. */
   boolean admitsAll(Group group, int band) {
     return !excludes
         && band < bandMax
@@ -100,8 +99,8 @@ final class Query {
   }
 
   /**
-   * Bits of the filters that a slot of a suitable shape fails: as the filters say, from what lies
-   * in the slot where that is enough, since this may be asked of every node.
+   * Returns the bits of the filters that a slot with a matching shape fails. It uses the slot's
+   * cached fields instead of the filters where possible, because it may run for every node.
    */
   int failed(Slot slot, long nowS) {
     int bits = slot.expired ? Filter.EXPIRY.bit() : 0;

@@ -1,16 +1,17 @@
 package network.assay.coordinator.match;
 
 /**
- * Why some offers did not do.
+ * One reason why some offers did not match a request.
  *
- * @param filter the condition
- * @param got what the request asked
- * @param want what would have matched: of the offers that fail this condition alone or, where there
- *     is none, of all that are counted
- * @param count offers that meet every condition before this one and fail it
- * @param alone offers that fail only this condition; meeting {@code want} would let one of them in;
- *     of conditions on hardware, region, grade and time a thousand are counted at most
- *     <p>Of offers that meet those conditions 4,096 are looked at; of more in the market no more
- *     are counted, and the cheapest named is then one within 1/16 of the cheapest.
+ * <p>At most 4,096 offers are checked individually. In a larger market the counts are incomplete,
+ * and the price reported as the cheapest may be up to 1/16 above the cheapest.
+ *
+ * @param filter the condition that failed
+ * @param got what the request asked for
+ * @param want what would have matched, based on the offers that fail only this condition or, if
+ *     there are none, on all counted offers
+ * @param count the number of offers that meet every earlier condition and fail this one
+ * @param alone the number of offers that fail only this condition; capped at 1,000 for conditions
+ *     on hardware, region, grade and duration
  */
 public record Refusal(Filter filter, String got, String want, int count, int alone) {}

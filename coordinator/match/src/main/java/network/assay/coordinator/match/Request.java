@@ -11,21 +11,21 @@ import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.admission.Resources;
 
 /**
- * What one attempt at a job asks of an offer.
+ * The conditions that an offer must meet for one attempt at a job.
  *
  * @param unit 0 FIXED, 1 RATE
  * @param deviceClass zero for any
  * @param regions bit set; 0 for anywhere
- * @param priceMax most that may be paid, token base units a job or a second, as the unit says
- * @param runWindowS seconds that the device gets, which its offer must allow; by the second those
- *     that are paid for at priceMax
- * @param model hash of the model that the device must have ready; zero where it does not matter
+ * @param priceMax the price limit in token base units, per job or per second according to the unit
+ * @param runWindowS the device's running time, which its offer must allow; for a metered job, the
+ *     seconds that the budget buys at priceMax
+ * @param model the hash of the model that the device must have ready; zero for none
  * @param reputationMin 0 to 1,000
  * @param excludedDevices devices that already failed this order, or that its consumer avoids
- * @param excludedOperators owners whose other devices are not tried, either
- * @param only the one device that can read the job's sealed input; zero where any may do
- * @param owners whom the consumer wants, or does not
- * @param needs what the job uses, which must be within the offer's limits
+ * @param excludedOperators providers whose devices are all excluded
+ * @param only the only device that can decrypt the job's sealed input; zero for any device
+ * @param owners the providers that the consumer allows or excludes
+ * @param needs the resources that the job uses, which must be within the offer's limits
  */
 public record Request(
     int unit,
@@ -54,7 +54,7 @@ public record Request(
     }
   }
 
-  /** A request that any device may serve. */
+  /** Creates a request with no sealed input, choice of providers or resource needs. */
   public Request(
       int unit,
       Bytes32 deviceClass,
@@ -84,7 +84,7 @@ public record Request(
         Resources.NONE);
   }
 
-  /** A request for a fixed price that asks nothing of the hardware but its class. */
+  /** Creates a request whose only hardware requirement is the device class. */
   public Request(
       int unit,
       Bytes32 deviceClass,
@@ -109,9 +109,9 @@ public record Request(
   }
 
   /**
-   * What an order asks of offers of a unit. No offer above its amount fits, whatever priceMax is.
+   * Creates the request for an order. Its price limit is capped at the amount in escrow.
    *
-   * @param amount in escrow: the order's, or for a later attempt what the refund left
+   * @param amount the amount in escrow: the order's, or what the refund left for a later attempt
    */
   public static Request of(
       int unit, Order order, BigInteger amount, Bytes32 model, Set<Address> excluded) {
@@ -127,19 +127,19 @@ public record Request(
         excluded);
   }
 
-  /** What a budget pays for at a price. */
+  /** Returns how many seconds the budget buys at this price, or 0 if the price is zero. */
   public static long seconds(BigInteger budget, BigInteger pricePerSecond) {
     return pricePerSecond.signum() == 0
         ? 0
         : budget.divide(pricePerSecond).min(BigInteger.valueOf(Long.MAX_VALUE)).longValue();
   }
 
-  /** The same with these bounds on hardware and reputation. */
+  /** Returns a copy with the given hardware requirements and minimum reputation. */
   public Request with(HardwareAsk ask, int reputation) {
     return new Request(
         unit,
         deviceClass,
-        ask.avoiding(Set.of()).of(OwnerAsk.ANY), // below: what is asked of hardware is an index
+        ask.avoiding(Set.of()).of(OwnerAsk.ANY), // Both move below: hardware is a cache key.
         regions,
         grade,
         priceMax,
@@ -153,7 +153,6 @@ public record Request(
         needs);
   }
 
-  /** The same at another price. */
   public Request withPriceMax(BigInteger price) {
     return new Request(
         unit,
@@ -178,7 +177,7 @@ public record Request(
     return all;
   }
 
-  /** The same without these devices and owners, either. */
+  /** Returns a copy that also excludes the given devices and providers. */
   public Request without(Set<Address> devices, Set<Address> operators) {
     return new Request(
         unit,
@@ -197,7 +196,7 @@ public record Request(
         needs);
   }
 
-  /** The same of one device alone; of any for zero. */
+  /** Returns a copy that only the given device may serve. Zero removes the restriction. */
   public Request only(Address device) {
     return new Request(
         unit,
@@ -216,7 +215,7 @@ public record Request(
         needs);
   }
 
-  /** The same of a device whose limits allow these amounts. */
+  /** Returns a copy that requires the device's limits to allow these resources. */
   public Request needing(Resources amounts) {
     return new Request(
         unit,

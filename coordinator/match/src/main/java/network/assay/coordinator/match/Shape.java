@@ -3,7 +3,7 @@ package network.assay.coordinator.match;
 import java.util.Set;
 import network.assay.contracts.protocol.Bytes32;
 
-/** What many offers have in common; all filters but a few say the same to all of one shape. */
+/** The properties by which offers are grouped. Most filters depend only on the shape. */
 record Shape(
     int unit,
     Bytes32 deviceClass,
@@ -16,7 +16,7 @@ record Shape(
     int reputationLevel) {
   private static final int LEVEL = 250;
 
-  /** What nodes of one {@link Kind} have in common. */
+  /** The properties that all offers of one {@link Kind} have in common. */
   record Build(int unit, Bytes32 deviceClass, Hardware hardware, int grades, Set<Bytes32> models) {}
 
   Build build() {
@@ -36,7 +36,7 @@ record Shape(
         level(view.reputation()));
   }
 
-  /** Reputations of one level need a look each; above and below it none. */
+  /** Buckets a reputation, so that only the minimum's bucket needs checks of single offers. */
   static int level(int reputation) {
     return reputation / LEVEL;
   }

@@ -5,12 +5,12 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's offer in the book, with what quotes hold of its node and its place in the index. What
- * searches ask of the view is copied here: in a large book each step to another object is a wait
- * for memory, and those waits are most of a placement.
+ * A node's entry in the offer book: its offer, the holds on it, and its position in the index. The
+ * values that searches read are copied from the view, because in a large book the cache misses from
+ * following references take most of a placement's time.
  */
 final class Slot {
-  /** The order of choosing: price band, fit, price, hash. Total, so every replica chooses alike. */
+  /** Orders by price band, fit, price and hash. A total order makes all replicas agree. */
   static final Comparator<Slot> BEST_FIRST =
       Comparator.comparingInt((Slot slot) -> slot.band)
           .thenComparingInt(slot -> slot.fit)
@@ -20,22 +20,21 @@ final class Slot {
   OfferView view;
   Group group;
 
-  /** Place in the group's members. */
+  /** The index of this slot in its group's list of members. */
   int member;
 
   int heldJobs;
   int heldPlaces;
 
-  /** Kept for one waiting job: no other gets in. */
+  /** Whether the node is reserved for one queued job, which excludes all other jobs. */
   boolean setAside;
 
-  /** The offer ended. */
   boolean expired;
 
-  /** Price band. */
+  /** The number of the offer's {@link PriceBand}. */
   int band;
 
-  /** The offer's price; of those beyond a long, the view knows which is lower. */
+  /** The offer's price, capped at Long.MAX_VALUE. Ties are decided by the exact price. */
   long price;
 
   int cards;
@@ -44,15 +43,15 @@ final class Slot {
   /** Smaller is better; see {@link #fit(int)}. */
   int fit;
 
-  /** Free places as indexed; 0 where the index does not have it. */
+  /** The free places under which the slot is indexed, or 0 if it is not in the index. */
   int room;
 
-  /** Free places as the view says, and those without what quotes hold; by {@link #measure()}. */
+  /** The free places before ({@code bare}) and after ({@code open}) subtracting holds. */
   int bare;
 
   int open;
 
-  /** Nothing is free because the offer's volume is sold, though the node is not busy. */
+  /** Whether the offer's volume is used up although the node could run another job. */
   boolean sold;
 
   boolean shared;
@@ -63,7 +62,7 @@ final class Slot {
     copyOfView();
   }
 
-  /** Only while no index has the slot. */
+  /** Replaces the offer and the group. The slot must not be in any index at this time. */
   void become(OfferView fresh, Group of) {
     view = fresh;
     group = of;
@@ -79,32 +78,32 @@ final class Slot {
     shared = view.hardware().shared();
   }
 
-  /** Effects: what is free is known after a change of the view or of what is held. */
+  /** Recomputes the free places after the view or the holds have changed. */
   void measure() {
     bare = view.room(0, 0);
     sold = bare == 0 && view.soldOut();
     open = heldJobs == 0 ? bare : view.room(heldJobs, heldPlaces);
   }
 
-  /** What a stranger may take now. */
+  /** Returns the places available to a new quote, after subtracting all holds. */
   int free() {
     return expired || setAside ? 0 : open;
   }
 
-  /** What may be taken by one who pays: an unpaid quote gives way. */
+  /** Returns the places available to a paid order, which may displace holds. */
   int freeOfHolds() {
     return expired || setAside ? 0 : bare;
   }
 
-  /** What may be taken by one whose own holds are so many. */
+  /** Returns the places available to a holder, ignoring the given holds of its own. */
   int freeBut(int ownJobs, int ownPlaces) {
     return expired || setAside ? 0 : view.room(heldJobs - ownJobs, heldPlaces - ownPlaces);
   }
 
   /**
-   * Whole cards are packed: the node with the fewest free places that still fits, so that other
-   * nodes stay whole for jobs with many cards. Shared ones are spread: the emptiest first, because
-   * jobs on one card slow each other down.
+   * Scores a number of free places; lower is better. Jobs on whole GPUs are packed onto the fullest
+   * node that fits, which keeps other nodes free for multi-GPU jobs. Jobs on shared GPUs go to the
+   * emptiest node, because jobs on one GPU slow each other down.
    */
   int fit(int places) {
     return shared ? -places : places;

@@ -5,7 +5,7 @@ import java.util.TreeSet;
 import network.assay.contracts.protocol.admission.Resources;
 import org.jspecify.annotations.Nullable;
 
-/** What the offers that fail one condition have to say, gathered in constant space. */
+/** A constant-size summary of the offers that fail one condition. */
 final class Tally {
   private static final int LISTED_MAX = 4;
   private static final int VALUES_MAX = 64;
@@ -17,15 +17,15 @@ final class Tally {
   int held;
   int partly;
 
-  /** Lowest price band noted. */
+  /** The lowest price band among the tallied offers. */
   int band = Integer.MAX_VALUE;
 
-  /** What the request needs, and the largest limits of the offers that were noted. */
+  /** The resources that the request needs, and the largest limits among the tallied offers. */
   Resources needs = Resources.NONE;
 
   Resources limits = Resources.NONE;
 
-  /** The best of each measured value. */
+  /** The best value of each connection measurement among the tallied offers. */
   LinkQuality link = LinkQuality.NONE;
 
   private long least = Long.MAX_VALUE;
@@ -52,12 +52,12 @@ final class Tally {
     }
   }
 
-  /** The cheapest. */
+  /** Returns the lowest recorded price, or zero if there is none. */
   BigInteger price() {
     return price == null ? BigInteger.ZERO : price;
   }
 
-  /** Keeps the first values in their order, so that the answer hangs on no order of offers. */
+  /** Keeps the alphabetically first values, so that the order of offers has no effect. */
   void value(String value) {
     values.add(value);
     if (values.size() > VALUES_MAX) {
@@ -65,7 +65,7 @@ final class Tally {
     }
   }
 
-  /** A few of the values: a refusal is read by a person. */
+  /** Formats the first few values for a message to the user. */
   String listed() {
     if (values.isEmpty()) {
       return "none";

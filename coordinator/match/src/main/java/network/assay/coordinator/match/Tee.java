@@ -1,11 +1,11 @@
 package network.assay.coordinator.match;
 
-/** What shields a job from the node's owner; each holds what those before it hold. */
+/** The TEE level that protects a job from the provider. Each level includes the earlier ones. */
 public enum Tee {
   NONE(0),
-  /** The processor's memory is encrypted and attested: SNP, TDX, Nitro. */
+  /** The CPU's memory is encrypted and attested: SNP, TDX or Nitro. */
   CPU(1),
-  /** The GPU's memory, too, attested beside the processor's. */
+  /** The GPU's memory is protected and attested as well as the CPU's. */
   CPU_AND_GPU(2);
 
   private final int level;
@@ -14,12 +14,12 @@ public enum Tee {
     this.level = level;
   }
 
-  /** From 0; more holds more. */
+  /** Returns the level, starting at 0. A higher level gives more protection. */
   public int level() {
     return level;
   }
 
-  /** The highest that holds no more than the level. */
+  /** Returns the strongest protection whose level does not exceed the given one. */
   public static Tee of(int level) {
     return level <= 0 ? NONE : level == 1 ? CPU : CPU_AND_GPU;
   }

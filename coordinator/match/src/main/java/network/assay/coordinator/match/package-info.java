@@ -1,4 +1,4 @@
-/** Offers and one request in; a placement, or the reason for every refusal, out. Pure. */
+/** Matches a request with offers, or explains why none fits. This package does no I/O. */
 @NullMarked
 package network.assay.coordinator.match;
 

@@ -23,19 +23,19 @@ import network.assay.oracle.verify.challenge.ClassConfirmation;
 import network.assay.oracle.verify.challenge.ClassConfirmation.SignedResult;
 
 /**
- * Which devices a quorum of oracles found to be of their class. A device that is drawn again must
- * answer again: its confirmation ends with the slot after the one that drew it, and in any case
- * with the 18th slot after its challenge. So one card cannot stand for two keys for long: half of
- * the slots in which one of them is drawn draw the other, too, at the same moment.
+ * Tracks the devices whose class a quorum of oracles has confirmed with a GPU challenge. A
+ * confirmation expires at the end of the slot after the next one in which the device is drawn, and
+ * at the latest 18 slots after its challenge. One GPU therefore cannot back two device keys for
+ * long: half of the slots that draw one key also draw the other at the same time.
  */
 public final class DeviceConfirmations {
-  /** Slots that a device has after the one that draws it, to answer and to tell. */
+  /** The extra slots that a drawn device has to answer and to report the results. */
   private static final long GRACE_SLOTS = 1;
 
-  /** An honest device is drawn in none of so many slots once in 65,536 times. */
+  /** A confirmation's maximum age. The chance of no draw in this many slots is 1 in 65,536. */
   private static final long SLOTS_MAX = 16;
 
-  /** Devices of one round; more wait for the next. */
+  /** The most devices checked in one step. The rest wait for the next step. */
   private static final int ROUND_MAX = 1_000;
 
   private final Database database;
@@ -43,7 +43,7 @@ public final class DeviceConfirmations {
   private final Consumer<Collection<Address>> changed;
 
   /**
-   * @param changed is told whose confirmation came or went
+   * @param changed receives the devices that gained or lost their confirmation
    */
   public DeviceConfirmations(
       Database database, Chain chain, Consumer<Collection<Address>> changed) {
@@ -53,9 +53,9 @@ public final class DeviceConfirmations {
   }
 
   /**
-   * Takes the oracles' results about a device.
+   * Verifies the oracles' challenge results for a device, and stores the confirmation.
    *
-   * @throws ProtocolException naming why they confirm nothing now
+   * @throws ProtocolException if the results are invalid or stale, or do not confirm the class
    */
   public void take(Address device, ClassProfile profile, List<SignedResult> results) {
     Committee committee = chain.committee(chain.currentEpoch());
@@ -95,15 +95,15 @@ public final class DeviceConfirmations {
     }
   }
 
-  /** An old word is none: since then the device may have been drawn, and silent. */
+  /** Rejects old results, because the device may have ignored a challenge since then. */
   private void requireFresh(long slot, long slotS) {
     long now = slotS == 0 ? Long.MAX_VALUE : chain.nowS() / slotS;
-    if (slot < now - GRACE_SLOTS || slot > now + 1) { // our endpoint may be a block behind
+    if (slot < now - GRACE_SLOTS || slot > now + 1) { // Our RPC node may be a block behind.
       throw new ProtocolException("STALE_CONFIRMATION", "a challenge of slot " + now, slot);
     }
   }
 
-  /** One round: what is not answered for any more is gone. */
+  /** Ends the confirmations that are too old, or whose device missed a later challenge. */
   public void step() {
     long nowS = chain.nowS();
     List<Confirmed> due =
@@ -129,13 +129,13 @@ public final class DeviceConfirmations {
     }
   }
 
-  /** First blocks of slots, each asked for once a round. */
+  /** Caches the hash of each slot's first block for the duration of one step. */
   private final class Beacons {
     private record Slot(long slotS, long number) {}
 
     private final Map<Slot, Optional<Bytes32>> known = new HashMap<>();
 
-    /** Whether the device was drawn in a slot since, up to the last one. */
+    /** Returns whether the device was drawn in an unchecked slot up to {@code last}. */
     boolean isDrawn(Confirmed one, long last) {
       for (long slot = one.seenSlot() + 1; slot <= last; slot++) {
         long number = slot;
@@ -149,7 +149,7 @@ public final class DeviceConfirmations {
       return false;
     }
 
-    /** Empty where the slot had no block: nobody was drawn in it. */
+    /** Reads the slot's beacon. A slot without a block has none, and draws no device. */
     private Optional<Bytes32> ask(Slot slot) {
       return chain
           .firstBlockFrom(slot.number() * slot.slotS())

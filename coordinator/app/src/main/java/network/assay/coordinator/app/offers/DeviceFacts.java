@@ -25,32 +25,32 @@ import network.assay.coordinator.match.Hardware;
 import network.assay.coordinator.match.LinkQuality;
 import network.assay.coordinator.match.OfferView;
 
-/** What chain and database say of a device, and what that leaves of its offers. */
+/** Reads a device's state from the chain and the database to compute its offers' capacity. */
 final class DeviceFacts {
-  /** Counted anew when the device's room is looked at, not for each of its jobs. */
+  /** The cache lifetime of a reputation, so that it is not recomputed for every job. */
   private static final long REPUTATION_AGE_MAX_MS = 30_000;
 
-  /** A device's events make it be read again. This age only covers an event that was missed. */
+  /** The cache lifetime of chain data. Events invalidate it earlier, unless one is missed. */
   private static final long CHAIN_AGE_MAX_MS = 3_600_000;
 
-  /** An address that no key has. */
+  /** An address that belongs to no key, and therefore matches no device. */
   private static final Address NOBODY = Address.fromHex("0x" + "ff".repeat(Address.SIZE));
 
   private final Database database;
   private final Chain chain;
   private final LongSupplier clockMs;
 
-  /** Who owns a device; asked of the chain once. */
+  /** Caches each device's provider, which is read from the chain once. */
   private final Map<Address, Address> operators = new ConcurrentHashMap<>();
 
-  /** What a device's record came to. */
+  /** A device's cached reputation and connection quality. */
   private record Known(int reputation, LinkQuality link, long atMs) {}
 
   private final Map<Address, Known> reputations = new ConcurrentHashMap<>();
 
   private record Seller(Address device, int unit) {}
 
-  /** What the chain counts against a device's offers of one unit. */
+  /** The volume and the active jobs that the chain counts against a device's offers. */
   private record Use(BigInteger volume, int activeJobs, long atMs) {}
 
   private final Map<Seller, Use> uses = new ConcurrentHashMap<>();
@@ -61,7 +61,7 @@ final class DeviceFacts {
     this.clockMs = clockMs;
   }
 
-  /** An offer with what is left of it now. */
+  /** Returns the offer with its current remaining capacity. */
   OfferView view(Standing standing) {
     Offer offer = standing.offer();
     List<Jobs.Attempt> pending = database.transaction(tx -> Jobs.pending(tx, offer.device()));
@@ -93,7 +93,7 @@ final class DeviceFacts {
         record.link());
   }
 
-  /** A busy device is always read, because another coordinator's jobs end without a notice. */
+  /** Skips the cache for a busy device, as other coordinators' jobs end without notice. */
   private Use use(Offer offer) {
     var seller = new Seller(offer.device(), offer.unit());
     long nowMs = clockMs.getAsLong();
@@ -105,7 +105,7 @@ final class DeviceFacts {
     return use;
   }
 
-  /** It differs between devices, because all of them connect at once after a restart. */
+  /** Varies the cache lifetime by device, because all devices connect at once on a restart. */
   static long chainAgeMaxMs(Address device) {
     return CHAIN_AGE_MAX_MS - Math.floorMod(device.hex().hashCode(), CHAIN_AGE_MAX_MS / 2);
   }
@@ -116,8 +116,8 @@ final class DeviceFacts {
   }
 
   /**
-   * The device's jobs in both markets. Sessions and ended jobs of the RateMarket use no capacity.
-   * That contract counts them against a per-second offer's limit, which the agent raises for them.
+   * Counts the device's jobs in both markets. Sessions and ended RateMarket jobs use no capacity,
+   * but that contract counts them against a per-second offer, so the agent raises its limit.
    */
   private int activeJobs(Offer offer) {
     Address device = offer.device();
@@ -152,7 +152,7 @@ final class DeviceFacts {
     return known;
   }
 
-  /** Who owns the device. A registration names its provider for ever. */
+  /** Returns the device's provider. It can be cached, because a registration never changes it. */
   Address operator(Address device) {
     Address known = operators.get(device);
     if (known == null) {
@@ -165,8 +165,8 @@ final class DeviceFacts {
   }
 
   /**
-   * The one device that can read a job's sealed input; zero where anybody can, and nobody's where
-   * the key is not known any more.
+   * Returns the only device that can decrypt the job's sealed input. Returns zero if the input is
+   * not sealed, and {@link #NOBODY} if the key is unknown.
    */
   Address readerOf(JobSpec spec) {
     Optional<Bytes32> digest =

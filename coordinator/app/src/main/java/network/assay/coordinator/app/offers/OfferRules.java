@@ -11,9 +11,9 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.app.chain.Chain;
 
-/** What an agent's offer must meet before it stands. */
+/** The checks that an agent's offer must pass before the coordinator accepts it. */
 final class OfferRules {
-  /** A stale price is nobody's friend; agents sign a fresh offer every few minutes. */
+  /** An offer's longest lifetime. It limits stale prices; agents renew every few minutes. */
   private static final long LIFE_MAX_S = 86_400;
 
   private OfferRules() {}
@@ -25,9 +25,9 @@ final class OfferRules {
   }
 
   /**
-   * Refuses by name what the offer itself and its signature show.
+   * Checks the offer's signature, expiry and price.
    *
-   * @param hash that the device signed
+   * @param hash the offer's digest, which the device signed
    */
   static void checkSigned(Chain chain, Offer offer, Signature signature, Bytes32 hash) {
     Optional<Address> signer = Secp256k1.recover(hash, signature);
@@ -45,7 +45,7 @@ final class OfferRules {
     }
   }
 
-  /** Refuses by name what the device's registration and its provider's stake show. */
+  /** Checks the device's registration, the offer's nonce and the provider's stake on chain. */
   static void checkOnChain(Chain chain, Offer offer) {
     Chain.Device device = chain.device(offer.device());
     if (!device.active() || !device.deviceClass().equals(offer.deviceClass())) {
@@ -66,7 +66,7 @@ final class OfferRules {
     }
   }
 
-  /** The market locks less than it slashes, so a provider with only the lock would lose less. */
+  /** Requires enough stake for a full slash, which is more than the market locks for a job. */
   private static void requireStandingBond(Chain chain, Offer offer, Address provider) {
     BigInteger priceMax = chain.jobPriceMax(provider).orElse(offer.price());
     if (offer.price().compareTo(priceMax) > 0) {

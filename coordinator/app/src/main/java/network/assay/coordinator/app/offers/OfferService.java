@@ -28,18 +28,19 @@ import network.assay.coordinator.match.Placement;
 import network.assay.coordinator.match.Request;
 
 /**
- * The standing offers with what the chain and our own promises leave of them. A device has one a
- * unit: one by the job, and one by the second where it sells that, too. Each unit has a desk, whose
- * books hear of each other's quotes as those of two coordinators do, for the device is one.
+ * Manages the current offers and their capacity, less jobs on chain and pending assignments. A
+ * device has at most one offer per unit: one priced per job, and one per second. Each unit has its
+ * own offer book. Because both books sell the same device, they exchange quote holds in the same
+ * way as two coordinators do.
  */
 public final class OfferService {
-  /** One offer a device, and a device costs its provider a registration: more is an attack. */
+  /** The most offers. Each needs a paid device registration, so more indicates an attack. */
   public static final int OFFERS_MAX = 100_000;
 
   public static final int NAME_CHARS_MAX = 64;
   public static final int MODELS_MAX = 64;
 
-  /** Errors of the market that speak about the offer or its device: another offer may do. */
+  /** Market contract errors caused by the offer or its device. Another offer may succeed. */
   private static final Set<String> OFFER_ERRORS =
       Set.of(
           "OfferExpired",
@@ -55,7 +56,7 @@ public final class OfferService {
           "RunWindowNotOffered",
           "DurationOutOfRange");
 
-  /** Of those, the ones that another order may not meet: the offer stands. */
+  /** The offer errors that another order may not hit, so the offer is kept. */
   private static final Set<String> PASSING_ERRORS = Set.of("DeviceBusy", "DurationOutOfRange");
 
   private final Database database;
@@ -87,57 +88,53 @@ public final class OfferService {
     what.accept(byJob);
   }
 
-  /** Effects: the book holds what the database and the chain say, and nothing else. */
+  /** Rebuilds the offer books from the database and the chain. */
   public void load() {
     each(UnitOffers::load);
   }
 
-  /** Whoever takes an offer's room here says so there, for other coordinators' books. */
+  /** Sets the listener that notifies other coordinators when a device's capacity is taken. */
   public void onTaken(Consumer<Address> told) {
     each(desk -> desk.onTaken(told));
   }
 
-  /** Whoever holds or frees room by a quote here says so there, for other coordinators' books. */
+  /** Sets the listener that notifies other coordinators when quote holds change. */
   public void onQuotes(Consumer<Collection<Bytes32>> told) {
     each(desk -> desk.onQuotes(told));
   }
 
-  /** Effects: the quote's hold is as the database has it: another coordinator gave or ended it. */
+  /** Reloads a quote's hold from the database after another coordinator changed it. */
   public void hear(Bytes32 quote) {
     each(desk -> desk.hear(quote));
   }
 
-  /** Effects: the device gets nothing more until its agent is heard of. */
+  /** Stops matching the device after its agent disconnects, until the agent reconnects. */
   public void hungUp(Address device) {
     each(desk -> desk.hungUp(device));
   }
 
-  /**
-   * Effects: the device may get work again.
-   *
-   * @return whether it was away
-   */
+  /** Resumes matching the device, and returns whether it was marked as disconnected. */
   public boolean heard(Address device) {
     boolean _ = bySecond.filter(desk -> desk.heard(device)).isPresent();
     return byJob.heard(device);
   }
 
-  /** Effects: the device's offer is as the database has it: another coordinator may have it new. */
+  /** Reloads the device's offers from the database, where another coordinator may write. */
   public void reload(Address device) {
     each(desk -> desk.reload(device));
   }
 
-  /** Takes the offer of an agent that says nothing of its hardware. */
+  /** Accepts the offer of an agent that declares no hardware. */
   public Bytes32 put(
       Offer offer, Signature signature, String name, Set<Bytes32> models, long nowMs) {
     return put(offer, signature, name, models, NodeClaims.NOTHING, nowMs);
   }
 
   /**
-   * Takes an agent's offer.
+   * Validates and stores an agent's offer.
    *
    * @return the offer's hash
-   * @throws ProtocolException naming what is refused
+   * @throws ProtocolException if the offer is rejected
    */
   public Bytes32 put(
       Offer offer,
@@ -149,35 +146,35 @@ public final class OfferService {
     return of(offer.unit()).put(offer, signature, name, models, says, nowMs);
   }
 
-  /** Who owns the device. A registration names its provider for ever. */
+  /** Returns the device's provider, which never changes after registration. */
   public Address operator(Address device) {
     return facts.operator(device);
   }
 
   /**
-   * The one device that can read a job's sealed input; zero where anybody can, and nobody's where
-   * the key is not known any more.
+   * Returns the only device that can decrypt the job's sealed input. Returns zero if the input is
+   * not sealed, and an address that matches no device if the key is unknown.
    */
   public Address readerOf(JobSpec spec) {
     return facts.readerOf(spec);
   }
 
-  /** Effects: what the chain says of the device's offers is asked again. */
+  /** Reads the device's used capacity from the chain again, and updates its offers. */
   public void refresh(Address device) {
     each(desk -> desk.refresh(device));
   }
 
-  /** Effects: offers that ended before the chain's time are gone. */
+  /** Removes the offers that expired before the given chain time. */
   public void dropExpired(long nowS) {
     each(desk -> desk.dropExpired(nowS));
   }
 
   /**
-   * The market refused to join an offer. Effects: an offer that it will never take is gone, a busy
-   * device's room is asked again.
+   * Handles the market contract's rejection of a match. It drops the offer if the error is
+   * permanent, and refreshes the device's capacity.
    *
-   * @param error the contract's error by name
-   * @return whether another offer may do
+   * @param error the name of the contract's error
+   * @return whether the offer caused the error, so that another offer may succeed
    */
   public boolean blame(String error, Bytes32 offerHash, Address device) {
     if (!OFFER_ERRORS.contains(error)) {
@@ -190,16 +187,16 @@ public final class OfferService {
     return true;
   }
 
-  /** The cheapest fitting offer, or why there is none; nothing is reserved. */
+  /** Returns the best matching offer, or the reason why none matches. Reserves nothing. */
   public Placement match(Request request, long nowS) {
     return of(request.unit()).match(request, nowS);
   }
 
   /**
-   * The cheapest fitting offer of each owner. They are kept as joined ones are, for some will be
-   * joined though their devices have newer ones by then.
+   * Returns each provider's cheapest matching offer. The offers are also stored as joined, because
+   * a job may use one after its device has replaced it.
    *
-   * @param max of owners
+   * @param max the most providers to return
    */
   public List<OfferView> ofOwners(Request request, int max, long nowS) {
     Map<OfferView, Standing> out = byJob.ofOwners(request, max, nowS);
@@ -212,84 +209,84 @@ public final class OfferService {
   }
 
   /**
-   * Matches and keeps the room for this long, or until whoever pays needs it.
+   * Matches the request, and holds the capacity for {@code lifeMs} or until a paid order needs it.
    *
-   * @param holder who asks; one holder keeps little
+   * @param holder identifies the requesting client, whose number of holds is limited
    */
   public Placement quote(Request request, String holder, long lifeMs, long nowS) {
     return of(request.unit()).quote(request, holder, lifeMs, nowS);
   }
 
-  /** Notes under which digest a quote's hold is asked for, here and at other coordinators. */
+  /** Stores a hold under its quote's digest, by which all coordinators look it up. */
   public void remember(int unit, Bytes32 quote, Hold hold) {
     of(unit).remember(quote, hold);
   }
 
-  /** Effects: the room that was kept for the quote is free. */
+  /** Releases the capacity held for the quote. */
   public void release(int unit, Bytes32 quote) {
     of(unit).release(quote);
   }
 
-  /** A queue whose turns count what was given here before. */
+  /** Creates a queue whose fair shares include the jobs that this service assigned earlier. */
   public FairQueue queue(long patienceMs) {
     return byJob.queue(patienceMs);
   }
 
-  /** A waiting job and the offer whose room it has now. */
+  /** A queued job and the offer whose capacity was taken for it. */
   public record Served(FairQueue.Waiting job, Standing offer, OfferView room) {}
 
-  /** Takes room for what fits now, in fair turns. Whoever does not use it gives it back. */
+  /** Takes capacity for the queued jobs that fit. The caller must give back what is unused. */
   public List<Served> serve(FairQueue queue, long nowS) {
     return byJob.serve(queue, nowS);
   }
 
-  /** {@link FairQueue#order}. */
+  /** Returns the queued jobs in the order of {@link FairQueue#order}. */
   public List<FairQueue.Waiting> order(FairQueue queue) {
     return byJob.order(queue);
   }
 
-  /** The served job is somebody's: other coordinators' books hear of it. */
+  /** Notifies other coordinators that the served job has used its offer's capacity. */
   public void used(Served served) {
     byJob.used(served);
   }
 
-  /** Effects: the room is free again. */
+  /** Releases the capacity that was taken for the served job. */
   public void giveBack(Served served) {
     byJob.giveBack(served);
   }
 
-  /** Effects: the job waits no longer. */
+  /** Removes the job from the queue. */
   public void leave(FairQueue queue, Bytes32 id) {
     byJob.leave(queue, id);
   }
 
-  /** What happens with a matched offer while nobody else can take its room. */
+  /** A callback that runs while the matched offer's capacity is reserved for the order. */
   @FunctionalInterface
   public interface Take {
-    /** Makes the choice durable; where it throws, the room is given back. */
+    /** Persists the assignment. If it throws, the capacity is released. */
     void take(Standing offer);
   }
 
   /**
-   * Matches for one who pays and, where an offer fits, takes its room. Takes run side by side, so
-   * that what they write is committed together.
+   * Matches a paid order, and takes the offer's capacity. The callbacks of different orders run
+   * concurrently, so that their database writes can be committed together.
    *
-   * @param quote digest of his quote; zero for none
+   * @param quote the digest of the order's quote, or zero for none
    */
   public Placement matchAndTake(
       Address consumer, Request request, Bytes32 quote, long nowS, Take take) {
     return of(request.unit()).matchAndTake(consumer, request, quote, nowS, take);
   }
 
-  /** Offers by the job. */
+  /** Returns the number of offers that are priced per job. */
   public int size() {
     return byJob.size();
   }
 
   /**
-   * A standing offer as the network page shows it.
+   * An offer as the network page shows it.
    *
-   * @param rentals of its provider; empty if the device rents nothing
+   * @param rentals how the provider's recent rentals ended; empty if the device offers no rentals
    */
   public record Shown(Standing standing, OfferView view, Optional<RentalEndings> rentals) {
     public Shown(Standing standing, OfferView view) {
@@ -297,7 +294,7 @@ public final class OfferService {
     }
   }
 
-  /** All offers, cheapest first, those by the second last, at most {@code max}. */
+  /** Returns up to {@code max} offers: per job, then per second, each cheapest first. */
   public List<Shown> shown(int max) {
     List<Shown> out = new ArrayList<>(byJob.shown(max));
     bySecond.ifPresent(desk -> out.addAll(desk.shown(max - out.size())));

@@ -21,16 +21,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What quotes hold, under their digests, in this book and in those of the other coordinators on the
- * database. Two that quote the last room within the same few milliseconds may both hold it; who
- * pays first has it, as among those whom one coordinator quotes.
+ * Shares quote holds with other coordinators through the database, keyed by the quote's digest. Two
+ * coordinators that quote the last capacity within milliseconds may both hold it. The first
+ * consumer to pay then gets it, as with a single coordinator.
  *
- * <p>Guarded by its owner's lock, but for {@link #tell}, which asks the database.
+ * <p>The caller must hold the offer book's lock, except for {@link #tell}, which writes to the
+ * database.
  */
 final class SharedHolds {
   private static final Logger LOG = LoggerFactory.getLogger(SharedHolds.class);
 
-  /** Quotes that are remembered; what is older than these has ended. */
+  /** The most quotes that are tracked. Older ones are assumed to have expired. */
   private static final int QUOTES_MAX = 100_000;
 
   private final Database database;
@@ -61,7 +62,7 @@ final class SharedHolds {
     }
   }
 
-  /** Notes under which digest a quote's hold is asked for. */
+  /** Records a new hold under its quote's digest, and queues it for other coordinators. */
   void add(Bytes32 digest, Hold hold) {
     know(digest, hold);
     long leftMs = hold.untilMs() - clockMs.getAsLong();
@@ -77,12 +78,12 @@ final class SharedHolds {
     return ids.containsKey(digest);
   }
 
-  /** The book's id of the quote's hold; 0 where none is known. */
+  /** Returns the id of the quote's hold in the offer book, or 0 if it is unknown. */
   long id(Bytes32 digest) {
     return ids.getOrDefault(digest, 0L);
   }
 
-  /** Effects: the book holds what another coordinator's does. */
+  /** Adds another coordinator's hold to the offer book, unless it is already known. */
   void adopt(Row row) {
     if (!knows(row.digest())) {
       Optional<Hold> hold =
@@ -91,13 +92,13 @@ final class SharedHolds {
     }
   }
 
-  /** Effects: the quote was paid or gave way elsewhere. */
+  /** Releases a hold that was redeemed or displaced at another coordinator. */
   void forget(Bytes32 digest) {
     book.drop(id(digest));
-    gone.remove(digest); // who told us knows
+    gone.remove(digest); // Do not echo the change back to its sender.
   }
 
-  /** What changed here since the last call, for {@link #tell}. */
+  /** Returns and clears the local changes since the last call, for {@link #tell}. */
   Changes changes() {
     Changes out = new Changes(List.copyOf(fresh), Set.copyOf(gone));
     fresh.clear();
@@ -105,10 +106,10 @@ final class SharedHolds {
     return out;
   }
 
-  /** What other coordinators must hear of. */
+  /** The added and the removed holds that other coordinators must be notified of. */
   record Changes(List<Row> fresh, Set<Bytes32> gone) {}
 
-  /** Tells the others; without the owner's lock. What cannot be told ends by itself. */
+  /** Stores and announces the changes. A failure is only logged, as holds expire anyway. */
   void tell(Changes changes) {
     Set<Bytes32> ended = changes.gone();
     List<Row> held = changes.fresh().stream().filter(row -> !ended.contains(row.digest())).toList();

@@ -19,8 +19,8 @@ import network.assay.coordinator.match.OfferBook;
 import network.assay.coordinator.match.OfferView;
 
 /**
- * The offers of one unit that stand, and which of them are in the book. Not for several threads at
- * once: its desk sees to that.
+ * The current offers of one unit, and which of them are in the offer book. It is not thread-safe:
+ * {@link UnitOffers} synchronizes all access.
  */
 final class StandingOffers {
   private final Database database;
@@ -28,12 +28,12 @@ final class StandingOffers {
   private final int unit;
   private final OfferBook book;
 
-  /** The offers by their device, which has one. */
+  /** Each device's current offer. */
   private final Map<Address, Standing> standing = new HashMap<>();
 
   private final Map<Address, Long> checkedAtMs = new HashMap<>();
 
-  /** Whose agent hung up and was not heard of since: their offers stand, but not in the book. */
+  /** Devices whose agent is disconnected. Their offers are kept, but not in the offer book. */
   private final Set<Address> away = new HashSet<>();
 
   StandingOffers(Database database, DeviceFacts facts, int unit, OfferBook book) {
@@ -43,7 +43,7 @@ final class StandingOffers {
     this.book = book;
   }
 
-  /** Effects: the book holds what the database and the chain say, and nothing else. */
+  /** Rebuilds the offer book from the database and the chain. */
   void load() {
     List<Standing> all =
         database.transaction(Offers::all).stream()
@@ -58,18 +58,14 @@ final class StandingOffers {
     all.forEach(this::place);
   }
 
-  /** Effects: the device gets nothing more until its agent is heard of. */
+  /** Takes the device's offer out of the book until its agent reconnects. */
   void hungUp(Address device) {
     if (away.add(device)) {
       Optional.ofNullable(standing.get(device)).map(Standing::offerHash).ifPresent(book::remove);
     }
   }
 
-  /**
-   * Effects: the device may get work again.
-   *
-   * @return whether it was away
-   */
+  /** Puts the device's offer back in the book, and returns whether it was disconnected. */
   boolean heard(Address device) {
     if (!away.remove(device)) {
       return false;
@@ -78,14 +74,14 @@ final class StandingOffers {
       refresh(device);
       return true;
     } catch (RuntimeException e) {
-      away.add(device); // until it is heard of again: the chain did not say what it may take
+      away.add(device); // Its capacity is unknown, so retry at the agent's next message.
       throw e;
     }
   }
 
-  /** Effects: the device's offer is as the database has it: another coordinator may have it new. */
+  /** Reloads the device's offer from the database, where another coordinator may write. */
   void reload(Address device) {
-    heard(device); // only an agent's word changes its offer
+    heard(device); // A changed offer shows that the agent is connected.
     Optional<Standing> now = database.transaction(tx -> Offers.of(tx, device, unit));
     Optional<Bytes32> old = Optional.ofNullable(standing.get(device)).map(Standing::offerHash);
     if (!now.map(Standing::offerHash).equals(old)) {
@@ -94,7 +90,7 @@ final class StandingOffers {
     }
   }
 
-  /** Takes an offer that was just checked on chain. */
+  /** Stores an offer that was just checked on chain. */
   void putChecked(Standing fresh, long nowMs) {
     facts.forgetUse(fresh.offer().device(), unit);
     put(fresh, nowMs);
@@ -102,7 +98,8 @@ final class StandingOffers {
   }
 
   /**
-   * Takes an offer if its device's offer of the same class and price was checked after this time.
+   * Stores an offer without a check on chain, if the device's offer of the same class and price was
+   * checked after {@code checkedAfterMs}. Returns whether it was stored.
    */
   boolean renew(Standing fresh, long checkedAfterMs, long nowMs) {
     Offer offer = fresh.offer();
@@ -144,7 +141,7 @@ final class StandingOffers {
     show(offer.offer().device());
   }
 
-  /** Effects: what the chain says of the device's offers is asked again. */
+  /** Reads the device's used capacity from the chain again, and updates the offer book. */
   void refresh(Address device) {
     checkedAtMs.remove(device);
     facts.forgetUse(device, unit);
@@ -158,13 +155,13 @@ final class StandingOffers {
     }
   }
 
-  /** Effects: the offer is gone, here and in the database. */
+  /** Removes the offer from memory and from the database. */
   void drop(Bytes32 offerHash) {
     database.run(tx -> Offers.drop(tx, offerHash));
     forget(offerHash);
   }
 
-  /** Effects: offers that ended before the chain's time are gone. */
+  /** Removes the offers that expired before the given chain time. */
   void dropExpired(long nowS) {
     database.transaction(tx -> Offers.dropExpired(tx, unit, nowS)).forEach(this::forget);
   }
@@ -185,7 +182,7 @@ final class StandingOffers {
     return offer != null && offer.offerHash().equals(offerHash);
   }
 
-  /** The offer that the book shows so. */
+  /** Returns the signed offer behind a view from the offer book. */
   Standing of(OfferView view) {
     return Objects.requireNonNull(standing.get(view.offer().device()));
   }

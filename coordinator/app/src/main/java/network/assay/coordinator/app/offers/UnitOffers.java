@@ -29,8 +29,8 @@ import network.assay.coordinator.match.Placement;
 import network.assay.coordinator.match.Request;
 
 /**
- * One unit's offers with what quotes and waiting jobs keep of them. Whoever pays has his room for
- * himself while it is written down.
+ * Thread-safe access to one unit's offers and their holds. A paid order's capacity stays reserved
+ * while its assignment is written to the database outside the lock.
  */
 final class UnitOffers {
   private final Chain chain;
@@ -129,7 +129,7 @@ final class UnitOffers {
     return book.match(request, at(nowS));
   }
 
-  /** The cheapest fitting offer of each owner, at most so many. */
+  /** Returns each provider's cheapest matching offer, for at most {@code max} providers. */
   synchronized Map<OfferView, Standing> ofOwners(Request request, int max, long nowS) {
     Set<Address> owners = new HashSet<>();
     Map<OfferView, Standing> out = new LinkedHashMap<>();
@@ -207,7 +207,7 @@ final class UnitOffers {
     OfferView room;
     SharedHolds.Changes changes;
     if (!quote.isZero() && !knows(quote)) {
-      hear(quote); // another coordinator gave it a moment ago
+      hear(quote); // Another coordinator may have just issued this quote.
     }
     synchronized (this) {
       placement = book.take(request, holds.id(quote), at(nowS));

@@ -4,11 +4,11 @@ import java.util.Optional;
 import network.assay.contracts.protocol.Acceptance;
 import network.assay.contracts.protocol.Signature;
 
-/** Consumers' signed acceptances of results, for the devices that made these. */
+/** Stores consumers' signed acceptances of results, for delivery to the jobs' devices. */
 public final class Acceptances {
   private Acceptances() {}
 
-  /** Keeps one; a later one, of a result that replaced the first, takes its place. */
+  /** Stores an acceptance, replacing any earlier one for the same job. */
   public static void put(Transaction tx, Acceptance.Signed signed, long nowMs) {
     tx.sql(
             "INSERT INTO acceptances(job_id, words, signature, received_at_ms) VALUES (?,?,?,?)"

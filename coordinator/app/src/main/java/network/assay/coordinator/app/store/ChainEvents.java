@@ -21,8 +21,8 @@ import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The contracts' events about our jobs. An attempt's state is nothing but what its events say in
- * order, so that after a reorganisation, or from an empty database, it comes out the same.
+ * Stores the contracts' events for this coordinator's jobs. An attempt's state is derived only from
+ * its events, so it can be rebuilt after a reorganisation or from an empty database.
  */
 public final class ChainEvents {
   private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -34,7 +34,7 @@ public final class ChainEvents {
 
   private ChainEvents() {}
 
-  /** An event and its block's time. */
+  /** An event and the timestamp of its block. */
   public record Dated(JobEvent event, long atS) {}
 
   private static Dated read(ResultSet row) throws SQLException {
@@ -58,20 +58,20 @@ public final class ChainEvents {
   }
 
   /**
-   * What the market wants to be shown of a job.
+   * The job's record, in the form that calls to the market contract must supply.
    *
-   * @param outcome means something from REPORTED on only
+   * @param outcome the verdict's record, which is meaningful only once the job is REPORTED
    */
   public record Shown(JobCard card, JobOutcome outcome) {}
 
-  /** What the market wants to be shown of a job, as its events say it. */
+  /** Rebuilds the job's on-chain record from its events. */
   public static Shown shown(Transaction tx, long jobId) {
     Fold fold = new Fold();
     of(tx, jobId).forEach(fold::add);
     return fold.shown();
   }
 
-  /** Stores events and brings their attempts up to date. One seen before changes nothing. */
+  /** Stores the events and updates their attempts. Duplicate events have no effect. */
   public static void append(Transaction tx, List<JobEvent> events, long atS) {
     if (events.isEmpty()) {
       return;
@@ -99,7 +99,7 @@ public final class ChainEvents {
             });
   }
 
-  /** Forgets all above a block; returns the jobs that this changed. */
+  /** Deletes all events above the block, and returns the ids of the affected jobs. */
   public static List<Long> dropAbove(Transaction tx, long block) {
     List<Long> jobs =
         tx.sql("SELECT DISTINCT job_id FROM chain_events WHERE block>?", block)
@@ -110,7 +110,7 @@ public final class ChainEvents {
     return jobs;
   }
 
-  /** What the events of an attempt come to. */
+  /** An attempt's state, computed by applying its events in order. */
   private static final class Fold {
     JobState state = JobState.NONE;
     long deadlineS;
@@ -130,12 +130,10 @@ public final class ChainEvents {
     long deviceIndex;
     Bytes32 resultHash = Bytes32.ZERO;
 
-    /** Of {@link #paid}, what the last verdict moved. */
+    /** The part of {@link #paid} that the last verdict paid. */
     BigInteger part = BigInteger.ZERO;
 
-    /**
-     * Until when a refunded job holds its stake lock and can be found fraudulent; null otherwise.
-     */
+    /** The end of a refunded job's liability window, while its stake is locked; else null. */
     @Nullable Long liableUntilS;
 
     JobState undisputed = JobState.NONE;
@@ -197,11 +195,11 @@ public final class ChainEvents {
           enter(JobState.DISPUTED, event, "resolveUntil");
         }
         case "DisputeResolved" -> rule(event, dated.atS());
-        default -> {} // tells people something, changes no state
+        default -> {} // Other events are informational.
       }
     }
 
-    /** Of a metered job; one that does not end it changes what was paid alone. */
+    /** Applies a metered job's verdict. A CHECKPOINT changes only the amount paid. */
     private void judge(JobEvent event) {
       paid = number(event, "cumulative");
       part = number(event, "paid");
@@ -223,7 +221,7 @@ public final class ChainEvents {
       liableUntilS = null;
     }
 
-    /** A verdict that stands is as it was; one that took its place is final at once. */
+    /** Applies a ruling: an upheld verdict is restored, and a new one is final at once. */
     private void rule(JobEvent event, long atS) {
       if (Boolean.parseBoolean(event.value("upheld"))) {
         state = undisputed;
@@ -270,7 +268,7 @@ public final class ChainEvents {
     }
   }
 
-  /** Effects: the attempts are as their events say. */
+  /** Recomputes the state of these attempts from their stored events. */
   static void refold(Transaction tx, Set<Long> jobs) {
     Map<Long, Fold> folds = new HashMap<>();
     jobs.forEach(job -> folds.put(job, new Fold()));

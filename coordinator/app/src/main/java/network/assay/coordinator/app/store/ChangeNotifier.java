@@ -28,7 +28,7 @@ public final class ChangeNotifier implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeNotifier.class);
   private static final String CHANNEL = "assay";
 
-  /** Above this, one notification for the whole topic replaces the single ones. */
+  /** Above this many pending notifications, one for the whole topic replaces the new ones. */
   private static final int PENDING_MAX = 5_000;
 
   private static final Duration GATHER = Duration.ofMillis(3);
@@ -38,14 +38,14 @@ public final class ChangeNotifier implements AutoCloseable {
   /** Receives notifications. */
   public interface Listener {
     /**
-     * Something changed.
+     * Called when something has changed.
      *
-     * @param topic what kind of thing: job, device, offer, outbox
-     * @param id which one; empty for any
+     * @param topic the kind of object that changed: job, device, offer or outbox
+     * @param id the object's id, or empty if any object of the topic may have changed
      */
     void onChange(String topic, String id);
 
-    /** Notifications may have been lost. */
+    /** Called after the listening connection opens, since notifications may have been lost. */
     void onGap();
   }
 
@@ -71,7 +71,7 @@ public final class ChangeNotifier implements AutoCloseable {
     listeners.add(listener);
   }
 
-  /** Gives the action the id of each notification of a topic, and an empty one after a gap. */
+  /** Calls the action with the id of each notification of a topic, and with "" after a gap. */
   public void on(String watched, Consumer<String> action) {
     add(
         new Listener() {
@@ -96,7 +96,7 @@ public final class ChangeNotifier implements AutoCloseable {
   /** Queues a notification; call it after the commit. */
   public void publish(String topic, Collection<String> ids) {
     if (pending.size() + ids.size() > PENDING_MAX) {
-      pending.add(topic + " "); // any
+      pending.add(topic + " "); // An empty id means the whole topic.
     } else {
       ids.forEach(id -> pending.add(topic + " " + id));
     }
@@ -146,7 +146,7 @@ public final class ChangeNotifier implements AutoCloseable {
           for (PGNotification message : received == null ? new PGNotification[0] : received) {
             dispatch(message.getParameter());
           }
-          // A server whose machine is lost closes no connection.
+          // Ping, because a server whose host dies does not close the connection.
           if ((received == null || received.length == 0) && !connection.isValid(PING_TIMEOUT_S)) {
             break;
           }

@@ -4,21 +4,21 @@ import java.util.List;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
-/** Devices whose class oracles confirmed; what is here counts. */
+/** Stores the currently valid confirmations of devices' classes by the oracles. */
 public final class ConfirmedDevices {
   private ConfirmedDevices() {}
 
   /**
-   * A confirmation.
+   * The oracles' confirmation of a device's class.
    *
-   * @param slotS seconds from one challenge of the class to the next
-   * @param slot of the challenge that it rests on
-   * @param seenSlot up to here the device was drawn in none since
+   * @param slotS the length of the class's challenge slots in seconds
+   * @param slot the slot of the challenge on which the confirmation is based
+   * @param seenSlot the last slot that was checked and did not draw the device again
    */
   public record Confirmed(
       Address device, Bytes32 deviceClass, long slotS, long slot, long seenSlot) {}
 
-  /** Keeps a confirmation, but not in place of a later one. */
+  /** Stores a confirmation, unless the device already has a later one. */
   public static void put(Transaction tx, Confirmed confirmed) {
     tx.sql(
             "INSERT INTO confirmed_devices AS old (device, device_class, slot_s, slot, seen_slot)"
@@ -35,7 +35,8 @@ public final class ConfirmedDevices {
   }
 
   /**
-   * Whether the device is confirmed as one of this class. An excused one is only after its rental.
+   * Returns whether the device is confirmed in this class. A confirmation that was excused by a
+   * rental counts again only after that rental has ended.
    */
   public static boolean has(Transaction tx, Address device, Bytes32 deviceClass) {
     return tx.sql(
@@ -49,10 +50,10 @@ public final class ConfirmedDevices {
   }
 
   /**
-   * Those for which a slot has passed that was not looked at.
+   * Returns the confirmations for which an ended slot has not been checked yet.
    *
-   * @param nowS chain time
-   * @param graceSlots a slot is looked at so many slots after its end
+   * @param nowS the chain's time
+   * @param graceSlots the number of slots to wait after a slot's end before checking it
    */
   public static List<Confirmed> due(Transaction tx, long nowS, long graceSlots, int max) {
     return tx.sql(
@@ -71,7 +72,7 @@ public final class ConfirmedDevices {
         .list();
   }
 
-  /** Effects: the confirmation stands, and slots up to this one are not looked at again. */
+  /** Records that the confirmation is still valid after checking slots up to this one. */
   public static void seen(Transaction tx, Confirmed confirmed, long upToSlot) {
     tx.sql(
             "UPDATE confirmed_devices SET seen_slot=? WHERE device=? AND slot=?",
@@ -82,9 +83,8 @@ public final class ConfirmedDevices {
   }
 
   /**
-   * Keeps a confirmation whose device has missed a challenge during a rental. One rental can do
-   * that for each passed challenge, or a provider could keep any key confirmed by renting from
-   * itself.
+   * Keeps a confirmation whose device missed a challenge during a rental. Only one rental can
+   * excuse each confirmation, or a provider could keep any key confirmed by renting from itself.
    *
    * @return false if the device had no such rental
    */
@@ -104,7 +104,7 @@ public final class ConfirmedDevices {
         > 0;
   }
 
-  /** Effects: this confirmation is gone; a later one stays. */
+  /** Deletes this confirmation, but not a later one of the same device. */
   public static void drop(Transaction tx, Confirmed confirmed) {
     tx.sql(
             "DELETE FROM confirmed_devices WHERE device=? AND slot=?",

@@ -24,12 +24,12 @@ import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The coordinator's database: our own durable server over a folder, or one of the operator's. */
+/** The coordinator's PostgreSQL database: an embedded server, or an external one. */
 public final class Database implements AutoCloseable {
-  /** Requests, agents' calls and five loops; more would only queue inside the server. */
+  /** Enough for API requests, agents and five loops. More would only queue in the server. */
   private static final int CONNECTIONS_MAX = 16;
 
-  /** The server then frees the locks of a lost machine within a minute, instead of two hours. */
+  /** Makes the server free a dead client's locks within a minute, instead of two hours. */
   private static final String DROP_LOST_PEER =
       "SET tcp_keepalives_idle=20; SET tcp_keepalives_interval=5; SET tcp_keepalives_count=6";
 
@@ -49,7 +49,7 @@ public final class Database implements AutoCloseable {
     transactions.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
   }
 
-  /** A rollback on a lost connection fails too, and must not hide why the connection was lost. */
+  /** Ignores a failed rollback, which would otherwise hide why the connection was lost. */
   @SuppressWarnings("serial")
   private static final class QuietRollback extends JdbcTransactionManager {
     QuietRollback(HikariDataSource source) {
@@ -71,12 +71,12 @@ public final class Database implements AutoCloseable {
     return client;
   }
 
-  /** A connection beside the pool, for LISTEN; the caller closes it. */
+  /** Opens a connection outside the pool, for LISTEN. The caller must close it. */
   Connection dedicated() throws SQLException {
     return DriverManager.getConnection(source.getJdbcUrl(), source.getDataSourceProperties());
   }
 
-  /** Our own server over the folder; migrated to the newest schema. */
+  /** Starts an embedded server with its data in the folder, and migrates the schema. */
   public static Database embedded(Path folder) {
     PostgresServer server;
     try {
@@ -92,7 +92,7 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /** The operator's server, by a {@code jdbc:postgresql:} URL; migrated to the newest schema. */
+  /** Connects to a server at a {@code jdbc:postgresql:} URL, and migrates the schema. */
   public static Database external(String url, String user, String password) {
     if (!url.startsWith("jdbc:postgresql:")) {
       throw new StoreException("databaseUrl must begin with jdbc:postgresql:");
@@ -105,9 +105,9 @@ public final class Database implements AutoCloseable {
     properties.setProperty("user", user);
     properties.setProperty("password", password);
     properties.setProperty("tcpKeepAlive", "true");
-    // Leaves time for the URL's next host.
+    // A short timeout leaves time to try the URL's next host.
     properties.setProperty("connectTimeout", "3");
-    // Not from the pool, whose timeouts would abort a migration.
+    // Use a connection outside the pool, whose timeouts would abort a migration.
     try (Connection connection = DriverManager.getConnection(url, properties);
         Statement statement = connection.createStatement()) {
       statement.execute(DROP_LOST_PEER);
@@ -128,16 +128,16 @@ public final class Database implements AutoCloseable {
     config.setConnectionTimeout(10_000);
     config.setRegisterMbeans(false);
     config.setPoolName("coordinator");
-    // A server whose machine is lost closes no connection. The URL can set another value.
+    // A server whose host dies does not close the connection. The URL can override this.
     config.addDataSourceProperty("socketTimeout", "60");
     config.addDataSourceProperty("reWriteBatchedInserts", "true");
-    // A peer that vanished without a word must not keep a lease's row locked.
+    // A coordinator that dies in a transaction must not keep a lease's row locked.
     String idle = "SET idle_in_transaction_session_timeout='10s'";
     config.setConnectionInitSql(String.join(";", idle, DROP_LOST_PEER, Schema.ANNOUNCE_RUNNING));
     return new HikariDataSource(config);
   }
 
-  /** Jobs are money: a server that may forget a commit is refused. */
+  /** Rejects a server whose settings could lose commits, because job records involve money. */
   private static void refuseUnsafe(JdbcClient client) {
     record Settings(String fsync, String synchronousCommit) {}
     Settings got =
@@ -162,7 +162,7 @@ public final class Database implements AutoCloseable {
     return translated(() -> transactions.execute(_ -> work.apply(client)));
   }
 
-  /** The same for work without a result. */
+  /** Like {@link #transaction}, for work without a result. */
   public void run(Consumer<Transaction> work) {
     transaction(tx -> {
       work.accept(tx);
@@ -193,7 +193,7 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /** Whether the database answers now. */
+  /** Returns whether the database is reachable now. */
   public boolean answers() {
     try (Connection connection = source.getConnection()) {
       return connection.isValid(2);
@@ -202,7 +202,7 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /** Starts our own server again where it died under us; an operator's is the operator's. */
+  /** Restarts the embedded server if it has died. Does nothing for an external server. */
   public void revive() {
     if (server != null) {
       boolean _ = server.revive();

@@ -9,24 +9,24 @@ import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.content.Deletion;
 
-/** When inputs and results go, and that they went. */
+/** Schedules and records the deletion of orders' inputs and results. */
 public final class Deletions {
   private Deletions() {}
 
-  /** What the coordinator said of it, signed. */
+  /** The coordinator's signed statement that an order's data was deleted. */
   public record Signed(Deletion deletion, Signature signature) {}
 
   /**
-   * An order of which nothing more will come.
+   * An order whose attempts are all settled.
    *
-   * @param spec its exact bytes; empty where they were lost
-   * @param endS chain time: its last event or the end of a report's challenge window; 0 where it
-   *     never was on chain
+   * @param spec the specification's exact bytes; empty if they were lost
+   * @param endS the chain time of its last event or, if later, the end of its challenge window; 0
+   *     if the order never reached the chain
    */
-  @SuppressWarnings("ArrayRecordComponent") // read once
+  @SuppressWarnings("ArrayRecordComponent") // The record is never compared.
   public record Over(Bytes32 orderHash, byte[] spec, long endS) {}
 
-  /** Orders that are over and have no date yet, oldest first. */
+  /** Returns the finished orders that have no deletion time yet, oldest first. */
   public static List<Over> undated(Transaction tx, int max) {
     return tx.sql(
             "SELECT j.order_hash, j.spec, greatest("
@@ -47,7 +47,7 @@ public final class Deletions {
     tx.sql("UPDATE jobs SET delete_at_s=? WHERE order_hash=?", deleteAtS, orderHash).update();
   }
 
-  /** Orders whose time has come. */
+  /** Returns the orders whose data is due for deletion. */
   public static List<Bytes32> due(Transaction tx, long nowS, int max) {
     return tx.sql(
             "SELECT order_hash FROM jobs WHERE NOT deleted AND delete_at_s<=? ORDER BY delete_at_s"
@@ -59,8 +59,8 @@ public final class Deletions {
   }
 
   /**
-   * Effects: the rows hold neither input nor results any more. What was committed to, receipts and
-   * logs stay.
+   * Deletes the order's input, backups and results, and stores the signed statement. The
+   * commitments, receipts and logs are kept.
    */
   public static void delete(Transaction tx, Signed signed) {
     Bytes32 order = signed.deletion().orderHash();
@@ -85,7 +85,7 @@ public final class Deletions {
         new Deletion(Bytes32.of(row.getBytes(1)), row.getLong(2)), Signature.of(row.getBytes(3)));
   }
 
-  /** Of the order that a job is an attempt of. */
+  /** Returns the deletion statement for the order to which the job belongs. */
   public static Optional<Signed> ofJob(Transaction tx, long jobId) {
     return tx.sql(
             "SELECT order_hash, at_s, signature FROM deletions JOIN attempts USING (order_hash)"

@@ -2,14 +2,14 @@ package network.assay.coordinator.app.store;
 
 import network.assay.contracts.protocol.Address;
 
-/** Whose database this is: all coordinators on it are the same matcher of the same market. */
+/** Ensures that all coordinators on a database use the same chain, market and matcher. */
 public final class DeploymentIdentity {
   private DeploymentIdentity() {}
 
   /**
-   * Writes it down the first time.
+   * Records the identity on first use, and checks it afterwards.
    *
-   * @throws StoreException where the database is another's
+   * @throws StoreException if the database belongs to another deployment or matcher
    */
   public static void claim(Transaction tx, long chainId, Address market, Address matcher) {
     tx.sql(

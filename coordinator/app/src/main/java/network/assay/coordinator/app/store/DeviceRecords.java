@@ -3,12 +3,12 @@ package network.assay.coordinator.app.store;
 import network.assay.contracts.protocol.Address;
 
 /**
- * How devices did, as the chain says it. Only what a consumer cannot bring about counts against a
- * device: work that a committee called fraud or never got, and time that ran out after the device
- * had signed its Accept. Its own signed Fail does not: a container may fail by its owner's fault.
+ * Computes a device's track record from on-chain outcomes. Only failures that a consumer cannot
+ * cause count against it: the verdicts FRAUD and NO_EVIDENCE, and a timeout after it signed its
+ * Accept. A signed Fail does not count, because the consumer's container may be at fault.
  */
 public final class DeviceRecords {
-  /** Older ones no longer matter. */
+  /** Only this many of a device's latest attempts are counted. */
   private static final int ATTEMPTS_MAX = 500;
 
   private static final String COUNT =
@@ -23,15 +23,15 @@ public final class DeviceRecords {
   private DeviceRecords() {}
 
   /**
-   * Attempts that ended.
+   * The counts of a device's finished attempts.
    *
-   * @param good paid
-   * @param bad the device's fault
+   * @param good the attempts that were paid
+   * @param bad the attempts that failed through the device's fault
    */
   public record Ended(long good, long bad) {
     /**
-     * From 0 for a device that nobody knows: 500 after ten good jobs, 900 after ninety; a fault
-     * weighs as much as twenty jobs more that never came.
+     * Returns a score below 1,000: 0 for a new device, 500 after ten good jobs, and 900 after
+     * ninety. One fault has the weight of twenty good jobs.
      */
     public int reputation() {
       return (int) (1_000 * good / (good + 20 * bad + 10));

@@ -8,25 +8,25 @@ import network.assay.coordinator.app.store.Jobs.Job;
 import network.assay.coordinator.match.HardwareAsk;
 
 /**
- * Orders that somebody funded on chain by himself. Their events are kept before anybody handed the
- * order in here, since the chain is followed once; whoever hands it in finds it as it stands. What
- * is kept of a stranger cost him a paid transaction.
+ * Tracks orders that consumers fund on chain directly. The chain is read only once, so their events
+ * are stored even before the order is submitted here. This cannot be spammed for free, because each
+ * such order costs its sender a transaction.
  */
 public final class FundedOrders {
-  /** "assayfun"; the followers' and the takers' one lock. */
+  /** The advisory lock shared by event storage and order submission: "assayfun" in ASCII. */
   private static final long LOCK = 0x61737361_7966756eL;
 
   private FundedOrders() {}
 
   /**
-   * Until this transaction ends no order is taken, and no block's events are kept, beside it: so
-   * one of the two always sees what the other wrote.
+   * Takes the lock until the transaction ends. This serialises order submission and event storage,
+   * so that the later one always sees what the earlier one wrote.
    */
   public static void lock(Transaction tx) {
     tx.sql("SELECT pg_advisory_xact_lock(?)", LOCK).query((_, _) -> true).list();
   }
 
-  /** Keeps events of orders that nobody handed in and no other coordinator has joined. */
+  /** Stores the events of unsubmitted orders, unless another coordinator has assigned them. */
   public static void keep(Transaction tx, List<JobEvent> strangers, long atS) {
     if (strangers.isEmpty()) {
       return;
@@ -59,9 +59,9 @@ public final class FundedOrders {
   }
 
   /**
-   * Takes an order with its input; its first attempt is as the events that came so far say.
+   * Stores an order with its input, and applies earlier events to its first attempt.
    *
-   * @return false where it is already there
+   * @return false if the order is already stored
    */
   public static boolean take(Transaction tx, Job job, byte[] input, HardwareAsk hardware) {
     lock(tx);

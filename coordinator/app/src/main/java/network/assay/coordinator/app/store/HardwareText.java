@@ -17,7 +17,7 @@ import network.assay.coordinator.match.Tee;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Hardware as the database keeps it: JSON, empty for nothing said and nothing asked. */
+/** Converts hardware claims and requirements to and from JSON. Defaults are stored as "". */
 final class HardwareText {
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -124,7 +124,7 @@ final class HardwareText {
         ask.computeCapabilityMin(),
         Tee.of(ask.tee()),
         Objects.requireNonNullElse(
-            ask.reputationMin(), 0), // absent in older rows, as is what follows
+            ask.reputationMin(), 0), // This and the later fields are absent in old rows.
         Objects.requireNonNullElse(ask.confirmed(), false),
         addresses(ask.avoided()),
         new OwnerAsk(

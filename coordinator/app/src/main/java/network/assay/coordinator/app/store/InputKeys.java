@@ -8,22 +8,22 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.content.InputKey;
 
-/** Keys to which inputs for devices may be sealed, with what their hardware says of them. */
+/** Stores the devices' public keys for sealing inputs, with their attestation evidence. */
 public final class InputKeys {
-  /** A device renews its key every hour; with their evidence, more would only fill the disk. */
+  /** The most keys kept per device. Keys are renewed hourly, and their evidence is large. */
   private static final int OF_DEVICE_MAX = 4;
 
   private InputKeys() {}
 
   /**
-   * A key and its proof, both for the consumer to judge.
+   * A device's input key with its signature and evidence, which the consumer verifies.
    *
    * @param evidence {@code u8 family ‖ package}, as section 12 of a bundle; one zero byte for none
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+  @SuppressWarnings("ArrayRecordComponent") // The record is never compared.
   public record Published(Bytes32 digest, InputKey key, Signature signature, byte[] evidence) {}
 
-  /** Keeps a key; the same again changes nothing. Effects: the device's oldest ones are gone. */
+  /** Stores a key unless it is already stored, and deletes the device's excess old keys. */
   public static void put(Transaction tx, Published published) {
     InputKey key = published.key();
     tx.sql(
@@ -54,7 +54,7 @@ public final class InputKeys {
         row.getBytes(4));
   }
 
-  /** The device's key that is valid for longest. */
+  /** Returns the device's key with the latest expiry. */
   public static Optional<Published> newest(Transaction tx, Address device) {
     return tx.sql(
             "SELECT digest, words, signature, evidence FROM input_keys WHERE device=?"
@@ -64,7 +64,6 @@ public final class InputKeys {
         .optional();
   }
 
-  /** A key by its digest. */
   public static Optional<Published> find(Transaction tx, Bytes32 digest) {
     return tx.sql(
             "SELECT digest, words, signature, evidence FROM input_keys WHERE digest=?", digest)

@@ -5,8 +5,8 @@ import java.util.Map;
 /**
  * A contract's event about a job.
  *
- * @param name as in Solidity
- * @param values member to text; numbers decimal, bytes as hex
+ * @param name the event's name in Solidity
+ * @param values the event's parameters by name, with numbers in decimal and bytes in hex
  */
 public record JobEvent(
     String name,

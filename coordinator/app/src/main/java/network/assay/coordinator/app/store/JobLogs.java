@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
-/** What jobs say while they run: their agents' word, bounded, kept after the end. */
+/** Stores the logs that agents report for jobs. Logs are unverified, and outlive the job. */
 public final class JobLogs {
-  /** Of one job. The oldest lines make room for newer ones. */
+  /** The most lines kept for one job. The oldest lines are deleted first. */
   public static final int LINES_MAX = 20_000;
 
   public static final int LINE_CHARS_MAX = 4_096;
@@ -14,13 +14,13 @@ public final class JobLogs {
   private JobLogs() {}
 
   /**
-   * One line.
+   * One line of a job's log.
    *
-   * @param seq from 0, the agent's own numbering: the same again changes nothing
-   * @param kind stdout, stderr or metric (then {@code name=value})
+   * @param seq the agent's line number, from 0; a repeated number is ignored
+   * @param kind stdout, stderr or metric (whose text is {@code name=value})
    */
   public record Line(long seq, long atMs, String kind, String text) {
-    /** The line as the log's file has it, and as it is hashed. */
+    /** Formats the line as it appears in the log file, which is hashed for the receipt. */
     String written() {
       return seq + "\t" + atMs + "\t" + kind + "\t" + text + "\n";
     }
@@ -43,7 +43,7 @@ public final class JobLogs {
     }
   }
 
-  /** Lines from a number on, in order. */
+  /** Returns up to {@code max} lines in order, starting at line {@code seq}. */
   public static List<Line> from(Transaction tx, long jobId, long seq, int max) {
     return tx.sql(
             "SELECT seq, at_ms, kind, text FROM job_logs WHERE job_id=? AND seq>=? ORDER BY seq LIMIT ?",
@@ -66,7 +66,7 @@ public final class JobLogs {
   @SuppressWarnings("ArrayRecordComponent")
   public record Kept(byte[] log, byte[] events) {}
 
-  /** Keeps them; the first time counts. */
+  /** Stores a snapshot of the log and events unless one exists, and returns the stored one. */
   public static Kept keep(Transaction tx, long jobId, byte[] events) {
     tx.sql(
             "INSERT INTO records(job_id, log, events) VALUES (?,?,?) ON CONFLICT DO NOTHING",
@@ -77,7 +77,7 @@ public final class JobLogs {
     return kept(tx, jobId).orElseThrow();
   }
 
-  /** Empty before there is a receipt. */
+  /** Returns the job's snapshot, or empty if no receipt has been made yet. */
   public static Optional<Kept> kept(Transaction tx, long jobId) {
     return tx.sql("SELECT log, events FROM records WHERE job_id=?", jobId)
         .query((row, _) -> new Kept(row.getBytes(1), row.getBytes(2)))
