@@ -10,8 +10,8 @@ import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.store.EvidenceStore;
 
 /**
- * Hands out one bundle, a piece whenever the connection takes one. The rest stays in the store: a
- * peer that never reads holds 256 KiB a call, and not the whole bundle.
+ * Streams a bundle from the database, one chunk whenever the connection is ready. A peer that never
+ * reads therefore ties up 256 KiB per call instead of the whole bundle.
  */
 final class BundleStream {
   private static final int CHUNK_BYTES = 256 * 1024;

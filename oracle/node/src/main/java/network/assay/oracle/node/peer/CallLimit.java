@@ -11,16 +11,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import network.assay.oracle.node.metrics.Metrics;
 
 /**
- * How many calls of strangers run at once; more are refused before a byte of their message is read.
+ * Limits the number of concurrent calls from untrusted clients. Excess calls are rejected before
+ * their message is read.
  */
 final class CallLimit implements ServerInterceptor {
   /**
-   * Times the largest message this is the memory that strangers can take: 272 MiB, all of them at
-   * their largest.
+   * Bounds the memory that untrusted clients can occupy: 272 MiB if every call carries a message of
+   * the maximum size.
    */
   static final int CALLS_MAX = 256;
 
-  /** Devices that wait for a challenge, each with a few hundred bytes. */
+  /** The limit on devices waiting for a GPU challenge, each of which takes a few hundred bytes. */
   static final int WAITING_MAX = 4_096;
 
   private final Semaphore places;

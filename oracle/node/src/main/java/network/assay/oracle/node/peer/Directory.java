@@ -9,8 +9,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 
 /**
- * Who is who: the TLS pins that the chain gives each oracle, over every epoch this node has read.
- * From any thread.
+ * Maps TLS pins to oracles, for all committees that this node has read from the chain. Thread-safe.
  */
 public final class Directory {
   private final Map<Bytes32, Address> byPin = new ConcurrentHashMap<>();
@@ -18,8 +17,8 @@ public final class Directory {
   private volatile Set<Address> removed = Set.of();
 
   /**
-   * The keys that the chain removed, all of them: nobody is taken for one any more. Their pins are
-   * free for the keys that come after them.
+   * Sets all keys that were removed on chain. No connection is authenticated as one of them any
+   * more, and other keys may reuse their pins.
    */
   public void removed(Set<Address> keys) {
     removed = keys;
@@ -28,8 +27,8 @@ public final class Directory {
   }
 
   /**
-   * A committee read from the chain. A pin that two keys claim belongs to the first: nobody can be
-   * taken for another.
+   * Adds a committee's pins. If two keys claim one pin, the first keeps it, so that no oracle can
+   * impersonate another.
    */
   public void learn(Committee committee) {
     for (int i = 0; i < committee.n(); i++) {
@@ -49,7 +48,7 @@ public final class Directory {
     return byPin.containsKey(pin);
   }
 
-  /** False before a committee with this oracle was read. */
+  /** Whether a pin of this oracle is known. */
   boolean knows(Address oracle) {
     return pinsOf.containsKey(oracle);
   }

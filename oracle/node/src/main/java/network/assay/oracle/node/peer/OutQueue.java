@@ -7,21 +7,21 @@ import java.util.Optional;
 import network.assay.contracts.wire.PeerMessage;
 
 /**
- * What waits to be sent to one peer: bounded in messages and bytes. What decides heights goes
- * first: a committee that has more to say of its jobs than anybody hears would never come to an end
- * with them.
+ * The outgoing queue for one peer, bounded in messages and bytes. Consensus votes have priority
+ * over evidence and observations, because an overloaded committee would otherwise never decide its
+ * jobs.
  */
 final class OutQueue {
   static final int MESSAGES_MAX = 4_096;
   static final long BYTES_MAX = 32L * 1024 * 1024;
 
-  /** Enough to fill a slow line; a peer answers each only after it is durable there. */
+  /** Enough messages in flight to fill a slow link. A peer responds only after its commit. */
   private static final int UNDER_WAY_MAX = 32;
 
-  /** The next word of a node that is not heard in time is longer, and not one more. */
+  /** Kept low, so that a node with slow peers sends larger batches instead of more. */
   private static final int OBSERVATIONS_UNDER_WAY_MAX = 2;
 
-  /** Messages that are sent in their order. */
+  /** A FIFO queue for one priority, with a limit on the messages in flight. */
   private static final class Lane {
     final Deque<PeerMessage> messages = new ArrayDeque<>();
     final int underWayMax;
@@ -40,7 +40,7 @@ final class OutQueue {
   private final Lane evidence = new Lane(UNDER_WAY_MAX);
   private final Lane observations = new Lane(OBSERVATIONS_UNDER_WAY_MAX);
 
-  /** The most urgent first; what is last is said again until its job is decided. */
+  /** Most urgent first. Observations come last, as they are resent until their job is decided. */
   private final List<Lane> lanes = List.of(agreement, evidence, observations);
 
   private final Runnable onDrop;
@@ -61,7 +61,7 @@ final class OutQueue {
     };
   }
 
-  /** When full, the oldest of what is least urgent goes. */
+  /** Queues a message. If the queue is full, the oldest of the lowest priority is dropped. */
   synchronized void add(PeerMessage message) {
     lane(message).messages.addLast(message);
     count(message, 1);
@@ -79,7 +79,7 @@ final class OutQueue {
     bytes += (long) sign * message.getSerializedSize();
   }
 
-  /** Puts back what could not be sent, unless newer messages took its place. */
+  /** Requeues an unsent message at the front, or drops it if the queue is full. */
   synchronized void putBack(PeerMessage message) {
     if (count >= MESSAGES_MAX || bytes + message.getSerializedSize() > BYTES_MAX) {
       onDrop.run();
@@ -91,9 +91,9 @@ final class OutQueue {
   }
 
   /**
-   * Waits for a message that may go now; it is under way until {@link #arrived}.
+   * Waits for a message that may be sent. It counts as in flight until {@link #arrived}.
    *
-   * @throws InterruptedException when closed
+   * @throws InterruptedException if the queue is closed
    */
   synchronized PeerMessage take() throws InterruptedException {
     Optional<Lane> next = next();
@@ -114,7 +114,7 @@ final class OutQueue {
     return lanes.stream().filter(Lane::mayGo).findFirst();
   }
 
-  /** A message that was taken is under way no more, whatever became of it. */
+  /** Marks a message as no longer in flight, whether or not it was delivered. */
   synchronized void arrived(PeerMessage message) {
     lane(message).underWay--;
     if (count > 0) {
@@ -122,7 +122,7 @@ final class OutQueue {
     }
   }
 
-  /** Whether no observations wait for others to arrive first. */
+  /** Whether no observations are waiting in the queue. */
   synchronized boolean hasSaidAll() {
     return observations.messages.isEmpty();
   }

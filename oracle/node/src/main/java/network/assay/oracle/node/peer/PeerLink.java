@@ -32,16 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way to one other oracle. Messages wait in a bounded queue and go out in order, the urgent
- * first and several under way at once; what failed for want of a connection is sent again, what the
- * peer refused is not.
+ * The connection to one other oracle. Messages wait in a bounded priority queue, and several are in
+ * flight at once. A message is retried after a connection failure, but not if the peer rejected it.
  */
 final class PeerLink implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
   /**
-   * Bytes under way, or one message that is larger: they lie in buffers outside the heap until the
-   * peer has taken them. Ten megabytes a second to a peer 100 ms away.
+   * The limit on bytes in flight, which occupy off-heap buffers. A larger message is sent alone.
+   * This allows 10 MB/s with a round trip of 100 ms.
    */
   private static final int UNDER_WAY_BYTES_MAX = 1024 * 1024;
 
@@ -50,7 +49,7 @@ final class PeerLink implements AutoCloseable {
   private static final long BACKOFF_MS_MIN = 100;
   private static final long BACKOFF_MS_MAX = 5_000;
 
-  /** A peer that speaks, and cannot be reached, is not tried for each of its words. */
+  /** The minimum interval between the reconnects that a peer's incoming messages trigger. */
   private static final long HEARD_MS_MIN = 1_000;
 
   private final Address oracle;
@@ -79,14 +78,14 @@ final class PeerLink implements AutoCloseable {
     sender.start();
   }
 
-  /** Where the peer's pin is only now known, its connection need not wait for its next try. */
+  /** Reconnects without waiting for the backoff, for example when the peer's pin becomes known. */
   void retry() {
     if (!ready) {
       channel.resetConnectBackoff();
     }
   }
 
-  /** The peer speaks to this node, so it is there again: gRPC may wait for up to two minutes. */
+  /** Reconnects when the peer has called this node, as gRPC may back off for two minutes. */
   void heard() {
     long nowMs = EventLoop.monotonicMs();
     if (!ready && nowMs - heardMs >= HEARD_MS_MIN) {
@@ -111,12 +110,12 @@ final class PeerLink implements AutoCloseable {
     return queue.size();
   }
 
-  /** Whether the peer hears this node's observations as fast as it says them. */
+  /** Whether the peer is connected and has no backlog of this node's observations. */
   boolean keepsUp() {
     return ready && queue.hasSaidAll();
   }
 
-  /** Looks again at each change, whatever went wrong with this one. */
+  /** Watches the channel's state, and keeps watching even if handling a change throws. */
   private void watch(ConnectivityState state) {
     try {
       note(state);
@@ -132,18 +131,18 @@ final class PeerLink implements AutoCloseable {
     if (now && !ready) {
       ready = true;
       backoffMs = 0;
-      LockSupport.unpark(sender); // it may wait for this
+      LockSupport.unpark(sender); // Ends the sender's backoff.
       onConnected.accept(oracle);
     } else if (!now) {
       ready = false;
     }
     if (state == ConnectivityState.IDLE && !closed) {
       channel.getState(
-          true); // a connection that was lost is opened again, with gRPC's own back-off
+          true); // Reopens a lost connection, with gRPC's own backoff.
     }
   }
 
-  /** Ends with the link only: whatever went wrong with one message, the next is sent. */
+  /** Sends messages until the link is closed. A failure of one message does not end the loop. */
   private void send() {
     boolean failed = false;
     while (!closed) {
@@ -157,7 +156,7 @@ final class PeerLink implements AutoCloseable {
         Thread.currentThread().interrupt();
         return;
       } catch (RuntimeException | Error e) {
-        failed = true; // told in the next round: where memory is short, nothing is sure here
+        failed = true; // Counted in the next iteration, as even that may fail without memory.
       }
     }
   }
@@ -184,7 +183,7 @@ final class PeerLink implements AutoCloseable {
     }
   }
 
-  /** What became of one message. */
+  /** Handles the result of sending one message. */
   private final class Answer implements StreamObserver<Accepted> {
     private final PeerMessage message;
     private final int bytes;
@@ -195,7 +194,7 @@ final class PeerLink implements AutoCloseable {
       this.bytes = Math.min(message.getSerializedSize(), UNDER_WAY_BYTES_MAX);
     }
 
-    /** Gives the places back; false where that was done before. */
+    /** Releases the message's in-flight capacity. Returns false if that was already done. */
     private boolean end() {
       boolean first = ended.compareAndSet(false, true);
       if (first) {
@@ -220,7 +219,7 @@ final class PeerLink implements AutoCloseable {
         case UNAVAILABLE, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, CANCELLED -> again();
         default -> {
           if (status.getCause() instanceof Error || status.getCause() instanceof IOException) {
-            again(); // this machine's trouble: what a peer refuses brings no cause
+            again(); // A local failure: a rejection by the peer has no cause.
             return;
           }
           metrics.count("peer_messages_refused");
@@ -242,7 +241,7 @@ final class PeerLink implements AutoCloseable {
     }
   }
 
-  /** The decision of a height; empty where the peer has none or does not answer. Blocks. */
+  /** Fetches a height's decision, or empty if the peer lacks it or does not respond. Blocks. */
   Optional<Decision> decision(long epoch, long seq) {
     try {
       return Optional.of(
@@ -254,7 +253,7 @@ final class PeerLink implements AutoCloseable {
     }
   }
 
-  /** A bundle's bytes, unchecked but for their size; empty where the peer has none. Blocks. */
+  /** Fetches a bundle and checks only its size. Returns empty on any failure. Blocks. */
   Optional<byte[]> bundle(long jobId, Bytes32 bundleHash) {
     BundleQuery query =
         BundleQuery.newBuilder().setJobId(jobId).setBundleHash(Wire.bytes(bundleHash)).build();

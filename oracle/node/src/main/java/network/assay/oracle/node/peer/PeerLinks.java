@@ -28,18 +28,18 @@ import network.assay.oracle.node.evidence.PeerOut;
 import network.assay.oracle.node.metrics.Metrics;
 import network.assay.oracle.report.Decision;
 
-/** All the ways out to other oracles, by their address. Sending never blocks; asking does. */
+/** The outgoing connections to other oracles, by address. Sends never block, but queries do. */
 public final class PeerLinks
     implements PeerOut, BundleSource, CommitteeManager.DecisionSource, AutoCloseable {
   /** Where a peer listens. */
   public record Endpoint(String host, int port) {}
 
   /**
-   * What new addresses changed.
+   * The result of applying a new list of peers.
    *
-   * @param peers that are named now
-   * @param opened links to peers that are new or listen elsewhere than before
-   * @param ended links that there were
+   * @param peers the number of peers afterwards
+   * @param opened the number of links opened to new or moved peers
+   * @param ended the number of links closed
    */
   public record Change(int peers, int opened, int ended) {}
 
@@ -54,7 +54,7 @@ public final class PeerLinks
   private Map<Address, Endpoint> endpoints = Map.of();
   private boolean closed;
 
-  /** Speaks with nobody yet. */
+  /** Creates an instance without connections. */
   public PeerLinks(
       PeerTransport transport,
       Directory directory,
@@ -75,7 +75,7 @@ public final class PeerLinks
         "peer_messages_waiting", () -> links.values().stream().mapToInt(PeerLink::waiting).sum());
   }
 
-  /** Where the peers of a configuration listen, by their keys. */
+  /** Returns the endpoints of the configured peers, by signing key. */
   public static Map<Address, Endpoint> endpoints(List<OracleConfig.Peer> peers) {
     return peers.stream()
         .collect(
@@ -85,10 +85,10 @@ public final class PeerLinks
   }
 
   /**
-   * Speaks with these peers from now on, and with no other. What waited for one that is gone or
-   * moved is dropped: it is told again what it needs once it is connected.
+   * Replaces the set of peers. Messages queued for a removed or moved peer are dropped, because a
+   * peer is sent what it needs when it reconnects.
    *
-   * @param now may contain the node itself
+   * @param now the new endpoints, which may include this node
    */
   public synchronized Change connect(Map<Address, Endpoint> now) {
     if (closed) {
@@ -114,7 +114,7 @@ public final class PeerLinks
     return new Change(wanted.size(), opened, ended);
   }
 
-  /** A description may name a host that gRPC refuses. That must not keep out the other peers. */
+  /** Opens a link, or returns false for an invalid host, which must not block other peers. */
   private boolean start(Address oracle, Endpoint endpoint) {
     try {
       PeerLink link = open(oracle, endpoint);
@@ -143,7 +143,7 @@ public final class PeerLinks
     return new PeerLink(oracle, channel, metrics, onConnected);
   }
 
-  /** Whoever answers where a peer should, with another key, is counted as that peer's fault. */
+  /** Whether the pin is the oracle's. Another key at its endpoint counts as the oracle's fault. */
   private boolean shows(Address oracle, Bytes32 pin) {
     boolean own = directory.isPinOf(oracle, pin);
     if (!own && directory.knows(oracle)) {
@@ -152,22 +152,22 @@ public final class PeerLinks
     return own;
   }
 
-  /** The chain named new pins: peers that were strangers until now are tried again at once. */
+  /** Reconnects to all disconnected peers at once, after new pins were read from the chain. */
   public void retry() {
     links.values().forEach(PeerLink::retry);
   }
 
-  /** This peer has spoken to this node. */
+  /** Records a call from this peer, which prompts a reconnect if its link is down. */
   public void heard(Address oracle) {
     to(oracle).ifPresent(PeerLink::heard);
   }
 
-  /** How many peers there is a live connection to. */
+  /** Returns the number of connected peers. */
   public int connected() {
     return (int) links.values().stream().filter(PeerLink::connected).count();
   }
 
-  /** How many other members of this committee that count there is a live connection to. */
+  /** Returns the number of connected members of this committee, excluding removed keys. */
   public int connected(Committee committee) {
     Set<Address> removed = chain.removedKeys();
     return (int)

@@ -9,13 +9,13 @@ import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.report.Decision;
 import network.assay.oracle.report.PeerMessage;
 
-/** When each peer was last heard, and how far it has come by its own votes. From any thread. */
+/** Tracks when each peer last called, and the highest height that it voted on. Thread-safe. */
 public final class PeerProgress {
   /**
-   * What a peer showed.
+   * A peer's latest activity.
    *
-   * @param heardMs monotonic, see {@link EventLoop#monotonicMs}
-   * @param epoch of the newest height that it spoke of; 0 before the first
+   * @param heardMs the time of its last call, from {@link EventLoop#monotonicMs}
+   * @param epoch the epoch of the newest height in its messages, or 0 if there was none
    */
   public record Sighting(long heardMs, long epoch, long height) {
     Sighting at(long nowMs) {
@@ -30,13 +30,13 @@ public final class PeerProgress {
 
   private static final Sighting NEVER = new Sighting(0, 0, 0);
 
-  /** Bounded by the oracles that the chain names: nobody else gets so far. */
+  /** Bounded, because only oracles that are registered on chain pass authentication. */
   private final Map<Address, Sighting> seen = new ConcurrentHashMap<>();
 
   private final Consumer<Address> listener;
 
   /**
-   * @param listener is told of each call, and must not wait
+   * @param listener is notified of each call from a peer, and must not block
    */
   public PeerProgress(Consumer<Address> listener) {
     this.listener = listener;
@@ -47,7 +47,7 @@ public final class PeerProgress {
     seen.merge(oracle, NEVER.at(EventLoop.monotonicMs()), (was, now) -> was.at(now.heardMs()));
   }
 
-  /** A message that was delivered over the peer's own connection. */
+  /** Records the height of a message from the peer's authenticated connection. */
   void heard(Address oracle, long epoch, PeerMessage message) {
     long seq =
         switch (message) {
@@ -68,7 +68,7 @@ public final class PeerProgress {
     }
   }
 
-  /** Empty for a peer that was not heard since this node's start. */
+  /** Returns the peer's latest activity, or empty if it has not called since startup. */
   public Optional<Sighting> of(Address oracle) {
     return Optional.ofNullable(seen.get(oracle));
   }

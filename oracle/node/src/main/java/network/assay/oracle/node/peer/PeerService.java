@@ -28,8 +28,8 @@ import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.node.store.CommitteeStore;
 
 /**
- * What other oracles may ask. A delivery is answered after its effects are durable here, so a
- * peer's speed is bounded by ours. Runs on virtual threads.
+ * The gRPC service that other oracles call. A message is acknowledged only after its effects are
+ * durable, which slows a peer to this node's speed. Runs on virtual threads.
  */
 public final class PeerService extends OraclePeerGrpc.OraclePeerImplBase {
   private static final long ANSWER_MS_MAX = 15_000;

@@ -6,22 +6,23 @@ import java.util.function.Predicate;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * TLS of this node's connections. A pin is the SHA-256 of a SubjectPublicKeyInfo; no certificate
- * authority plays a part.
+ * Creates this node's TLS clients and servers. Keys are authenticated by their pin, the SHA-256 of
+ * the SubjectPublicKeyInfo, without any certificate authority.
  */
 public interface PeerTransport {
-  /** A connection that shows our key and accepts only a server whose pin passes at that moment. */
+  /**
+   * Creates a client that presents this node's key and checks the server's pin at each handshake.
+   */
   ManagedChannelBuilder<?> toPeer(String host, int port, Predicate<Bytes32> serverPins);
 
   /**
-   * A server that demands a client key whose pin passes at that moment.
+   * Creates a server that requires a client key and checks its pin at each handshake.
    *
-   * @param crowdedOut runs for each connection that was closed within its handshake because too
-   *     many were
+   * @param crowdedOut runs for each connection closed because too many handshakes are pending
    */
   ServerBuilder<?> forPeers(
       String host, int port, Predicate<Bytes32> clientPins, Runnable crowdedOut);
 
-  /** As {@link #forPeers}, but asks for no key. */
+  /** Like {@link #forPeers}, but requires no client key. */
   ServerBuilder<?> forAgents(String host, int port, Runnable crowdedOut);
 }

@@ -23,15 +23,15 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections that have not finished their handshake. Of too many the oldest is closed: an honest
- * one needs milliseconds, so that whoever opens many and says nothing keeps nobody out.
+ * Limits the pending TLS handshakes by closing the oldest. An honest handshake takes only
+ * milliseconds, so an attacker's silent connections cannot lock clients out.
  */
 @Sharable
 final class PendingHandshakeLimiter extends ChannelInboundHandlerAdapter {
   private static final ThreadFactory THREADS =
       Thread.ofPlatform().daemon(true).name("assay-door-", 0).factory();
 
-  /** Shared by the process's servers, as gRPC's own are; threads begin with their first work. */
+  /** Shared by all servers of the process, like gRPC's defaults. Threads start on first use. */
   private static final EventLoopGroup ACCEPTING = loops(1);
 
   private static final EventLoopGroup SERVING =
@@ -53,9 +53,9 @@ final class PendingHandshakeLimiter extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Puts a server behind a doorstep.
+   * Installs a limiter on a server.
    *
-   * @param crowdedOut runs for each connection that is closed because too many wait
+   * @param crowdedOut runs for each connection closed because too many handshakes are pending
    */
   static NettyServerBuilder before(NettyServerBuilder server, int waitingMax, Runnable crowdedOut) {
     PendingHandshakeLimiter doorstep = new PendingHandshakeLimiter(waitingMax, crowdedOut);
@@ -80,7 +80,7 @@ final class PendingHandshakeLimiter extends ChannelInboundHandlerAdapter {
     return door;
   }
 
-  /** What a listening channel reads are the connections that it accepted. */
+  /** On a listening channel, each message that is read is a newly accepted connection. */
   @Override
   public void channelRead(ChannelHandlerContext context, Object accepted) {
     if (accepted instanceof Channel connection) {
@@ -92,7 +92,7 @@ final class PendingHandshakeLimiter extends ChannelInboundHandlerAdapter {
   private void arrived(Channel connection) {
     SocketAddress from = connection.remoteAddress();
     if (from == null) {
-      return; // gone already
+      return; // The connection is already closed.
     }
     Channel oldest = null;
     synchronized (waiting) {

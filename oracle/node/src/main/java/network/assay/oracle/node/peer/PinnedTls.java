@@ -15,20 +15,20 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.NodeCertificate;
 import network.assay.contracts.service.Tls;
 
-/** TLS 1.3 over Netty; who may connect is decided by the key alone. */
+/** TLS 1.3 over Netty, with peers authenticated only by their pinned keys. */
 public final class PinnedTls implements PeerTransport {
   private static final int METADATA_BYTES_MAX = 8 * 1024;
   private static final int CALLS_PER_CONNECTION_MAX = 64;
 
-  /** Handshakes at once: of all oracles of the largest committee, several times over. */
+  /** The limit on pending peer handshakes: several times the size of the largest committee. */
   static final int PEERS_WAITING_MAX = 256;
 
-  /** Of agents that come back together; some 30 KiB each. */
+  /** The limit on pending handshakes, of about 30 KiB each, for agents that reconnect at once. */
   private static final int AGENTS_WAITING_MAX = 1_024;
 
   /**
-   * As much as a link has under way. Where none is named gRPC finds one by pings, which double the
-   * packets of a vote.
+   * The flow-control window, equal to a link's bytes in flight. Without a fixed value gRPC tunes it
+   * with pings, which double the packets per vote.
    */
   private static final int WINDOW_BYTES = 1024 * 1024;
 
@@ -37,8 +37,8 @@ public final class PinnedTls implements PeerTransport {
   private final List<ServerInterceptor> onIngress;
 
   /**
-   * @param executor runs what calls ask for; may block
-   * @param onIngress see every call on the ingress port
+   * @param executor runs the handlers of calls, which may block
+   * @param onIngress interceptors for every call on the ingress port
    */
   public PinnedTls(NodeCertificate own, Executor executor, ServerInterceptor... onIngress) {
     this.onIngress = List.of(onIngress);
@@ -51,8 +51,8 @@ public final class PinnedTls implements PeerTransport {
     return NettyChannelBuilder.forAddress(host, port)
         .sslContext(Tls.clientTo(serverPins, own))
         .flowControlWindow(WINDOW_BYTES)
-        .disableRetry() // a link sends again by itself
-        .directExecutor(); // and never waits in what it does with an answer
+        .disableRetry() // PeerLink does its own retries.
+        .directExecutor(); // PeerLink's callbacks never block.
   }
 
   @Override
@@ -64,7 +64,7 @@ public final class PinnedTls implements PeerTransport {
 
   @Override
   public ServerBuilder<?> forAgents(String host, int port, Runnable crowdedOut) {
-    // A key that an agent shows is neither asked for nor believed: its messages are signed.
+    // Agents need no TLS client key, because their messages are signed.
     NettyServerBuilder ingress = server(host, port, Tls.serverForAll(own, pin -> true));
     onIngress.forEach(ingress::intercept);
     return PendingHandshakeLimiter.before(ingress, AGENTS_WAITING_MAX, crowdedOut);

@@ -19,14 +19,14 @@ import network.assay.contracts.service.PeerPin;
 import network.assay.oracle.node.metrics.Metrics;
 
 /**
- * Names the sender of each call by the key of its connection, and bounds how much one peer may have
- * under way: refused before a byte of the message is read.
+ * Identifies the sender of each call by its connection's TLS key, and limits each peer's concurrent
+ * calls. Excess calls are rejected before their message is read.
  */
 final class SenderInterceptor implements ServerInterceptor {
-  /** The oracle whose key this call's connection showed. */
+  /** The oracle whose TLS key authenticated the current call. */
   static final Context.Key<Address> SENDER = Context.key("assay-oracle");
 
-  /** Twice what an honest peer has under way: its messages and its questions. */
+  /** Twice the number of messages and queries that an honest peer has in flight. */
   private static final int CALLS_MAX = 64;
 
   private final Directory directory;
@@ -68,7 +68,7 @@ final class SenderInterceptor implements ServerInterceptor {
         places);
   }
 
-  /** Counts the answers that say that the peer itself was wrong. */
+  /** Counts a fault for the peer when a call fails as invalid or not permitted. */
   private final class Judged<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final Address sender;
     private final UnreadableMessageCounter.Reading reading;
@@ -90,7 +90,7 @@ final class SenderInterceptor implements ServerInterceptor {
     }
   }
 
-  /** Gives the place back once, however the call ends. */
+  /** Releases the call's permit exactly once, however the call ends. */
   private static final class Releasing<Q>
       extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Q> {
     private final Semaphore places;

@@ -21,9 +21,9 @@ import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.oracle.node.committee.WireCodec;
 import network.assay.oracle.node.metrics.Metrics;
 
-/** The two gRPC servers: one for anybody, one for oracles only. */
+/** The two gRPC servers: the public ingress, and one that only oracles can use. */
 public final class Servers implements AutoCloseable {
-  /** An opening of 124 rows, or a chunk, with room; no larger message is read from a stranger. */
+  /** The size limit for untrusted messages. It fits an opening of 124 rows, or a chunk. */
   static final int INGRESS_BYTES_MAX = 1024 * 1024 + 64 * 1024;
 
   private final Server ingress;
@@ -34,7 +34,7 @@ public final class Servers implements AutoCloseable {
     this.peers = peers;
   }
 
-  /** The largest message between oracles of the largest committee. */
+  /** Returns the maximum size of a peer message in the largest allowed committee. */
   public static int peerBytesMax() {
     return WireCodec.bytesMax(Committee.SIZE_MAX, 2 * (Committee.SIZE_MAX - 1) / 3 + 1);
   }
@@ -108,11 +108,11 @@ public final class Servers implements AutoCloseable {
 
   private static ServerServiceDefinition authenticated(
       BindableService service, Directory directory, Metrics metrics, PeerProgress sight) {
-    return ServerInterceptors.intercept( // the last is asked first
+    return ServerInterceptors.intercept( // The last interceptor runs first.
         service, new SenderInterceptor(directory, metrics, sight), PeerPin.interceptor());
   }
 
-  /** Both are on the ingress port. That for programs is on the peers' port too. */
+  /** Services on the ingress port. The service for programs is also on the peer port. */
   public record EvidenceServices(
       BindableService disputes, Optional<? extends BindableService> programs) {}
 
@@ -129,7 +129,7 @@ public final class Servers implements AutoCloseable {
     }
   }
 
-  /** GetAudits has large responses. Callers that never read them must not keep out openings. */
+  /** Limits GetAudits separately, so that its large unread responses cannot block openings. */
   private record AuditLimits(CallLimit queries, FairCalls others) implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -141,7 +141,7 @@ public final class Servers implements AutoCloseable {
     }
   }
 
-  /** Where a server listens; port 0 takes a free one. */
+  /** A server's listen address. Port 0 selects a free port. */
   public record HostPort(String host, int port) {}
 
   public int ingressPort() {

@@ -11,8 +11,8 @@ import network.assay.oracle.node.metrics.Metrics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts by its sender what could not be read: a message above the bound, or bytes that are none.
- * gRPC ends such a call itself; no method and no interceptor hears why.
+ * Counts oversized or unparsable messages as faults of their sender. gRPC ends such calls itself,
+ * so neither the service method nor an interceptor learns the reason.
  */
 final class UnreadableMessageCounter extends ServerStreamTracer.Factory {
   private static final Context.Key<Reading> CURRENT = Context.key("assay-reading");
@@ -23,7 +23,7 @@ final class UnreadableMessageCounter extends ServerStreamTracer.Factory {
     this.metrics = metrics;
   }
 
-  /** Of the call in whose context this runs. */
+  /** Returns the tracer of the current call. */
   static Reading current() {
     return Objects.requireNonNull(CURRENT.get(), "a server without its tracer");
   }
@@ -33,7 +33,7 @@ final class UnreadableMessageCounter extends ServerStreamTracer.Factory {
     return new Reading(metrics);
   }
 
-  /** One call, until it is answered. */
+  /** Traces one call, and records its sender and whether the service responded. */
   static final class Reading extends ServerStreamTracer {
     private final Metrics metrics;
     private volatile @Nullable Address sender;
@@ -62,7 +62,7 @@ final class UnreadableMessageCounter extends ServerStreamTracer.Factory {
       boolean unreadable =
           switch (status.getCode()) {
             case RESOURCE_EXHAUSTED, INTERNAL -> !answered;
-            // Of the parser; the method may have been told of a call without a message since.
+            // A parser failure. The service may have responded since, to a call without a message.
             case UNKNOWN -> status.getCause() instanceof StatusRuntimeException;
             default -> false;
           };

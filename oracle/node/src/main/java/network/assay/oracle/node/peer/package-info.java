@@ -1,4 +1,7 @@
-/** Oracle to oracle: mutual TLS with keys pinned on chain, bounded queues, and catching up. */
+/**
+ * Connections between oracles: mutual TLS with keys pinned on chain, bounded queues, and fetching
+ * of missed decisions and bundles.
+ */
 @NullMarked
 package network.assay.oracle.node.peer;
 

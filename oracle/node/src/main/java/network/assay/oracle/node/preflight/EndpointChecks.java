@@ -6,17 +6,17 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.service.preflight.Finding;
 
-/** Compares the oracle's settings with the chain's pace. */
+/** Compares the oracle's settings with the chain's block time. */
 final class EndpointChecks {
 
-  /** Blocks that tell a chain's pace; one that makes several a second shows it, too. */
+  /** The block time is averaged over this many blocks, enough for sub-second blocks too. */
   private static final long PACE_BLOCKS = 64;
 
   private EndpointChecks() {}
 
   /**
-   * Whether a report is in a block, and seen there, before it is the next oracle's turn. Empty
-   * where the chain is too young to tell.
+   * Checks that a report can be mined and seen before the next oracle's turn to send it. Returns
+   * empty if the chain has too few blocks to measure.
    */
   static Optional<Finding> stagger(RpcEndpoints rpc, long staggerMs) {
     BlockHeader head = rpc.read("the head", RpcNode::head);

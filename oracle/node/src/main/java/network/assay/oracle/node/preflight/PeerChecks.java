@@ -25,9 +25,7 @@ import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.peer.PeerAddresses;
 import network.assay.oracle.node.peer.PinnedTls;
 
-/**
- * Whether the committee's other members have an address here, answer there, and are who they say.
- */
+/** Checks that each other committee member has a known address and responds with its own key. */
 final class PeerChecks {
   private static final String PEER = "peer ";
 
@@ -124,7 +122,7 @@ final class PeerChecks {
               asked.add(calls.submit(() -> ask(tls, peer, committee.pins().get(index))));
             }
           });
-    } // waits for all of them
+    } // Closing the executor waits for all calls.
     return asked.stream().map(Future::resultNow).toList();
   }
 
@@ -167,7 +165,7 @@ final class PeerChecks {
           "ask its operator for the correct address");
     }
     if (answer == Status.Code.NOT_FOUND) {
-      return Finding.good(check, "answers" + at); // there is no height 0
+      return Finding.good(check, "answers" + at); // Expected: height 0 does not exist.
     }
     return shown.isEmpty()
         ? Finding.look(

@@ -26,8 +26,8 @@ import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.peer.PeerAddresses;
 
 /**
- * Looks at all that a node needs, in the order in which it is fixed: what fails first is named
- * first, and what cannot be looked at without it is left out. Sends and writes nothing.
+ * Checks everything that a node needs, in the order in which problems should be fixed. Checks that
+ * depend on a failed one are skipped. It sends no transaction and writes nothing.
  */
 public final class Preflight {
   private final OracleConfig config;
@@ -39,16 +39,16 @@ public final class Preflight {
     this.config = config;
   }
 
-  /** Everything. */
+  /** Runs all checks. */
   public static List<Finding> all(OracleConfig config) {
     return new Preflight(config, false).run(true);
   }
 
   /**
-   * Without the RPC plan, and without the peers, which may all be starting at this moment.
+   * Runs the checks except those of the RPC plan and of the peers, which may be starting too.
    *
-   * @param fileIsNewest the operator says so: transactions that the file does not know were sent by
-   *     hand
+   * @param fileIsNewest whether the operator confirms having sent the transactions that the
+   *     database lacks
    */
   public static List<Finding> beforeStart(OracleConfig config, boolean fileIsNewest) {
     return new Preflight(config, fileIsNewest).run(false);

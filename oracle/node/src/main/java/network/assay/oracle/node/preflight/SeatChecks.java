@@ -17,13 +17,13 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.preflight.Finding;
 
-/** What the chain says of the key: code, seat, TLS pin, stake, coins. */
+/** Checks the contracts' code, and the key's seat, TLS pin, stake and gas balance on chain. */
 final class SeatChecks {
   private static final String SEAT = "seat";
   private static final String STAKE = "stake";
   private static final String NEW_KEY = "create a new key with assay oracle init";
 
-  /** No report exists yet to estimate. One of a few jobs costs about as much as these slots. */
+  /** Approximates a small report's gas by this many storage slots, as none exists to estimate. */
   private static final long REPORT_SLOTS = 8;
 
   private static final long REPORTS_WANTED = 100;
@@ -79,9 +79,9 @@ final class SeatChecks {
   }
 
   /**
-   * Whoever questions a verdict needs the evidence.
+   * Checks that evidence is retained for as long as a verdict can be disputed.
    *
-   * @param answersAfterS from a report until nobody can question it
+   * @param answersAfterS the time from a report until it can no longer be disputed
    */
   static Finding retention(long retentionS, long answersAfterS) {
     return retentionS >= answersAfterS

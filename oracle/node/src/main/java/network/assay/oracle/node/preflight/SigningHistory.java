@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConfig;
 
 /**
- * Whether the node's database has all that its key has signed. One endpoint answers each question,
- * so that the check also works while another is down.
+ * Checks that the node's database records everything that its key has signed. Each query uses a
+ * single RPC endpoint, so that the check also works while another is down.
  */
 public final class SigningHistory {
   static final String FILE = "node's file";
@@ -42,7 +42,7 @@ public final class SigningHistory {
    * What a database holds.
    *
    * @param hasRun whether a node has started on it; other commands create empty ones
-   * @param nextNonce of the key; -1 if it has none of its transactions
+   * @param nextNonce the key's next nonce, or -1 if it has none of the key's transactions
    */
   private record Stored(boolean hasRun, long nextNonce) {}
 
@@ -100,7 +100,7 @@ public final class SigningHistory {
     }
   }
 
-  /** An operator's own transaction explains a nonce, but no other sign of a lost history. */
+  /** Turns a fatal nonce finding into a warning if the operator sent the transactions. */
   private Finding unlessConfirmed(Finding found) {
     return sentByOperator && found.stops()
         ? Finding.look(FILE, found.found(), "you confirmed that it is the newest")
@@ -187,7 +187,7 @@ public final class SigningHistory {
         : Finding.good(FILE, "up to date with the chain");
   }
 
-  /** The database of a pair, which the other node may be writing. */
+  /** Reads a failover pair's shared database, which the other node may be writing. */
   private Stored shared(OracleConfig.Pair pair) {
     try (SharedStore store = SharedStore.connect(SharedStore.Access.of(pair))) {
       return new Stored(store.hasTable("identity"), store.nextNonce(key));

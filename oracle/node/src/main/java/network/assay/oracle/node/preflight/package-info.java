@@ -1,4 +1,4 @@
-/** What must be right before a node starts, looked at without starting it. */
+/** Checks of a node's prerequisites, which run without starting it. */
 @NullMarked
 package network.assay.oracle.node.preflight;
 

@@ -19,7 +19,7 @@ import org.springframework.web.context.request.async.AsyncRequestTimeoutExceptio
 import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
 import org.springframework.web.servlet.NoHandlerFoundException;
 
-/** Refusals as RFC 9457 problem JSON with a {@code reason}, as the coordinator writes them. */
+/** Maps exceptions to RFC 9457 problem JSON with a {@code reason}, like the coordinator's. */
 @RestControllerAdvice
 public class ProblemHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ProblemHandler.class);
@@ -74,7 +74,7 @@ public class ProblemHandler {
     return answer(405, "WRONG_METHOD", "This API is read-only.");
   }
 
-  /** A stream that ends because the server stops, or its reader went away. */
+  /** Handles a stream that ends because the server stops or the client disconnects. */
   @ExceptionHandler({AsyncRequestTimeoutException.class, AsyncRequestNotUsableException.class})
   void ended() {
     LOG.debug("a stream ended");

@@ -18,9 +18,9 @@ import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 
 /**
- * The read interface's own port. Through it there is only {@code /v1}, only reading, only so much a
- * minute for each network address, and from pages of the allowed sites; health, metrics and
- * commands stay on loopback.
+ * Opens and guards the port of the public read-only API. It allows only GET requests under {@code
+ * /v1}, rate-limits each IP address, and sets the CORS headers. Health, metrics and commands are
+ * not served on this port.
  */
 public final class PublicApiFilter extends HttpFilter
     implements WebServerFactoryCustomizer<TomcatServletWebServerFactory> {
@@ -54,7 +54,7 @@ public final class PublicApiFilter extends HttpFilter
     factory.addAdditionalConnectors(connector);
   }
 
-  /** Once the server runs. */
+  /** Returns the bound port, which is valid once the server has started. */
   public int port() {
     return connector.getLocalPort();
   }

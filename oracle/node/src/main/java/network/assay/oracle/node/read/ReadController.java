@@ -64,7 +64,7 @@ public class ReadController {
     return service.committee(wanted);
   }
 
-  /** 64 unsigned bits out of a path; refuses anything else. */
+  /** Parses an unsigned 64-bit decimal from a request, and rejects anything else with 400. */
   public static long number(String what, String text) {
     try {
       return Long.parseUnsignedLong(text);

@@ -1,6 +1,6 @@
 package network.assay.oracle.node.read;
 
-/** A question that cannot be answered: a status, an upper-case reason, and a sentence. */
+/** A failed API request, with an HTTP status, an upper-case reason code and a message. */
 public final class ReadProblem extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -29,7 +29,7 @@ import network.assay.oracle.node.store.CommitteeStore.StoredDecision;
 import network.assay.oracle.report.Decision;
 import tools.jackson.databind.JsonNode;
 
-/** Answers from this node's own file. From any thread; writes nothing. */
+/** Builds the API's responses from this node's database. Read-only and thread-safe. */
 public final class ReadService {
   private final Transactions store;
   private final Chain chain;
@@ -41,7 +41,7 @@ public final class ReadService {
     this.self = self;
   }
 
-  /** Never empty: of a job that this node never heard of, it says so. */
+  /** Describes a job. A job that this node does not know has the phase UNKNOWN. */
   public Responses.Job job(long jobId) {
     record Found(Optional<CaseRow> row, Optional<Decision> decision, byte[] seen) {}
     Found found =
@@ -128,7 +128,7 @@ public final class ReadService {
         .toList();
   }
 
-  /** This node's own first, then the others in the order in which they were heard. */
+  /** Lists this node's observation first, then the others in the order of their arrival. */
   private List<Responses.Observed> observed(CaseRow row, Outcome.Entry decided, byte[] seen) {
     List<Responses.Observed> out = new ArrayList<>();
     PackedVerdict own = row.verdict();
@@ -197,14 +197,14 @@ public final class ReadService {
         said.event().getClass().getSimpleName(), place(said.place()), values);
   }
 
-  /** A decided height; empty where this node knows of none. */
+  /** Returns a height's report, or empty if this node has no decision for it. */
   public Optional<Responses.Report> report(long epoch, long height) {
     return store
         .inTransaction(tx -> CommitteeStore.decision(tx, epoch, height))
         .map(stored -> report(read(stored)));
   }
 
-  /** Decided heights below the one given, newest first. */
+  /** Returns the reports below the given height, newest first. */
   public Responses.Reports reports(long epoch, long height, int countMax) {
     List<StoredDecision> stored =
         store.inTransaction(
@@ -216,7 +216,7 @@ public final class ReadService {
     return new Responses.Reports(stored.stream().map(one -> report(read(one))).toList(), next);
   }
 
-  /** Decided heights above the one given, oldest first. */
+  /** Returns the reports above the given height, oldest first. */
   List<Responses.Report> after(long epoch, long height, int countMax) {
     return store
         .inTransaction(
@@ -264,7 +264,8 @@ public final class ReadService {
   }
 
   /**
-   * Throws {@link network.assay.oracle.node.chain.ChainException} for an epoch that is not there.
+   * Returns an epoch's committee. Throws {@link network.assay.oracle.node.chain.ChainException} if
+   * the epoch is unknown.
    */
   public Responses.Committee committee(long epoch) {
     Committee found = chain.committee(epoch);

@@ -8,8 +8,8 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * What the read interface answers with. Ids and amounts (token base units) are decimal strings,
- * times Unix seconds of the chain.
+ * The response bodies of the read-only API. Ids and amounts (in token base units) are decimal
+ * strings, and times are Unix seconds of chain time.
  */
 public final class Responses {
   private Responses() {}
@@ -25,34 +25,34 @@ public final class Responses {
   /** A verdict as a report carries it. */
   public record Verdict(String code, String paid, Bytes32 resultHash) {}
 
-  /** What one oracle showed of a job before the committee decided. */
+  /** How one oracle's observation of a job compares with the committee's decision. */
   public enum View {
-    /** The verdict that was decided, over the same evidence. */
+    /** The same verdict and the same evidence as in the decision. */
     AGREED,
-    /** The same verdict, but the evidence here was another. */
+    /** The same verdict, but based on different evidence. */
     OTHER_EVIDENCE,
     OTHER_VERDICT,
-    /** Its signature is no member's: whoever passed it on lied. */
+    /** The signature is not a committee member's, so the peer that sent it is faulty. */
     UNSIGNED
   }
 
-  /** Who, in which attempt, and how that compares with what was decided. */
+  /** One observation: its signer, its attempt, and how it compares with the decision. */
   public record Observed(Optional<Address> oracle, long attempt, View view) {}
 
   /**
    * A job's position in its height.
    *
-   * @param round in which 2f+1 agreed, from 0
-   * @param agreedBy whose COMMITs prove it
+   * @param round the consensus round in which 2f+1 oracles agreed, counted from 0
+   * @param agreedBy the oracles whose COMMIT votes prove the decision
    */
   public record Decided(
       long epoch, long height, long round, int index, int count, List<Address> agreedBy) {}
 
   /**
-   * The job's leaf and its way to the report's evidence root.
+   * The job's Merkle leaf and its proof against the report's evidence root.
    *
-   * @param leaf its data, 0x; empty where this oracle had other evidence, or none
-   * @param path bottom up
+   * @param leaf the leaf's data in hex; empty if this oracle had different evidence or none
+   * @param path the sibling hashes, from the leaf to the root
    */
   public record Evidence(
       Bytes32 bundleHash,
@@ -61,18 +61,18 @@ public final class Responses {
       List<Bytes32> path,
       Bytes32 root) {}
 
-  /** Where something is on chain; `transaction` is empty where this node kept none. */
+  /** A position on chain. {@code transaction} is empty if this node did not store the hash. */
   public record Place(long block, long atS, String transaction) {}
 
-  /** What the chain said of a job. */
+  /** A contract event about a job. */
   public record Event(String name, Place place, Map<String, Object> values) {}
 
   /**
-   * All that this oracle knows of a job.
+   * Everything that this oracle knows about a job.
    *
    * @param phase UNKNOWN, EVIDENCE, DRAWN, OPENED, OBSERVED, DECIDED or REPORTED
-   * @param verdict the committee's
-   * @param own this oracle's judgement, and why in `findings`
+   * @param verdict the committee's verdict
+   * @param own this oracle's own verdict, which {@code findings} explains
    */
   public record Job(
       String jobId,
@@ -104,10 +104,10 @@ public final class Responses {
       Optional<Place> place,
       List<Entry> jobs) {}
 
-  /** Newest first; `next` is to be given as `before` for those that follow. */
+  /** A page of reports, newest first. Pass {@code next} as {@code before} for the next page. */
   public record Reports(List<Report> reports, Optional<String> next) {}
 
-  /** Whose signatures count. */
+  /** The oracles of an epoch, and how many signatures a report needs. */
   public record Committee(long epoch, int quorum, List<Member> members) {}
 
   /** An oracle's signing key, and the SHA-256 of its TLS key. */

@@ -16,19 +16,19 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
-/** {@code GET /v1/stream}: reports as they are decided, and when the chain has them. */
+/** Serves {@code GET /v1/stream}: an event when a report is decided, and one when it is mined. */
 @RestController
 public class StreamController {
-  /** Each holds a connection and a thread that sleeps. */
+  /** The limit on open streams, each of which holds a connection and a virtual thread. */
   private static final int STREAMS_MAX = 100;
 
   private static final int AT_ONCE_MAX = 50;
   private static final long LOOK_MS = 500;
 
-  /** Looks without news until a proxy is told that the connection lives. */
+  /** The number of idle polls after which a keep-alive comment is sent, for proxies. */
   private static final int QUIET_LOOKS = 20;
 
-  /** Decided and not on chain yet: beyond it the oldest are told of no more. */
+  /** The limit on unmined reports that a stream tracks. Older ones get no on-chain event. */
   private static final int AWAITED_MAX = 1_000;
 
   private final ReadService records;
@@ -91,7 +91,7 @@ public class StreamController {
           return new Height(Long.parseUnsignedLong(parts[0]), Long.parseUnsignedLong(parts[1]));
         }
       } catch (NumberFormatException e) {
-        // said below
+        // Falls through to the MALFORMED error.
       }
       throw new ReadProblem(400, "MALFORMED", "Last-Event-ID must be EPOCH/HEIGHT.");
     }
@@ -131,7 +131,7 @@ public class StreamController {
         }
         out.complete();
       } catch (IOException | IllegalStateException e) {
-        out.complete(); // the client went away
+        out.complete(); // The client disconnected.
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       } catch (RuntimeException e) {

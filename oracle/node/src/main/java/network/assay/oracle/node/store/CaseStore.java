@@ -14,9 +14,9 @@ import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.consensus.Outcome;
 import org.jspecify.annotations.Nullable;
 
-/** One row a job: how far this node got with it, what it found, and why it waits or stopped. */
+/** Stores one row per job: its phase, this node's findings, and why it waits or was dropped. */
 public final class CaseStore {
-  /** How far a job has come on this node, in order. */
+  /** The phases of a job on this node, in order. */
   public enum Phase {
     UNKNOWN,
     EVIDENCE,
@@ -28,14 +28,14 @@ public final class CaseStore {
   }
 
   /**
-   * One job's case as it is stored.
+   * One job's stored case.
    *
-   * @param note why it waits, or why it was dropped
-   * @param attempt of the observation that is due or done, from 1
-   * @param verdict this node's own judgement
-   * @param leaf that judgement's leaf data
-   * @param seq height at which the committee decided it
-   * @param closed nothing more will be done
+   * @param note why the job is waiting, or why it was dropped
+   * @param attempt the number of the current observation attempt, from 1
+   * @param verdict this node's own verdict
+   * @param leaf the Merkle leaf data of that verdict
+   * @param seq the height at which the committee decided the job
+   * @param closed whether this node has finished with the job
    */
   public record CaseRow(
       long jobId,
@@ -50,13 +50,13 @@ public final class CaseStore {
       @Nullable Long seq,
       boolean closed) {}
 
-  /** The note that a decision leaves. */
+  /** The note of a job that the committee has decided. */
   public static final String DECIDED = "decided";
 
   private static final String COLUMNS =
       "job_id, epoch, phase, note, bundle_hash, attempt, verdict, leaf, findings, seq, closed";
 
-  /** The last height that decided a job stays, also where the report of another had it. */
+  /** The upsert of a job. A row without a seq does not clear last_seq, the last deciding height. */
   private static final String PUT =
       "INSERT INTO job("
           + COLUMNS
@@ -69,7 +69,7 @@ public final class CaseStore {
 
   private CaseStore() {}
 
-  /** Inserts or replaces. */
+  /** Inserts or replaces a job's row. */
   public static void put(Connection tx, CaseRow row, long changedAtS) {
     sql(
             tx,
@@ -92,8 +92,8 @@ public final class CaseStore {
   }
 
   /**
-   * The report of the height at which the jobs were decided is on chain: closes their rows, which
-   * are there since the decision.
+   * Closes the rows of jobs whose report is on chain. The rows exist, because recording the
+   * decision created any that were missing.
    */
   public static void reported(Connection tx, List<Long> jobIds, long seq, long changedAtS) {
     sql(
@@ -108,14 +108,14 @@ public final class CaseStore {
   }
 
   /**
-   * The committee decided these jobs at one height; those that had no row get one.
+   * Marks an outcome's jobs as decided, and creates the rows that are missing.
    *
-   * @return for each of them this node's own verdict, empty where it has none
+   * @return this node's own verdict for each job, which is empty if it has none
    */
   public static Map<Long, Optional<PackedVerdict>> decided(
       Connection tx, Outcome outcome, long changedAtS) {
     Map<Long, Optional<PackedVerdict>> own = decideNumbered(tx, outcome, changedAtS);
-    if (own.size() < outcome.entries().size()) { // the chain is not followed so far yet
+    if (own.size() < outcome.entries().size()) { // This node has not seen some jobs on chain yet.
       outcome.jobIds().forEach(job -> JobNumbers.of(tx, job));
       return decideNumbered(tx, outcome, changedAtS);
     }
@@ -148,14 +148,13 @@ public final class CaseStore {
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
-  /** Changes what a job's row says of it. */
   public static void note(Connection tx, long jobId, String note) {
     sql(tx, "UPDATE job SET note=? WHERE ord=" + JobNumbers.OF_ID, note, jobId).update();
   }
 
   /**
-   * Keeps a judgement that came after the committee had decided the job. False where it has one, or
-   * is not decided.
+   * Stores a verdict that this node reached after the committee's decision. Returns false if the
+   * row already has a verdict, or the job is not decided.
    */
   public static boolean judgedLate(
       Connection tx, long jobId, PackedVerdict verdict, byte[] leaf, List<String> findings) {
@@ -179,18 +178,18 @@ public final class CaseStore {
   }
 
   /**
-   * Of the jobs that the committee decided since a moment, and whose verdict this node missed.
+   * The number of jobs decided in a period, and how many of them this node missed.
    *
-   * @param missed before this node had judged them, if it ever did
+   * @param missed the jobs that this node verified only after the decision, or never
    */
   public record Judged(long decided, long missed) {
-    /** Hundredths of a percent; 0 where nothing was decided. */
+    /** The share of missed jobs in basis points, or 0 if no job was decided. */
     public long missedBps() {
       return decided == 0 ? 0 : missed * 10_000 / decided;
     }
   }
 
-  /** Counts by chain time. */
+  /** Counts the decided jobs that were closed since the given chain time. */
   public static Judged judgedSince(Connection tx, long sinceS) {
     return sql(
             tx,
@@ -201,7 +200,7 @@ public final class CaseStore {
         .single();
   }
 
-  /** All that are not closed. */
+  /** Returns the rows of all jobs that are not closed. */
   public static List<CaseRow> open(Connection tx) {
     return sql(tx, "SELECT " + COLUMNS + " FROM job WHERE closed=0 ORDER BY job_id")
         .query((row, _) -> read(row))
