@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which chain, and where to ask it. */
+/** The command-line options that select a chain and its RPC endpoints. */
 final class ChainOptions {
   @Mixin private RpcOption.WithoutVariable rpc = new RpcOption.WithoutVariable();
 
@@ -29,7 +29,7 @@ final class ChainOptions {
     return RpcEndpoints.open(RpcConfig.of(rpc.given(), chain));
   }
 
-  /** An endpoint that is down must not keep the others from being checked. */
+  /** Tries the endpoints in turn, so that one that is down does not block checking the rest. */
   private static long askChainId(List<URI> urls) {
     try {
       return RpcEndpoints.askChainId(urls.getFirst());

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import network.assay.contracts.client.assay.CheckResult;
 
-/** Check results for people and for programs. */
+/** Formats check results as lines of text or as JSON. */
 final class CheckLines {
   private CheckLines() {}
 

@@ -24,8 +24,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
- * The protocol team's command line. The first argument is the word that the launcher was called
- * with.
+ * The root command for deployment, governance, staking and diagnostics. The launcher script passes
+ * the subcommand's name as the first argument.
  */
 @Command(
     name = "assay",
@@ -45,8 +45,8 @@ import picocli.CommandLine.Command;
 public final class ContractsCommand {
 
   /**
-   * Runs with these arguments and returns the exit code: 0 done, 1 refused or failed, 2 usage, 3
-   * unusable input.
+   * Runs the command and returns its exit code: 0 for success, 1 for a rejected or failed
+   * operation, 2 for a usage error and 3 for invalid input.
    */
   public static int execute(PrintWriter out, PrintWriter err, String... args) {
     return CommandLines.of(new ContractsCommand())
@@ -57,7 +57,7 @@ public final class ContractsCommand {
         .execute(args);
   }
 
-  /** A sentence for what the user can act on; anything else is a defect and shows as one. */
+  /** Prints an expected error and returns its exit code. Other exceptions are rethrown as bugs. */
   private static int explain(Exception e, CommandLine command, CommandLine.ParseResult parsed)
       throws Exception {
     int code =

@@ -46,8 +46,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Deploys all contracts and writes the address book. Run again after an interruption it goes on;
- * run again afterwards it only checks.
+ * Deploys all contracts and writes the address book. A second run resumes an interrupted
+ * deployment, or only checks a finished one.
  */
 @Command(
     name = "deploy",
@@ -244,7 +244,7 @@ final class DeployCommand implements Callable<Integer> {
         listed);
   }
 
-  /** Takes the steps of an upgrade that are possible now, and says what it waits for. */
+  /** Runs the upgrade steps that are currently possible, and prints the pending proposals. */
   private int advance(NetworkFile file, RpcEndpoints rpc, TxSigner signer, Upgrade upgrade) {
     Path book = out == null ? Path.of("deployments", rpc.chainId() + "-upgraded.json") : out;
     if (Files.exists(book) && !upgrade.hasWritten(DeploymentFile.read(book))) {
@@ -304,7 +304,7 @@ final class DeployCommand implements Callable<Integer> {
     }
   }
 
-  /** To standard error, so that --json stays one object. */
+  /** Prints to standard error, so that the output of --json remains a single JSON object. */
   private void progress(String line) {
     spec.commandLine().getErr().println("  " + line);
   }

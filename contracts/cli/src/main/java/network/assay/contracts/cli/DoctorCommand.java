@@ -35,14 +35,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Says what is wrong, and changes nothing. */
+/** Diagnoses the machine, the chain and a deployment without changing anything. */
 @Command(
     name = "doctor",
     sortOptions = false,
     description =
         "Check this machine and, with --network or --rpc, a chain, its contracts and the models on sale.")
 final class DoctorCommand implements Callable<Integer> {
-  /** A head older than this means that the chain or the endpoint stands still. */
+  /** If the latest block is older than this, the chain or the endpoint has stalled. */
   private static final long HEAD_AGE_MAX_S = 60;
 
   @Spec private CommandSpec spec = CommandSpec.create();

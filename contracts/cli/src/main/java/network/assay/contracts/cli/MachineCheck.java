@@ -10,7 +10,7 @@ import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.InstalledPostgres;
 
-/** What this machine has for the roles of Assay. Starts none of it. */
+/** Checks this machine's Java version, memory and installed tools for Assay's roles. */
 final class MachineCheck {
   private static final int JAVA_WANTED = 25;
   private static final long MEMORY_WANTED_MIB = 2_048;
@@ -30,10 +30,10 @@ final class MachineCheck {
   private MachineCheck() {}
 
   /**
-   * The checks.
+   * Runs all checks.
    *
    * @param path the PATH variable
-   * @param extra tools found elsewhere, by name, such as npm's own folder
+   * @param extra the paths of tools outside PATH, such as those that npm installs, by name
    */
   static List<CheckResult> run(String path, Map<String, Path> extra) {
     List<CheckResult> results = new ArrayList<>();

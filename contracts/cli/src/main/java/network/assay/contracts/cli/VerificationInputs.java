@@ -20,12 +20,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What Sourcify and Etherscan ask for to show a contract's source: the compiler's standard JSON
- * input, one file a contract, made from forge's artifacts and the sources of this checkout. Each
- * source is compared with the hash that the compiler recorded, so that an edited checkout is
- * refused.
+ * Builds the compiler's standard JSON input, which Sourcify and Etherscan need to verify a
+ * contract, from Forge's artifacts and this checkout's sources. Each source must match the hash
+ * that the compiler recorded, so an edited checkout is rejected.
  *
- * <p>Source: Solidity's documentation, "Compiler Input and Output JSON Description" and "Contract
+ * <p>See Solidity's documentation, "Compiler Input and Output JSON Description" and "Contract
  * Metadata".
  */
 final class VerificationInputs {
@@ -33,9 +32,7 @@ final class VerificationInputs {
 
   private final Path contracts;
 
-  /**
-   * @param contracts the folder with foundry.toml, sources and out/
-   */
+  /** Reads from {@code contracts}, the folder with foundry.toml, the sources and out/. */
   VerificationInputs(Path contracts) {
     this.contracts = contracts;
   }
@@ -50,7 +47,7 @@ final class VerificationInputs {
         .map(VerificationInputs::new);
   }
 
-  /** The file names written, by contract. */
+  /** Writes one input file per contract, and returns the paths by contract name. */
   Map<String, Path> write(Deployment deployment, Path folder) {
     Map<String, Path> written = new LinkedHashMap<>();
     for (Map.Entry<String, Deployment.Contract> each : deployment.contracts().entrySet()) {
@@ -116,7 +113,7 @@ final class VerificationInputs {
     return read(contracts.resolve("out").resolve(name + ".sol").resolve(name + ".json"));
   }
 
-  /** The artifact on disk must be what was deployed, or the sources beside it prove nothing. */
+  /** Whether the artifact and constructor arguments match the deployed contract's init code. */
   private static boolean isSameCode(JsonNode artifact, Deployment.Contract deployed) {
     String code = artifact.path("bytecode").path("object").asString();
     String arguments = ReportsArguments.of(deployed).substring(2);

@@ -1,14 +1,14 @@
 package network.assay.contracts.client;
 
 /**
- * How one component does, in its own words.
+ * A component's self-reported health.
  *
- * @param level UP only where the component has positive, recent evidence that it works
- * @param reason one sentence for a person; names what is missing where the level is not UP
+ * @param level UP only if the component has recent evidence that it works
+ * @param reason a human-readable sentence, which names the problem if the level is not UP
  */
 public record HealthReading(Level level, String reason) {
 
-  /** From best to worst; unknown is DOWN. */
+  /** The health levels from best to worst. Unknown health is reported as DOWN. */
   public enum Level {
     UP,
     DEGRADED,

@@ -5,11 +5,11 @@ import java.nio.file.Path;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.support.AtomicWriter;
 
-/** Files that are there whole or not at all, whenever the power goes. */
+/** Writes files atomically, so that a power failure never leaves a partial file. */
 public final class DurableFile {
   private DurableFile() {}
 
-  /** Effects: the file has these bytes. */
+  /** Creates or replaces the file. */
   public static void write(Path file, byte[] bytes) {
     try {
       AtomicWriter.DURABLE.write(file, bytes);

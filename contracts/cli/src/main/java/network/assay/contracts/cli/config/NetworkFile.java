@@ -36,30 +36,30 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Everything that a protocol team decides about a deployment, in one file: JSON with comments.
- * {@code assay deploy --template} prints one. What can be changed afterwards is changed by those
- * who govern, and waits.
+ * The configuration of a deployment, read from JSON with comments. {@code assay deploy --template}
+ * prints an example. Later changes go through governance and its timelock.
  *
- * @param chainId refuses any other chain
- * @param rpc endpoints; two of different operators are compared
- * @param publicRpc endpoints to publish; none: those of {@code rpc} that cannot hold an API key
- * @param coordinator the URL to publish
- * @param blockTimeS seconds between blocks; none: measured on the chain
- * @param label another label deploys the same plan a second time
+ * @param chainId the chain's id; any other chain is rejected
+ * @param rpc the RPC endpoints; the responses of two independent ones are compared
+ * @param publicRpc endpoints to publish; by default those of {@code rpc} that cannot hold an API
+ *     key
+ * @param coordinator the coordinator's URL to publish
+ * @param blockTimeS seconds between blocks; measured on the chain by default
+ * @param label a different label deploys the same plan a second time
  * @param signer the deployer's key
- * @param token the stablecoin; none deploys the worthless test dollar
- * @param minter the only account that mints the test dollar, or "deployer"; none: anyone
- * @param permit2 Uniswap's Permit2 on this chain; none: no payments by it
- * @param governance who decides what
- * @param treasury gets its share of fees; none: what governance decides
- * @param insurance gets what slashes leave over; none: the insurance pool
- * @param unbondingDelayS seconds; none: the longest job, its dispute and a day
- * @param committee the first oracles, 4, 7, 10 … 31 of them
- * @param panel who judges appeals where no panel can be drawn, at most 31 of ADDRESS,
- *     ADDRESS@HOST:PORT or "deployer"; none: nobody
- * @param inference the inference market; none: defaults that suit {@code market}
- * @param telemetry the schedule of device readings; none: five-minute slots and hourly reports
- * @param models what {@code deploy} lists, each as {@code HUB_ID[@REVISION]}, a folder or a GGUF
+ * @param token the stablecoin; by default a worthless test dollar is deployed
+ * @param minter the only account that may mint test dollars, or "deployer"; by default anyone may
+ * @param permit2 the address of Uniswap's Permit2; without it, Permit2 payments are disabled
+ * @param governance the governance accounts and delays
+ * @param treasury receives the treasury's share of fees; by default governance decides its use
+ * @param insurance receives the remainder of slashed stake; by default the insurance pool
+ * @param unbondingDelayS seconds; by default the longest job and its dispute, plus a day
+ * @param committee the initial oracles, 4, 7, 10 … 31 of them
+ * @param panel the fallback appeal panel for when none can be drawn: at most 31 entries of ADDRESS,
+ *     ADDRESS@HOST:PORT or "deployer"; empty by default
+ * @param inference the inference market's parameters; by default derived from {@code market}
+ * @param telemetry the schedule of device readings; by default 5-minute slots and hourly reports
+ * @param models models that {@code deploy} lists: {@code HUB_ID[@REVISION]}, a folder or a GGUF
  *     file
  */
 public record NetworkFile(
@@ -100,9 +100,9 @@ public record NetworkFile(
           .build();
 
   /**
-   * One oracle.
+   * One oracle of the initial committee.
    *
-   * @param name for people only
+   * @param name a display name
    * @param key its signing address
    * @param pin SHA-256 of its TLS SubjectPublicKeyInfo
    * @param address its public {@code host:port}, for the network description
@@ -110,11 +110,11 @@ public record NetworkFile(
   public record Oracle(Optional<String> name, Address key, Bytes32 pin, Optional<String> address) {}
 
   /**
-   * Who decides what. An account that is left out is the deployer's; 0x00…00 where it says so means
-   * nobody. Without a publisher, the oracle committee publishes reward roots.
+   * The governance accounts and delays. An omitted account defaults to the deployer, and the zero
+   * address leaves a role unassigned. Without a publisher, the committee publishes reward roots.
    *
-   * @param timelockDelayS seconds that a proposal waits
-   * @param rotationDelayS seconds that a rotation waits
+   * @param timelockDelayS seconds before a proposal can be executed
+   * @param rotationDelayS seconds before a committee rotation can be executed
    */
   public record Governance(
       long timelockDelayS,
@@ -154,7 +154,7 @@ public record NetworkFile(
     }
   }
 
-  /** A chain and parameters to begin with. */
+  /** The built-in example network files. */
   public enum Template {
     TESTNET,
     DEVELOPMENT
@@ -180,7 +180,7 @@ public record NetworkFile(
                 .formatted(Files.size(file), FILE_BYTES_MAX));
       }
       NetworkFile read = parse(Files.readAllBytes(file));
-      new Committee(1, read.keys(), read.pins()); // refuses what the contract would
+      new Committee(1, read.keys(), read.pins()); // Throws if the contract would reject it.
       DescriptionFile.validate(read);
       return read;
     } catch (IOException e) {
@@ -191,7 +191,7 @@ public record NetworkFile(
     }
   }
 
-  /** A file without a liability window gets the default, and unbonding delays that much longer. */
+  /** Parses a file. A missing liability window is defaulted and added to the unbonding delays. */
   private static NetworkFile parse(byte[] json) {
     JsonNode root = MAPPER.readTree(json);
     if (!(root.path("market") instanceof ObjectNode market) || market.has("liabilityWindowS")) {
@@ -230,7 +230,7 @@ public record NetworkFile(
     return (path.isEmpty() ? "" : path + ": ") + reason;
   }
 
-  /** A commented file to begin with. */
+  /** Returns the text of an example network file, with comments. */
   public static String template(Template which) {
     String name = which == Template.TESTNET ? "testnet.jsonc" : "development.jsonc";
     try (InputStream in = NetworkFile.class.getResourceAsStream(name)) {
@@ -293,12 +293,12 @@ public record NetworkFile(
     return plan;
   }
 
-  /** Seconds for which stake may have to answer: the longest job, and a dispute about it. */
+  /** Returns how long stake must remain slashable: the longest job plus a dispute, in seconds. */
   private long longestAnswerS() {
     return market.longestJobS() + court.disputeS();
   }
 
-  /** What the contracts would refuse half-way, or, worse, what they cannot see. */
+  /** Rejects parameters that would revert mid-deployment, or that no contract can check. */
   private void requireSound(DeploymentPlan plan) {
     above(
         "unbondingDelayS",

@@ -20,12 +20,13 @@ import network.assay.contracts.service.Web3SignerTx;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the deployer's key is: exactly one of a file, an environment variable and a remote signer.
+ * The source of the deployer's key: exactly one of a file, an environment variable and Web3Signer.
  *
- * @param keystore a version 3 key store, or 0x and 64 digits; readable by its owner only
- * @param passwordFile the key store's password; none: $ASSAY_KEY_PASSWORD
- * @param environment the name of a variable that holds 0x and 64 digits
- * @param web3signer base address of a Web3Signer; then {@code address} says whose key
+ * @param keystore a version 3 key store, or 0x and 64 hex digits; readable by its owner only
+ * @param passwordFile the file with the key store's password; by default $ASSAY_KEY_PASSWORD is
+ *     used
+ * @param environment the name of a variable that holds 0x and 64 hex digits
+ * @param web3signer the base URL of a Web3Signer, in which {@code address} selects the key
  */
 public record SignerChoice(
     Optional<Path> keystore,
@@ -92,7 +93,7 @@ public record SignerChoice(
     try {
       return Secp256k1.PrivateKey.of(Hex.decode(text.strip().replaceFirst("^(0x)?", "0x"), 32));
     } catch (ProtocolException e) {
-      // The text may be half a key: it must not reach a message.
+      // The cause is dropped because its message could contain part of the key.
       throw new ConfigProblem(
           "The environment variable " + name + " must contain 0x and 64 hexadecimal digits.");
     }

@@ -15,7 +15,7 @@ import network.assay.contracts.protocol.JobOutcome;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.VerdictCode;
 
-/** One deployment, typed: the only API through which nodes use the contracts. */
+/** Typed access to the contracts of one deployment. Nodes use the contracts only through it. */
 public final class AssayContracts {
   private final RpcEndpoints rpc;
   private final ContractReader reader;
@@ -68,13 +68,13 @@ public final class AssayContracts {
     return settlement;
   }
 
-  /** The market of metered jobs. Refuses an address book without it by name. */
+  /** Returns the client for metered jobs. Throws if the deployment has no RateMarket. */
   public RateCalls metered() {
     Address at = deployment.place("RateMarket");
     return new RateCalls(reader, at, shownJobs(at));
   }
 
-  /** All that its market said of a job, oldest first; read from the logs. */
+  /** Reads all of a job's market events from the chain's logs, oldest first. */
   public List<JobEvent> eventsOf(long jobId) {
     Address at = JobIds.isMetered(jobId) ? deployment.place("RateMarket") : deployment.market();
     return shownJobs(at).events(jobId);
@@ -84,20 +84,19 @@ public final class AssayContracts {
     return shownJobs.computeIfAbsent(at, _ -> new ShownJobs(rpc, events, deployment, at));
   }
 
-  /** The endpoints that this object reads. */
   public RpcEndpoints rpc() {
     return rpc;
   }
 
-  /** A reported job of either market as the court wants to be shown it; empty before. */
+  /** Returns a reported job's record and outcome for the DisputeCourt, or empty if unreported. */
   public Optional<DisputeCalls.Shown> reported(long jobId) {
     return DisputeCalls.Shown.of(
         jobId, JobIds.isMetered(jobId) ? metered().shown(jobId) : market.shown(jobId));
   }
 
   /**
-   * The outcome of a fixed-price job whose verdict pays in full for this result, from contract
-   * state alone. Empty for any other verdict.
+   * Reconstructs a fixed-price job's outcome from contract state alone. Returns empty unless the
+   * verdict is OK and pays in full for this result.
    */
   public Optional<JobOutcome> paidOutcome(long jobId, JobCard card, Bytes32 resultHash) {
     JobFacts job = market.job(jobId);
@@ -108,48 +107,48 @@ public final class AssayContracts {
         .filter(outcome -> market.isReportedAs(jobId, card, outcome));
   }
 
-  /** The committee that judges a job of either market. */
+  /** Returns the epoch of the committee that verifies the job, in either market. */
   public long epochOf(long jobId) {
     return JobIds.isMetered(jobId) ? metered().job(jobId).epoch() : market.job(jobId).epoch();
   }
 
-  /** Refuses an address book without it by name. */
+  /** Returns the client for oracle stake. Throws if the deployment has no OracleStake. */
   public OracleStakeCalls oracleStake() {
     return new OracleStakeCalls(reader, deployment.place("OracleStake"), deployment.chainId());
   }
 
-  /** Refuses an address book without it by name. */
+  /** Returns the client for governance. Throws if the deployment lacks its contracts. */
   public GovernanceCalls governance() {
     return new GovernanceCalls(
         reader, deployment.place("AccessManager"), deployment.place("TimelockController"));
   }
 
-  /** Refuses an address book without it by name. */
+  /** Returns the client for callbacks. Throws if the deployment has no CallbackRouter. */
   public CallbackCalls callbacks() {
     return new CallbackCalls(reader, deployment.place("CallbackRouter"));
   }
 
-  /** Refuses an address book without it by name. */
+  /** Returns the client for the model registry. Throws if the deployment has none. */
   public ModelCalls models() {
     return new ModelCalls(rpc, reader, deployment);
   }
 
-  /** Refuses an address book without it by name. */
+  /** Returns the client for disputes. Throws if the deployment has no DisputeCourt. */
   public DisputeCalls disputes() {
     return new DisputeCalls(reader, deployment.place("DisputeCourt"), deployment.settlement());
   }
 
-  /** Refuses an address book without it by name. */
+  /** Returns the client for appeal cases. Throws if the deployment has no DisputeCourt. */
   public PanelCalls panel() {
     return new PanelCalls(rpc, reader, events, deployment);
   }
 
-  /** The named appeal panel. Fails where the deployment has no court. */
+  /** Returns the client for the appointed appeal panel. Throws without a DisputeCourt. */
   public SeatCalls seats() {
     return new SeatCalls(reader, deployment.place("DisputeCourt"));
   }
 
-  /** The market for tokens of open-weight models. Fails where the deployment has none. */
+  /** Returns the client for the inference market. Throws if the deployment has none. */
   public InferenceCalls inference() {
     return inferenceAt(deployment.place(InferenceCalls.CONTRACT));
   }
@@ -167,17 +166,17 @@ public final class AssayContracts {
         .toList();
   }
 
-  /** The manifests of registered models. Fails where the deployment has no catalog. */
+  /** Returns the client for model manifests. Throws if the deployment has no catalog. */
   public CatalogCalls catalog() {
     return new CatalogCalls(reader, deployment.place(CatalogCalls.CONTRACT));
   }
 
-  /** The way of fees to the oracles. Fails where the deployment has no FeeRouter. */
+  /** Returns the client for fee distribution. Throws if the deployment has no FeeRouter. */
   public FeeCalls fees() {
     return new FeeCalls(reader, deployment);
   }
 
-  /** Cover for jobs. Fails where the deployment has no InsurancePool. */
+  /** Returns the client for job insurance. Throws if the deployment has no InsurancePool. */
   public InsuranceCalls insurance() {
     return new InsuranceCalls(reader, deployment, market);
   }
@@ -186,7 +185,7 @@ public final class AssayContracts {
     return events;
   }
 
-  /** The escrow of further jobs that a provider's free stake can secure. */
+  /** Returns the total escrow of additional jobs that the provider's free stake can back. */
   public BigInteger escrowCovered(Address provider) {
     return money()
         .freeStake(provider)

@@ -4,14 +4,14 @@ import network.assay.contracts.bindings.abi.Errors;
 import network.assay.contracts.client.send.RevertReasons;
 
 /**
- * The names of all custom errors of our contracts, and of those that our stand-ins have in common
- * with what they stand in for, taken from the generated bindings.
+ * The custom errors of Assay's contracts, taken from the generated bindings. They include the
+ * errors that mock contracts share with the real ones.
  */
 public final class AssayErrors {
 
   private AssayErrors() {}
 
-  /** Revert reasons that know every error of ours by name. */
+  /** Returns a revert decoder that knows all of these errors by name. */
   public static RevertReasons reasons() {
     RevertReasons reasons = new RevertReasons();
     Errors.SIGNATURES.forEach(reasons::register);

@@ -7,17 +7,14 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.ResultComplaint;
 
-/**
- * What the contracts said happened, in the past tense; see the interfaces in
- * contracts/src/interfaces for each member.
- */
+/** A decoded contract event. The interfaces in contracts/src/interfaces document the fields. */
 public sealed interface AssayEvent {
   /** An event about one job. */
   sealed interface AboutJob extends AssayEvent {
     long jobId();
   }
 
-  /** One that needs no dispute. */
+  /** A job event that is not part of a dispute. */
   sealed interface OfJob extends AboutJob {}
 
   record JobFunded(
@@ -39,7 +36,7 @@ public sealed interface AssayEvent {
       long acceptUntil)
       implements OfJob {}
 
-  /** Funded, assigned and accepted in one transaction. */
+  /** A job was funded, assigned and accepted in one transaction. */
   record JobOpened(
       long jobId,
       Bytes32 orderHash,
@@ -104,7 +101,7 @@ public sealed interface AssayEvent {
       implements OfJob {}
 
   /**
-   * A metered job runs; {@code price} per unit, {@code runUntil} as far as {@code funded} reaches.
+   * A metered job started. {@code price} is per unit, and {@code runUntil} depends on the funding.
    */
   record RateJobOpened(
       long jobId,
@@ -126,14 +123,14 @@ public sealed interface AssayEvent {
   record ToppedUp(long jobId, BigInteger amount, BigInteger funded, long runUntil)
       implements OfJob {}
 
-  /** {@code paid} is cumulative. */
+  /** A voucher was redeemed. {@code paid} is the job's total so far. */
   record VoucherPaid(
       long jobId, Address acceptor, BigInteger amount, BigInteger fee, BigInteger paid)
       implements OfJob {}
 
   record JobStopping(long jobId, Address by, long runUntil) implements OfJob {}
 
-  /** What a verdict moved of a metered job; {@code cumulative} is all that was ever paid. */
+  /** A verdict paid or refunded a metered job. {@code cumulative} is the total paid for it. */
   record RateVerdict(
       long jobId,
       int code,
@@ -144,34 +141,34 @@ public sealed interface AssayEvent {
       BigInteger cumulative)
       implements OfJob {}
 
-  /** Nobody decided it in time: the rest went back. */
+  /** A metered job got no verdict in time, and its remaining escrow was refunded. */
   record RateJobClosed(long jobId, BigInteger paid) implements OfJob {}
 
-  /** Somebody challenged a verdict: the job's money waits for the ruling. */
+  /** A verdict was challenged. The job's funds are held until the dispute is resolved. */
   record DisputeOpened(long jobId, long resolveUntil) implements AboutJob {}
 
-  /** A challenged verdict stands, or {@code code} and {@code paid} took its place. */
+  /** A challenged verdict was upheld, or replaced by {@code code} and {@code paid}. */
   record DisputeResolved(long jobId, int code, BigInteger paid, boolean upheld)
       implements AboutJob {}
 
-  /** An entry of a product was computed on chain: {@code got} was committed. */
+  /** The court recomputed a matrix entry, and found that the committed {@code got} is wrong. */
   record WrongEntryProven(
       long jobId, Address challenger, long round, long i, long j, BigInteger got, BigInteger want)
       implements AboutJob {}
 
-  /** The provider opened an entry that was demanded. */
+  /** The provider revealed a matrix entry that a challenger had demanded. */
   record OpeningAnswered(long jobId, int number, BigInteger got, BigInteger want)
       implements AboutJob {}
 
-  /** He did not, in time. */
+  /** The provider did not reveal a demanded matrix entry in time. */
   record OpeningWithheld(long jobId, int number) implements AboutJob {}
 
   /**
-   * Somebody had a panel called that judges again.
+   * A challenger appealed a verdict to a panel.
    *
-   * @param number of the case, from 1 in each job
-   * @param voteUntil chain time, seconds
-   * @param complaint what its note reveals; empty where the note says something else
+   * @param number the case number, counted from 1 for each job
+   * @param voteUntil the end of voting, in seconds of chain time
+   * @param complaint the result complaint in the challenge's note, if the note is one
    */
   record VerdictChallenged(
       long jobId,
@@ -184,7 +181,7 @@ public sealed interface AssayEvent {
   record ReportAccepted(long epoch, long seq, Bytes32 digest, Bytes32 evidenceRoot, int count)
       implements AssayEvent {}
 
-  /** Some cards were wrong: their verdicts wait for the same report with the right ones. */
+  /** Verdicts sent with a wrong JobCard were skipped. The report can be resent to apply them. */
   record ReportIncomplete(long epoch, long seq, Bytes32 digest, BigInteger wrongCards)
       implements AssayEvent {}
 

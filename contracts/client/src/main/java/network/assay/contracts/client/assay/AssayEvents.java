@@ -17,15 +17,12 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.ResultComplaint;
 
-/**
- * Decodes the logs of one deployment; logs of other contracts and events of no interest give
- * nothing.
- */
+/** Decodes a deployment's logs into events, ignoring other contracts and unused event types. */
 public final class AssayEvents {
 
   private static final int NOTE_BYTES_MAX = 512;
 
-  /** By contract address and first topic. */
+  /** The decoders, keyed by contract address and first topic. */
   private final Map<String, Function<ChainLog, Optional<AssayEvent>>> decoders = new HashMap<>();
 
   public AssayEvents(Deployment at) {
@@ -39,7 +36,7 @@ public final class AssayEvents {
     at.find("DisputeCourt").ifPresent(this::court);
   }
 
-  /** The event of a log, if it is one of ours. */
+  /** Decodes a log, or returns empty if it is not a known event of this deployment. */
   public Optional<AssayEvent> decode(ChainLog log) {
     if (log.topics().isEmpty()) {
       return Optional.empty();

@@ -12,7 +12,7 @@ import network.assay.contracts.protocol.JobCard;
 import network.assay.contracts.protocol.JobOutcome;
 import network.assay.contracts.protocol.Order;
 
-/** CallbackRouter: tells a contract that ordered compute what became of it. */
+/** Calls the CallbackRouter, which delivers a job's outcome to the contract that ordered it. */
 public final class CallbackCalls {
   private final ContractReader reader;
   private final Address router;
@@ -23,9 +23,9 @@ public final class CallbackCalls {
   }
 
   /**
-   * A final job, and all that its market keeps only a hash of.
+   * The data of a final job that a delivery must pass, because the market stores only hashes.
    *
-   * @param ciphertextRoot zero, like plaintextRoot, where there is no result
+   * @param ciphertextRoot zero if there is no result, as is plaintextRoot
    */
   public record Shown(
       Order order,
@@ -45,9 +45,8 @@ public final class CallbackCalls {
   }
 
   /**
-   * Whether the callee would take it now; false too where the job is not FINAL or was delivered.
-   * Says what the newest block gives: by the time of a transaction a callee may have changed its
-   * mind.
+   * Simulates a delivery at the latest block and returns whether the callback accepts it. Returns
+   * false if the job is not FINAL or was already delivered. A later transaction can still fail.
    */
   public boolean wouldDeliver(Shown shown) {
     try {
@@ -61,7 +60,7 @@ public final class CallbackCalls {
     }
   }
 
-  /** Anyone, once the job is FINAL; a callee that refuses can be asked again. */
+  /** Delivers a FINAL job's outcome. Anyone may send it, and retry if the callback fails. */
   public TxIntent deliver(String id, Shown shown) {
     return TxIntent.call(id, router, delivery(shown).data());
   }

@@ -1,24 +1,24 @@
 package network.assay.contracts.client.assay;
 
-/** What one check of a deployment (or of a machine) found. */
+/** The result of one check of a deployment or a machine. */
 public sealed interface CheckResult {
   /** What was checked, in a few words. */
   String check();
 
-  /** True where something must be mended, or could not be looked at: unknown is never healthy. */
+  /** Whether the check failed or could not be run. An unknown result never counts as healthy. */
   default boolean isBad() {
     return this instanceof Rejected || this instanceof Inconclusive;
   }
 
-  /** As it should be. */
+  /** The check passed. */
   record Accepted(String check, String got) implements CheckResult {}
 
-  /** As it may be, but somebody should know. */
+  /** The check passed, but with a note that the user should read. */
   record Noted(String check, String note) implements CheckResult {}
 
-  /** Not as it must be. */
+  /** The check failed. */
   record Rejected(String check, String got, String want) implements CheckResult {}
 
-  /** Could not be looked at. */
+  /** The check could not be run. */
   record Inconclusive(String check, String missing) implements CheckResult {}
 }

@@ -8,7 +8,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 
-/** OracleCommittee: whose signatures count. */
+/** Calls the OracleCommittee contract, which stores the oracles' keys for each epoch. */
 public final class CommitteeCalls {
   private final ContractReader reader;
   private final Address contract;
@@ -37,16 +37,14 @@ public final class CommitteeCalls {
     return reader.read(contract, OracleCommitteeAbi.isRemoved(key));
   }
 
-  /**
-   * The next committee, which takes new jobs. Only the governor: through {@link GovernanceCalls}.
-   */
+  /** Installs the committee for new jobs. It must be sent through {@link GovernanceCalls}. */
   public TxIntent rotate(String id, List<Address> keys, List<Bytes32> pins) {
     return TxIntent.call(id, contract, OracleCommitteeAbi.rotate(keys, pins).data());
   }
 
   /**
-   * No signature of this key counts any more, in any epoch, for ever. Only the governor: through
-   * {@link GovernanceCalls}.
+   * Permanently invalidates a key's signatures in all epochs. It must be sent through {@link
+   * GovernanceCalls}.
    */
   public TxIntent removeKey(String id, Address key) {
     return TxIntent.call(id, contract, OracleCommitteeAbi.removeKey(key).data());

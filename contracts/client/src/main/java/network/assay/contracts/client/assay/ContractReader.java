@@ -8,7 +8,7 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.Address;
 
-/** Reads views; where several endpoints are configured, two must agree. */
+/** Calls view functions. If several endpoints are configured, two must return the same result. */
 public final class ContractReader {
   private final RpcEndpoints rpc;
 
@@ -20,12 +20,12 @@ public final class ContractReader {
     return read(call.toString(), contract, call);
   }
 
-  /** The same, with a description for error messages. */
+  /** Calls a view function, naming it {@code what} in error messages. */
   public <R> R read(String what, Address contract, Call<R> call) {
     return call.decode(rpc.compareCall(what, CallRequest.view(contract.hex(), call.data())));
   }
 
-  /** The same, for a call whose result depends on its gas. */
+  /** Simulates a call whose result depends on its gas limit. */
   <R> R read(Address contract, Call<R> call, long gas) {
     CallRequest request = new CallRequest(null, contract.hex(), call.data(), BigInteger.ZERO, gas);
     return call.decode(rpc.compareCall(call.toString(), request));

@@ -4,8 +4,8 @@ import java.math.BigInteger;
 import network.assay.contracts.bindings.abi.Structs;
 
 /**
- * The dispute court's numbers, fixed at deployment; see IDisputeCourt.Params. Amounts are token
- * base units. {@code draw} is the PanelDraw's.
+ * The DisputeCourt's parameters, fixed at deployment (see IDisputeCourt.Params). Amounts are in
+ * token base units. {@code draw} holds the parameters of the PanelDraw contract.
  */
 public record CourtParams(
     long answerWindowS,
@@ -22,7 +22,7 @@ public record CourtParams(
     BigInteger panelDeposit,
     BigInteger panelPenalty,
     DrawParams draw) {
-  /** Windows of seconds. */
+  /** Returns parameters for development networks, with windows of a minute or less. */
   public static CourtParams development() {
     return new CourtParams(
         30,
@@ -41,7 +41,7 @@ public record CourtParams(
         DrawParams.development());
   }
 
-  /** The same, but named members may vote without a deposit. */
+  /** Returns a copy in which appointed panel members may vote without a deposit. */
   public CourtParams withoutDeposit() {
     return with(voteWindowS, BigInteger.ZERO, draw);
   }
@@ -64,12 +64,11 @@ public record CourtParams(
         draw);
   }
 
-  /** The same with another way to draw panels. */
   public CourtParams withDraw(DrawParams other) {
     return with(voteWindowS, panelDeposit, other);
   }
 
-  /** The same with another voting window. */
+  /** Returns a copy with the given voting window. */
   public CourtParams votingFor(long windowS) {
     return with(windowS, panelDeposit, draw);
   }

@@ -9,32 +9,28 @@ import java.util.List;
 import network.assay.contracts.protocol.JobSpec;
 
 /**
- * Cuts a job's input into passages, the units of an embeddings job. Provider and oracles must get
- * the very same list, so every step is fixed here and depends on no Unicode table, locale or
- * platform:
+ * Splits a job's input into passages, the units of an embeddings job. The provider and the oracles
+ * must get identical lists, so these rules depend on no Unicode table, locale or platform:
  *
  * <ol>
- *   <li>The input is strict UTF-8 of at most {@value #INPUT_BYTES_MAX} bytes: overlong forms, lone
- *       surrogates, and truncated sequences are refused, never replaced. A byte order mark is a
- *       character like any other.
- *   <li>CR LF and a lone CR become LF. <em>White space</em> is exactly U+0009..000D, 0020, 0085,
- *       00A0, 1680, 2000..200A, 2028, 2029, 202F, 205F, 3000.
- *   <li>A line of nothing but white space is blank; blank lines separate paragraphs. Inside a
- *       paragraph each run of white space, line ends included, becomes one space; at its ends it
- *       goes.
- *   <li>While a paragraph has more than {@value #PASSAGE_CODE_POINTS_MAX} code points: cut it at
- *       the last sentence end that leaves a piece of 1..{@value #PASSAGE_CODE_POINTS_MAX}, else at
- *       the last such space, else after exactly that many. A sentence ends after one of {@code . !
- *       ?} or U+2026 that a space follows, and after U+3002, U+FF01, U+FF1F. The space at the cut
- *       belongs to neither side.
- *   <li>No passage at all, or more than {@value #PASSAGES_MAX}, is refused.
+ * <li>The input is strict UTF-8 of at most {@value #INPUT_BYTES_MAX} bytes. Overlong forms, lone
+ *     surrogates and truncated sequences are rejected. A byte order mark is an ordinary character.
+ * <li>CR LF and a lone CR become LF. <em>White space</em> is exactly U+0009..000D, 0020, 0085,
+ *     00A0, 1680, 2000..200A, 2028, 2029, 202F, 205F, 3000.
+ * <li>Lines with only white space separate paragraphs. Each paragraph is trimmed, and each run of
+ *     white space in it, including line ends, becomes one space.
+ * <li>A paragraph of more than {@value #PASSAGE_CODE_POINTS_MAX} code points is split repeatedly:
+ *     at the last sentence end within that limit, otherwise at the last space within it, otherwise
+ *     exactly at the limit. A sentence ends after one of {@code . ! ?} or U+2026 that a space
+ *     follows, and after U+3002, U+FF01, U+FF1F. A space at the split is dropped.
+ * <li>An input with no passage, or with more than {@value #PASSAGES_MAX}, is rejected.
  * </ol>
  *
  * <p>Lengths count code points, not UTF-16 units or bytes.
  */
 public final class Passages {
 
-  /** Longest input, bytes: what each oracle stores and cuts for every job. */
+  /** The input's size limit, which bounds what each oracle stores and splits for a job. */
   public static final int INPUT_BYTES_MAX = 256 * 1024;
 
   /** Longest passage, code points: about 150 tokens of English, inside the model's 256. */
@@ -48,23 +44,22 @@ public final class Passages {
 
   private Passages() {}
 
-  /** Why an input is no list of passages. */
+  /** The reason why an input was rejected. */
   public enum Reason {
-    /** More than {@link #INPUT_BYTES_MAX} bytes. */
+    /** The input is longer than {@link #INPUT_BYTES_MAX} bytes. */
     INPUT_TOO_LONG,
-    /** Bytes that are not UTF-8. */
+    /** The input is not valid UTF-8. */
     NOT_UTF8,
-    /** Nothing but white space. */
+    /** The input contains only white space. */
     NO_PASSAGE,
-    /** More than {@link #PASSAGES_MAX} passages. */
+    /** The input has more than {@link #PASSAGES_MAX} passages. */
     TOO_MANY_PASSAGES
   }
 
-  /** An input that cannot be cut; the message says what was wanted and what came. */
+  /** Thrown when an input cannot be split into passages. */
   public static final class RefusedException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
-    /** Why. */
     private final Reason reason;
 
     RefusedException(Reason reason, String message) {
@@ -72,17 +67,16 @@ public final class Passages {
       this.reason = reason;
     }
 
-    /** Why, for programs. */
     public Reason reason() {
       return reason;
     }
   }
 
   /**
-   * The passages of {@code utf8}, in order.
+   * Splits the input into passages, in order.
    *
    * @return 1..{@link #PASSAGES_MAX} passages of 1..{@link #PASSAGE_CODE_POINTS_MAX} code points
-   * @throws RefusedException if the input is too long, not UTF-8, empty, or holds too many
+   * @throws RefusedException if the input is too long, not UTF-8, blank, or has too many passages
    */
   public static List<String> split(byte[] utf8) {
     return split(utf8, PASSAGE_CODE_POINTS_MAX);
@@ -125,7 +119,7 @@ public final class Passages {
     return List.copyOf(passages);
   }
 
-  /** A text as one paragraph, cut after so many code points; empty if the text is blank. */
+  /** Joins a text into one paragraph of at most {@code codePointsMax} code points. */
   public static String asOne(String text, int codePointsMax) {
     String joined = String.join(" ", paragraphs(text));
     int count = Math.min(codePointsMax, joined.codePointCount(0, joined.length()));
@@ -167,7 +161,7 @@ public final class Passages {
   private static void appendWords(String line, StringBuilder paragraph) {
     boolean between = true;
     for (int i = 0; i < line.length(); i++) {
-      char c = line.charAt(i); // all white space lies in the basic plane
+      char c = line.charAt(i); // All white space characters are single UTF-16 units.
       if (isWhiteSpace(c)) {
         between = true;
         continue;
@@ -189,7 +183,7 @@ public final class Passages {
     }
   }
 
-  /** Where the passage that starts at {@code start} ends, exclusive. */
+  /** Returns the exclusive end index of the passage that begins at {@code start}. */
   private static int end(int[] paragraph, int start, int limit) {
     if (paragraph.length <= limit) {
       return paragraph.length;

@@ -7,16 +7,16 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 
 /**
- * Packed rows of {@link OperandGenerator}, the digests of one or some rows side by side: each step
- * of SHA-256 is a loop over them that the compiler turns into vector instructions. What a
- * verifier's time goes into is these digests, n²/64 of them a round.
+ * Generates the packed rows of {@link OperandGenerator} by computing many SHA-256 digests at once.
+ * Each SHA-256 step (FIPS 180-4, 6.2.2) is a loop over the digests that the JIT compiler
+ * vectorises. These digests, n²/64 per round, dominate a verifier's running time.
  *
- * <p>Source: FIPS 180-4, 6.2.2. Not for several threads.
+ * <p>Not thread-safe.
  */
 public final class RowExpander {
   /**
-   * So many digests side by side, of as many rows as that takes: loops over fewer end before the
-   * unrolled vector code begins, and more no longer fit into the nearest cache.
+   * The number of digests computed together, across several rows if needed. Shorter loops end
+   * before they reach the unrolled vector code, and longer ones overflow the L1 cache.
    */
   private static final int DIGESTS_AT_ONCE = 256;
 
@@ -37,20 +37,21 @@ public final class RowExpander {
     0x748f82ee, 0x78a5636f, 0x84c87814, 0x8cc70208, 0x90befffa, 0xa4506ceb, 0xbef9a3f7, 0xc67178f2
   };
 
-  /** Digests of a row. */
+  /** The number of digests in one row. */
   private final int digests;
 
   private final int rowsAtOnce;
 
-  /** The sixteen words of each message, by word; row after row. */
+  /** The SHA-256 message blocks, indexed by word (0 to 15) and then by digest. */
   private final int[][] words;
 
-  /** The eight numbers of each state, by number. */
+  /** The SHA-256 working variables, indexed by variable (0 to 7) and then by digest. */
   private final int[][] state;
 
   /**
-   * @param n operands of a row
-   * @throws ProtocolException if there are no matrices of that size
+   * Creates an expander for rows of {@code n} operands.
+   *
+   * @throws ProtocolException if n is not a valid matrix size
    */
   public RowExpander(int n) {
     if (!OperandGenerator.isSize(n)) {
@@ -63,10 +64,10 @@ public final class RowExpander {
   }
 
   /**
-   * Expands rows that follow each other.
+   * Generates consecutive packed rows.
    *
-   * @param first number of the first one
-   * @param to n/2 bytes for each row
+   * @param first the index of the first row
+   * @param to the output, with n/2 bytes for each row
    */
   public void expand(Bytes32 seed, Matrix matrix, long first, byte[][] to) {
     for (int from = 0; from < to.length; from += rowsAtOnce) {
@@ -82,7 +83,7 @@ public final class RowExpander {
     }
   }
 
-  /** {@code key ‖ u32 c}, padded to a block, for each digest c of a row. */
+  /** Prepares the padded message block {@code key ‖ u32 c} for each digest c of a row. */
   private void message(int at, ByteBuffer key) {
     int end = at + digests;
     for (int i = 0; i < 8; i++) {
@@ -121,7 +122,7 @@ public final class RowExpander {
     }
   }
 
-  /** The eight numbers move up by a name each round, and not in memory. */
+  /** Runs SHA-256 round i, rotating the indices of the working variables instead of copying. */
   private void round(int i, int[] w) {
     int at = 64 - i;
     step(
@@ -138,9 +139,9 @@ public final class RowExpander {
   }
 
   /**
-   * Everything is read before anything is written: the compiler cannot know that these are eight
-   * different arrays, and a reading after a writing would keep it from vector instructions (four
-   * times slower).
+   * Applies one round to all digests. All reads precede the writes because the compiler cannot rule
+   * out aliasing between the arrays. A read after a write prevents vectorisation, which makes the
+   * loop four times slower.
    */
   private static void step(
       int[] a, int[] b, int[] c, int[] d, int[] e, int[] f, int[] g, int[] h, int[] w, int k) {

@@ -1,4 +1,4 @@
-/** What a workload's input and output mean, byte for byte. */
+/** The byte formats of the built-in workloads' inputs and outputs. */
 @NullMarked
 package network.assay.contracts.protocol.work;
 
