@@ -13,15 +13,15 @@ import network.assay.oracle.verify.attest.x509.Pem;
 import network.assay.oracle.verify.attest.x509.VerifyKey;
 
 /**
- * What tools write into files of their own beside a quote: register values and the key's public
- * area. Values are taken only where their digest is the quoted one; so is told which file they are.
+ * Reads the PCR values and the public key that tools write to separate files next to a quote. The
+ * file with the PCR values is identified by matching the quote's digest.
  */
 final class TpmBeside {
   private static final int PUBLIC_BYTES_MAX = 1024;
   private static final int RSA = 0x01;
   private static final int ECC = 0x23;
 
-  // tpm2-tools' serialized form: TPML_PCR_SELECTION as C has it, a count, then lists of 8 digests.
+  // tpm2-tools' format: a C struct TPML_PCR_SELECTION, a count, then lists of 8 digests.
   private static final int SELECTION_BYTES = 132;
   private static final int LIST_BYTES = 532;
   private static final int DIGEST_BYTES = 66;
@@ -29,7 +29,7 @@ final class TpmBeside {
 
   private TpmBeside() {}
 
-  /** The registers that a quote is of, out of any attachment that holds them; else none. */
+  /** Returns the PCR values from the attachment that matches the quote, or an empty map. */
   static Map<HashAlgorithm, Map<Integer, byte[]>> values(
       TpmQuote quote, TpmSignature signature, List<byte[]> attachments) {
     int length = 0;
@@ -64,7 +64,7 @@ final class TpmBeside {
     return found;
   }
 
-  /** The digests of tpm2-tools' form one after the other; empty where it is none. */
+  /** Concatenates the digests of a tpm2-tools file. Returns no bytes for any other format. */
   private static byte[] serialized(byte[] raw, int length) {
     int lists = (raw.length - SELECTION_BYTES - 4) / LIST_BYTES;
     if (lists < 1 || lists > LISTS_MAX || raw.length != SELECTION_BYTES + 4 + lists * LIST_BYTES) {
@@ -83,7 +83,7 @@ final class TpmBeside {
     return joined.toByteArray();
   }
 
-  /** A key as "PUBLIC KEY" among the attachments: it checks signatures and is nobody's. */
+  /** Finds a PEM "PUBLIC KEY" attachment. Such a key verifies signatures but is not trusted. */
   static Optional<VerifyKey> plainKey(List<byte[]> attachments) {
     for (byte[] raw : attachments) {
       boolean pem = raw.length > 64 && raw.length <= PUBLIC_BYTES_MAX && raw[0] == '-';
@@ -94,14 +94,14 @@ final class TpmBeside {
             return Optional.of(VerifyKey.ofSpki(keys.getFirst()));
           }
         } catch (AttestException e) {
-          // Something else in PEM.
+          // Not a valid public key, so try the next attachment.
         }
       }
     }
     return Optional.empty();
   }
 
-  /** A TPMT_PUBLIC, or a TPM2B_PUBLIC, among the attachments. */
+  /** Finds a TPMT_PUBLIC or a TPM2B_PUBLIC among the attachments. */
   static Optional<TpmPublic> publicArea(List<byte[]> attachments) {
     for (byte[] raw : attachments) {
       boolean sized =
@@ -119,7 +119,7 @@ final class TpmBeside {
         try {
           return Optional.of(TpmPublic.read(area));
         } catch (AttestException e) {
-          // Something else that begins so.
+          // Not a public area after all, so try the next attachment.
         }
       }
     }

@@ -8,11 +8,11 @@ import network.assay.oracle.verify.attest.Collateral;
 import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.eventlog.EventLog;
 
-/** Finds out what the evidence is packed in, and adds what lies beside it. */
+/** Detects the format of TPM evidence, parses it, and merges in its attachments. */
 final class TpmCollector {
   private TpmCollector() {}
 
-  /** Whether bytes are any of the forms. */
+  /** Returns whether the bytes look like any supported format of TPM evidence. */
   static boolean looksLike(byte[] raw) {
     return isMessage(raw)
         || HclReport.looksLike(raw)
@@ -24,9 +24,9 @@ final class TpmCollector {
   }
 
   /**
-   * Everything that was handed in.
+   * Combines the evidence, its attachments and the collateral's AK certificates.
    *
-   * @throws AttestException if it is none of the forms, or does not hold together
+   * @throws AttestException if the evidence is malformed or in an unknown format
    */
   static TpmEvidence collect(Evidence evidence, Collateral collateral) {
     TpmEvidence read = read(evidence.raw(), evidence.attachments());
@@ -38,7 +38,7 @@ final class TpmCollector {
         evidence.attachments().stream().filter(EventLog::looksLike).findFirst());
   }
 
-  /** A TPMS_ATTEST, or a TPM2B_ATTEST: its length before it. */
+  /** Returns whether the bytes are a TPMS_ATTEST or a length-prefixed TPM2B_ATTEST. */
   static boolean isMessage(byte[] raw) {
     return TpmQuote.looksLike(raw)
         || (raw.length > 8
@@ -46,7 +46,7 @@ final class TpmCollector {
             && TpmQuote.looksLike(Arrays.copyOfRange(raw, 2, 9)));
   }
 
-  /** The quote of either form. */
+  /** Parses a quote from a TPMS_ATTEST or a TPM2B_ATTEST. */
   static TpmQuote message(byte[] raw) {
     return TpmQuote.read(TpmQuote.looksLike(raw) ? raw : Arrays.copyOfRange(raw, 2, raw.length));
   }
@@ -93,7 +93,7 @@ final class TpmCollector {
     return TpmEvidence.of(quotes).vouched(Optional.of(hcl), Optional.empty());
   }
 
-  /** A quote with its signature and registers in files of their own. */
+  /** Assembles a quote whose message, signature and PCR values are separate attachments. */
   private static Optional<SignedQuote> loose(List<byte[]> attachments) {
     for (byte[] raw : attachments) {
       if (isMessage(raw)) {
@@ -114,7 +114,7 @@ final class TpmCollector {
         try {
           return signature(raw, quote);
         } catch (AttestException e) {
-          // Something else that begins so.
+          // Not a signature after all, so try the next attachment.
         }
       }
     }
@@ -130,7 +130,7 @@ final class TpmCollector {
         && raw[2] == 0;
   }
 
-  /** A TPMT_SIGNATURE, or bare bytes. */
+  /** Parses a TPMT_SIGNATURE or a raw signature. */
   static TpmSignature signature(byte[] raw, TpmQuote quote) {
     return structure(raw) ? TpmSignature.read(raw) : TpmSignature.plain(raw, quote);
   }

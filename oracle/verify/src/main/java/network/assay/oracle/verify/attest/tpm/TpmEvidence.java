@@ -5,17 +5,17 @@ import java.util.Optional;
 import network.assay.oracle.verify.attest.x509.VerifyKey;
 
 /**
- * What was handed in, whatever it was packed in.
+ * Parsed TPM evidence, independent of its input format.
  *
- * @param quotes at least one, unless there is an HCL report
- * @param hcl Azure's paravisor report, which vouches for the key
- * @param hardware what the HCL report needs beside it: a VCEK, or a TD quote
- * @param attestationKey the key as the TPM describes it
- * @param plainKey the key alone, of which nobody says what else it signs
- * @param delivered certificates in the same packing
- * @param certificates of that key and its issuers, in any order, from wherever they came
- * @param eventLog what was measured
- * @param unread a part that somebody else's verifier would look at and this build does not read
+ * @param quotes the signed quotes; at least one, unless there is an HCL report
+ * @param hcl Azure's paravisor report, which attests the key
+ * @param hardware the VCEK or the TD quote that is needed to verify the HCL report
+ * @param attestationKey the key's TPM public area
+ * @param plainKey a bare public key, whose usage restrictions are unknown
+ * @param delivered the certificates embedded in the evidence itself
+ * @param certificates candidate certificates of the key and its issuers, from all sources
+ * @param eventLog the log of measured events
+ * @param unread the name of a part that other verifiers check and this one cannot parse
  */
 record TpmEvidence(
     List<SignedQuote> quotes,
@@ -28,7 +28,7 @@ record TpmEvidence(
     Optional<byte[]> eventLog,
     Optional<String> unread) {
 
-  /** Quotes without anything that says whose key it is. */
+  /** Creates evidence that holds only quotes, with no information about their key. */
   static TpmEvidence of(List<SignedQuote> quotes) {
     return new TpmEvidence(
         List.copyOf(quotes),
@@ -42,7 +42,7 @@ record TpmEvidence(
         Optional.empty());
   }
 
-  /** The same with a paravisor's report and what it needs beside it. */
+  /** Returns a copy with a paravisor report and its VCEK or TD quote. */
   TpmEvidence vouched(Optional<HclReport> report, Optional<byte[]> beside) {
     return new TpmEvidence(
         quotes,
@@ -56,13 +56,13 @@ record TpmEvidence(
         unread);
   }
 
-  /** The same with what else lay in the packing. */
+  /** Returns a copy with the other parts that were embedded in the evidence. */
   TpmEvidence with(
       Optional<TpmPublic> key, List<byte[]> certs, Optional<byte[]> log, Optional<String> part) {
     return new TpmEvidence(quotes, hcl, hardware, key, plainKey, certs, certs, log, part);
   }
 
-  /** The same with what lay beside the packing, where it had none of its own. */
+  /** Returns a copy with the given certificates, and missing parts taken from attachments. */
   TpmEvidence beside(
       Optional<HclReport> report,
       Optional<TpmPublic> key,
@@ -81,7 +81,7 @@ record TpmEvidence(
         unread);
   }
 
-  /** The key by which the quotes are checked, if one is known at all. */
+  /** Returns the key that verifies the quotes, from the HCL report or the public area. */
   Optional<VerifyKey> key() {
     return hcl.map(HclReport::attestationKey).or(() -> attestationKey.map(TpmPublic::key));
   }

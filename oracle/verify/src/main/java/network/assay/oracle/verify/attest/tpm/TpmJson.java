@@ -19,11 +19,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Quotes in JSON of whatever tool: go-tpm-tools' Attestation message as JSON, attested TLS', and
- * others with a quote, its signature and its registers in one object. Bytes are recognised by what
- * they are (a quote, a paravisor's or TD's report, certificates, a public area, a log), a signature
- * and registers by the names of their members. Where something is looked for decides nothing about
- * what is believed.
+ * Extracts TPM quotes from the JSON of any tool, such as go-tpm-tools or attested TLS. A quote, its
+ * signature and its PCR values must be in one object. Signatures and PCR values are found by field
+ * name. Quotes, reports, certificates, public areas and logs are recognised by their content. A
+ * value's location in the document has no effect on whether it is trusted.
  */
 final class TpmJson {
   private static final String REASON = "TPM_JSON";
@@ -34,7 +33,7 @@ final class TpmJson {
   private static final int LEAF_MIN = 16;
   private static final int PCRS = 24;
 
-  /** "\u00ffTCG", type quote: in hex, base64, and base64 behind a length of two bytes. */
+  /** A quote's header (0xFF, "TCG", type) in hex, base64, and base64 after a 2-byte length. */
   private static final List<String> MARKS =
       List.of("ff5443478018", "FF5443478018", "/1RDR4AY", "_1RDR4AY", "VENHgBgA");
 
@@ -47,7 +46,7 @@ final class TpmJson {
 
   private TpmJson() {}
 
-  /** Whether a text that begins as JSON has a quote somewhere in it; cheap. */
+  /** Cheaply tests whether the bytes start like JSON and contain a quote's header. */
   static boolean looksLike(byte[] raw) {
     int at = 0;
     while (at < raw.length && (raw[at] == ' ' || raw[at] == '\n' || raw[at] == '\r')) {
@@ -85,9 +84,9 @@ final class TpmJson {
   }
 
   /**
-   * Reads the quotes and what lies with them.
+   * Extracts the quotes and the evidence that accompanies them.
    *
-   * @throws AttestException if there is none, or one that does not hold together
+   * @throws AttestException if there is no quote, or a quote is malformed
    */
   static TpmEvidence read(byte[] raw) {
     TpmJson found = new TpmJson();
@@ -119,7 +118,7 @@ final class TpmJson {
     return leaves.stream().filter(kind).findFirst();
   }
 
-  /** A hardware report in a form that only its own tools read: they would, so we say so. */
+  /** Names a hardware report in an unsupported tool format, to be reported as unchecked. */
   private Optional<String> unread() {
     for (JsonNode object : objects) {
       for (String name : object.propertyNames()) {
@@ -134,7 +133,6 @@ final class TpmJson {
     return Optional.empty();
   }
 
-  // --- The tree ---
 
   private void collect(JsonNode node) {
     if (++nodes > NODES_MAX || leaves.size() > LEAVES_MAX || keylime.size() > QUOTES_MAX) {
@@ -158,7 +156,7 @@ final class TpmJson {
     }
   }
 
-  /** A list of byte values, hex, base64 or PEM; null for anything else. */
+  /** Decodes an array of byte values, hex, base64 or PEM. Returns null for anything else. */
   private static byte @Nullable [] bytes(JsonNode node) {
     if (node.isString() && node.stringValue().length() >= LEAF_MIN) {
       return decoded(node.stringValue());
@@ -206,7 +204,6 @@ final class TpmJson {
     return name.replace("_", "").toLowerCase(Locale.ROOT);
   }
 
-  // --- One quote ---
 
   private Optional<SignedQuote> quote(JsonNode object) {
     TpmQuote message = null;
@@ -238,7 +235,7 @@ final class TpmJson {
             values.isEmpty() ? TpmBeside.values(message, signed, leaves) : values));
   }
 
-  /** Lists by position, objects by index, lists of objects that say it; banks by length. */
+  /** Collects PCR values from an array, an object keyed by index, or index-value objects. */
   private static void registers(
       JsonNode node, TpmQuote quote, Map<HashAlgorithm, Map<Integer, byte[]>> into) {
     int position = 0;
@@ -290,9 +287,8 @@ final class TpmJson {
   }
 
   /**
-   * Only what is quoted counts: tools hand over registers that they did not quote, too. Zeros in
-   * base64 are hex digits as well: of two readings the one that a quoted bank has room for is
-   * taken.
+   * Stores a PCR value only if the quote selects it, because tools also output unquoted PCRs.
+   * Base64 zeros are also valid hex, so the decoding whose length fits a quoted bank is used.
    */
   private static void register(
       int index, JsonNode node, TpmQuote quote, Map<HashAlgorithm, Map<Integer, byte[]>> into) {

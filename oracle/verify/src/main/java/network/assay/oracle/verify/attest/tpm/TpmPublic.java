@@ -9,12 +9,12 @@ import network.assay.oracle.verify.attest.x509.EcKey;
 import network.assay.oracle.verify.attest.x509.VerifyKey;
 
 /**
- * A TPMT_PUBLIC: a key as the TPM describes it.
+ * A TPMT_PUBLIC, the TPM's description of a public key.
  *
- * @param raw the bytes; their hash with the name algorithm before it is the key's name
- * @param nameAlgorithm the hash of its name
+ * @param raw the encoded structure; the key's name is the name algorithm followed by its hash
+ * @param nameAlgorithm the hash algorithm of the key's name
  * @param attributes TPMA_OBJECT bits
- * @param key what checks signatures
+ * @param key the public key
  */
 record TpmPublic(byte[] raw, HashAlgorithm nameAlgorithm, long attributes, VerifyKey key) {
   private static final int RSA = 0x0001;
@@ -28,7 +28,7 @@ record TpmPublic(byte[] raw, HashAlgorithm nameAlgorithm, long attributes, Verif
   /**
    * Reads a public area.
    *
-   * @throws AttestException if it is none, or of another kind than RSA or a NIST curve
+   * @throws AttestException if it is malformed, or the key is neither RSA nor on a NIST curve
    */
   static TpmPublic read(byte[] raw) {
     ByteReader in = new ByteReader(raw, "TPMT_PUBLIC");
@@ -104,7 +104,7 @@ record TpmPublic(byte[] raw, HashAlgorithm nameAlgorithm, long attributes, Verif
     }
   }
 
-  /** Whether the TPM signs nothing with it but what it made itself, and never lets it out. */
+  /** Whether the key cannot leave the TPM and signs only data that the TPM generated. */
   boolean restrictedSigner() {
     long all = FIXED_TPM | RESTRICTED | SIGN;
     return (attributes & all) == all && (attributes & DECRYPT) == 0;

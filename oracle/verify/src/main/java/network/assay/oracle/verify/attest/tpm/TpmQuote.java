@@ -7,17 +7,17 @@ import network.assay.oracle.verify.attest.eventlog.HashAlgorithm;
 import network.assay.oracle.verify.attest.wire.ByteReader;
 
 /**
- * A TPMS_ATTEST that is a quote, big-endian.
+ * A big-endian TPMS_ATTEST structure of type quote.
  *
- * @param raw what is signed
- * @param signerName TPM2B_NAME of the key, as the TPM knows it
- * @param extraData the challenge
- * @param clockMillis since the TPM was manufactured, with resets and restarts
- * @param resets how often it was reset
- * @param restarts how often it was resumed
- * @param firmware vendor's version
- * @param selections banks in the order in which they were digested
- * @param pcrDigest hash of the selected registers
+ * @param raw the signed bytes
+ * @param signerName the TPM2B_NAME of the signing key
+ * @param extraData the verifier's nonce
+ * @param clockMillis the TPM's clock, which persists across resets and restarts
+ * @param resets the TPM's reset count
+ * @param restarts the TPM's restart count
+ * @param firmware the vendor's firmware version
+ * @param selections the selected PCRs by bank, in the order in which they were hashed
+ * @param pcrDigest the hash of the selected PCR values
  */
 record TpmQuote(
     byte[] raw,
@@ -29,7 +29,7 @@ record TpmQuote(
     long firmware,
     List<Selection> selections,
     byte[] pcrDigest) {
-  /** TPM_GENERATED_VALUE: no key restricted to the TPM's own data signs outside bytes with it. */
+  /** TPM_GENERATED_VALUE. A restricted key never signs external data with this prefix. */
   static final long MAGIC = 0xff544347L;
 
   private static final int TYPE_QUOTE = 0x8018;
@@ -38,14 +38,14 @@ record TpmQuote(
   private static final int SELECTIONS_MAX = 5;
 
   /**
-   * Registers of one bank.
+   * The selected PCRs of one bank.
    *
-   * @param bank by its hash
-   * @param pcrs indices, ascending
+   * @param bank the bank's hash algorithm
+   * @param pcrs the PCR indices, ascending
    */
   record Selection(HashAlgorithm bank, List<Integer> pcrs) {}
 
-  /** Whether bytes begin like one. */
+  /** Returns whether the bytes start with TPM_GENERATED_VALUE. */
   static boolean looksLike(byte[] raw) {
     return raw.length > 6
         && (raw[0] & 0xff) == 0xff
@@ -55,10 +55,9 @@ record TpmQuote(
   }
 
   /**
-   * Reads a quote.
+   * Parses a quote.
    *
-   * @throws AttestException if it was not made by a TPM, is another kind of attestation, or does
-   *     not hold together
+   * @throws AttestException if it is malformed, or has the wrong magic value or type
    */
   static TpmQuote read(byte[] raw) {
     ByteReader in = new ByteReader(raw, "TPMS_ATTEST");

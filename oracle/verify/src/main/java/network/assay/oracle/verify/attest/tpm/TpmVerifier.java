@@ -27,23 +27,23 @@ import network.assay.oracle.verify.attest.x509.LinkCache;
 import network.assay.oracle.verify.attest.x509.VerifyKey;
 
 /**
- * Verifies TPM quotes. A quote is worth what its key is worth: in Azure's confidential VMs the
- * processor's own report vouches for it, elsewhere a certificate or a policy must.
+ * Verifies TPM quotes. A quote is trusted only if its attestation key is. In Azure's confidential
+ * VMs the CPU's report attests that key. Elsewhere it needs a certificate or a policy entry.
  */
 public final class TpmVerifier implements FamilyVerifier {
   private final List<FamilyVerifier> hardware;
   private final LinkCache links;
 
   /**
-   * A verifier.
+   * Creates a verifier with its own cache of verified certificate signatures.
    *
-   * @param hardware verifiers of the reports that may lie below a vTPM: SNP and TDX
+   * @param hardware the verifiers for the SNP and TDX reports that may attest a vTPM
    */
   public TpmVerifier(List<FamilyVerifier> hardware) {
     this(hardware, new LinkCache(256));
   }
 
-  /** A verifier that shares what it knows of certificates' signatures. */
+  /** Creates a verifier that uses the given cache of verified certificate signatures. */
   public TpmVerifier(List<FamilyVerifier> hardware, LinkCache links) {
     this.hardware = List.copyOf(hardware);
     this.links = links;
@@ -74,7 +74,7 @@ public final class TpmVerifier implements FamilyVerifier {
     List<Cert> certs = AttestationKey.certificates(read.certificates());
     quotes(claims, facts, read, certs);
     if (!claims.noneFails()) {
-      // A quote by another key or of other registers: whatever vouches for the key is beside it.
+      // If the quote's signature or PCR values are wrong, trust in the key is irrelevant.
       return Appraisal.of(Family.TPM, claims, facts.build());
     }
     claims.check("family", policy.names(Family.TPM), "tpm", "a family that the policy names");
@@ -124,7 +124,7 @@ public final class TpmVerifier implements FamilyVerifier {
     registers(claims, facts, read);
   }
 
-  /** The key that is vouched for; certificates are asked only where there is no other. */
+  /** Returns the evidence's attestation key, else the certificates' keys, else a bare key. */
   private static List<VerifyKey> keys(TpmEvidence read, List<Cert> certs) {
     if (read.key().isPresent()) {
       return List.of(read.key().get());
@@ -184,7 +184,7 @@ public final class TpmVerifier implements FamilyVerifier {
     return all;
   }
 
-  /** SHA-256 if it was quoted, since allow-lists name that; SHA-1 never counts. */
+  /** Selects the SHA-256 bank, which allow-lists use, or else any quoted bank except SHA-1. */
   private static Optional<Bank> strongest(TpmEvidence read) {
     List<Bank> all = banks(read);
     return all.stream()
@@ -208,7 +208,7 @@ public final class TpmVerifier implements FamilyVerifier {
     claims.check("nonce", same && want.length > 0, got.toString(), Hashes.hex(want));
   }
 
-  /** A bare quote carries nothing of the guest's but the nonce. */
+  /** Compares the expected report data with extraData, a bare quote's only guest-chosen field. */
   private static void reportData(Claims claims, TpmEvidence read, Expectations expectations) {
     if (expectations.reportData().isPresent() && !read.quotes().isEmpty()) {
       byte[] got = read.quotes().getFirst().quote().extraData();
@@ -251,7 +251,7 @@ public final class TpmVerifier implements FamilyVerifier {
             bank -> RegisterChecks.pcrs(claims, log, bank.bank(), bank.pcrs()),
             () -> claims.missing("eventlog", "registers to compare the log with"));
     for (Bank bank : banks(read)) {
-      // Every bank that was quoted: a log whose banks tell two stories is no log.
+      // A log is invalid unless it replays correctly in every quoted bank that it covers.
       boolean other = strongest(read).filter(bank::equals).isEmpty();
       if (other && log.algorithms().contains(bank.bank())) {
         claims.check(
@@ -263,7 +263,7 @@ public final class TpmVerifier implements FamilyVerifier {
     }
   }
 
-  /** Another verifier's claims under a name of their own. */
+  /** Returns copies of another verifier's claims with a prefix added to their names. */
   static List<Claim> prefixed(String prefix, List<Claim> claims) {
     return claims.stream()
         .map(c -> new Claim(prefix + "." + c.name(), c.outcome(), c.got(), c.want()))

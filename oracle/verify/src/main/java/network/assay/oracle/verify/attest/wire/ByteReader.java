@@ -4,8 +4,8 @@ import java.util.Arrays;
 import network.assay.oracle.verify.attest.AttestException;
 
 /**
- * A cursor over bytes that nobody vouches for. Every read is bounded by the window it was made for
- * and refused by {@link AttestException}, reason {@code TRUNCATED}, before anything is allocated.
+ * A bounds-checked cursor over untrusted bytes. A read past the end throws {@link AttestException}
+ * with the reason {@code TRUNCATED} before anything is allocated.
  */
 public final class ByteReader {
   private final byte[] bytes;
@@ -29,17 +29,16 @@ public final class ByteReader {
     this.what = what;
   }
 
-  /** Where the next read begins, from the array's start. */
+  /** Returns the offset of the next read, counted from the start of the underlying array. */
   public int position() {
     return position;
   }
 
-  /** How many bytes are left. */
   public int remaining() {
     return end - position;
   }
 
-  /** The next byte, unsigned, left where it is. */
+  /** Returns the next unsigned byte without consuming it. */
   public int peek() {
     need(1);
     return bytes[position] & 0xff;
@@ -61,7 +60,7 @@ public final class ByteReader {
     return little(4);
   }
 
-  /** Eight bytes, little-endian; above 2^63 it is negative. */
+  /** Reads eight bytes, little-endian. Values of 2^63 or more are returned as negative. */
   public long u64le() {
     return little(8);
   }
@@ -76,7 +75,7 @@ public final class ByteReader {
     return big(4);
   }
 
-  /** Eight bytes, big-endian; above 2^63 it is negative. */
+  /** Reads eight bytes, big-endian. Values of 2^63 or more are returned as negative. */
   public long u64be() {
     return big(8);
   }
@@ -89,13 +88,12 @@ public final class ByteReader {
     return copy;
   }
 
-  /** Passes over {@code length} bytes. */
   public void skip(long length) {
     need(length);
     position += (int) length;
   }
 
-  /** A reader of the next {@code length} bytes alone; this one goes on behind them. */
+  /** Returns a reader limited to the next {@code length} bytes, and advances past them. */
   public ByteReader window(long length, String name) {
     need(length);
     ByteReader window = new ByteReader(bytes, position, position + (int) length, name);
@@ -103,7 +101,7 @@ public final class ByteReader {
     return window;
   }
 
-  /** Refuses bytes that nothing asked for: what is not read is not checked either. */
+  /** Throws if unread bytes remain, because they would escape validation. */
   public void end() {
     if (position != end) {
       throw new AttestException(
@@ -111,7 +109,7 @@ public final class ByteReader {
     }
   }
 
-  /** A copy of {@code [from, to)} of the array, for what is hashed as it stood. */
+  /** Copies the range {@code [from, to)} of the underlying array, without moving the cursor. */
   public byte[] between(int from, int to) {
     return Arrays.copyOfRange(bytes, from, to);
   }

@@ -1,4 +1,4 @@
-/** Reading hostile bytes: bounded, both byte orders, one refusal. */
+/** Bounds-checked reading of untrusted binary data in either byte order. */
 @NullMarked
 package network.assay.oracle.verify.attest.wire;
 

@@ -15,12 +15,12 @@ import network.assay.oracle.verify.attest.Hashes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One parsed X.509 v3 certificate (RFC 5280). Parsing believes nothing: see {@link Chains} for
- * trust. Two are equal if their bytes are. May be shared by threads.
+ * A parsed X.509 v3 certificate (RFC 5280). Parsing implies no trust; see {@link Chains} for path
+ * validation. Instances are thread-safe, and are equal if their bytes are equal.
  */
 public final class Cert {
 
-  /** Device certificates with measurements stay below 8 kB. */
+  /** The size limit. Even device certificates with measurements stay below 8 kB. */
   public static final int BYTES_MAX = 16 << 10;
 
   public static final int KEY_DIGITAL_SIGNATURE = 0x80;
@@ -80,7 +80,7 @@ public final class Cert {
     tbs.end();
   }
 
-  /** Skips an issuer's or subject's unique id: a bit string, which some makers wrap in its tag. */
+  /** Skips an issuer's or subject's unique id, a bit string that some vendors tag explicitly. */
   private static void uniqueId(Der tbs, int number) {
     if (tbs.peek() == (0xa0 | number)) {
       Der wrapped = tbs.any();
@@ -99,9 +99,9 @@ public final class Cert {
   }
 
   /**
-   * Reads one certificate and nothing after it.
+   * Parses exactly one DER certificate.
    *
-   * @throws AttestException if it is no v3 certificate with a key that is understood
+   * @throws AttestException if it is not a v3 certificate with a supported key
    */
   public static Cert parse(byte[] der) {
     if (der.length > BYTES_MAX) {
@@ -111,8 +111,8 @@ public final class Cert {
   }
 
   /**
-   * Reads up to {@code countMax} certificates, PEM or DER one after the other; around PEM only
-   * white space and NUL.
+   * Parses up to {@code countMax} concatenated PEM or DER certificates. Only white space and NUL
+   * may surround the PEM blocks.
    */
   public static List<Cert> parseAll(byte[] pemOrDer, int countMax) {
     List<Cert> certs = new ArrayList<>();
@@ -122,7 +122,7 @@ public final class Cert {
     return certs;
   }
 
-  /** The bytes; not to be changed. */
+  /** Returns the DER encoding. The caller must not modify the array. */
   public byte[] der() {
     return der;
   }
@@ -137,7 +137,6 @@ public final class Cert {
     return known;
   }
 
-  /** The serial number. */
   public BigInteger serial() {
     return serial;
   }
@@ -177,12 +176,11 @@ public final class Cert {
     return notAfter;
   }
 
-  /** The public key, SubjectPublicKeyInfo. */
+  /** Returns the public key as a DER SubjectPublicKeyInfo. */
   public byte[] spki() {
     return spki;
   }
 
-  /** The public key. */
   public VerifyKey key() {
     return key;
   }
@@ -197,12 +195,12 @@ public final class Cert {
     return Arrays.equals(issuer, subject);
   }
 
-  /** Whether basicConstraints says CA. */
+  /** Whether the basicConstraints extension marks this certificate as a CA. */
   public boolean isCa() {
     return extensions.ca;
   }
 
-  /** How many CAs may stand between this one and a leaf; -1 for any number. */
+  /** The maximum number of intermediate CAs below this one, or -1 for no limit. */
   public int pathLen() {
     return extensions.pathLen;
   }
@@ -212,7 +210,7 @@ public final class Cert {
     return extensions.keyUsage;
   }
 
-  /** Extended key usages, dotted; empty where there are none. */
+  /** Returns the extended key usages as dotted OIDs, or an empty set if there are none. */
   public Set<String> extendedKeyUsages() {
     return extensions.extendedKeyUsages;
   }
@@ -227,7 +225,7 @@ public final class Cert {
     return extensions.unknownCritical;
   }
 
-  /** Whether this key signed the certificate; decides nothing else. */
+  /** Returns whether the given key signed this certificate. Nothing else is checked. */
   public boolean signedBy(VerifyKey signer) {
     return signer.verifies(algorithm, der, tbsFrom, tbsTo, signature);
   }
@@ -276,7 +274,7 @@ public final class Cert {
     return found;
   }
 
-  /** What the extensions say. */
+  /** The certificate's parsed extensions. */
   private static final class Extensions {
     private static final Set<String> UNDERSTOOD = Set.of("2.5.29.15", "2.5.29.19", "2.5.29.37");
 

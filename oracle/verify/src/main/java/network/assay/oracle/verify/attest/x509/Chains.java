@@ -10,57 +10,55 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From a leaf to a pinned root (RFC 5280, 6): signatures, validity, names, CA, keyUsage, pathLen,
- * critical extensions. Intermediates may come in any order; only the anchors are believed, and
- * these byte for byte.
+ * Builds and validates a certificate path to a pinned root (RFC 5280, 6). It checks signatures,
+ * validity, names, CA flags, keyUsage, pathLen and critical extensions. Intermediates may be given
+ * in any order. Only the exact anchor certificates are trusted.
  */
 public final class Chains {
 
   /** NVIDIA's chains have five certificates, Nitro's four or five. */
   public static final int LENGTH_MAX = 8;
 
-  /** Bounds the work on many certificates of the same name. */
+  /** Limits the signature checks when many certificates share a subject name. */
   private static final int SIGNATURES_MAX = 16;
 
   private Chains() {}
 
-  /** How a chain came out. */
+  /** The result of validating a certificate chain. */
   public sealed interface Result permits Valid, Invalid {}
 
   /**
-   * The chain holds.
+   * A valid chain.
    *
    * @param path leaf first, the pinned root last
-   * @param from when the last of them becomes valid
-   * @param until when the first of them expires
+   * @param from the latest notBefore in the path
+   * @param until the earliest notAfter in the path
    */
   public record Valid(List<Cert> path, Instant from, Instant until) implements Result {
 
-    /** The leaf. */
     public Cert leaf() {
       return path.getFirst();
     }
 
-    /** The pinned root. */
     public Cert root() {
       return path.getLast();
     }
   }
 
   /**
-   * The chain does not hold.
+   * An invalid chain, with the actual and the expected value.
    *
-   * @param reason UPPER_CASE
+   * @param reason an upper-case error code, such as CERT_EXPIRED
    */
   public record Invalid(String reason, String got, String want) implements Result {}
 
   /**
-   * What is asked of a chain beyond what is always asked.
+   * Requirements for a chain in addition to the standard checks.
    *
-   * @param leafKeyUsage bits that the leaf's keyUsage must have, if it is not 0
-   * @param leafExtendedKeyUsage dotted OIDs of which the leaf must have each
-   * @param criticalHandled OIDs of critical extensions that the caller looks at himself
-   * @param leafMayBeCa whether the end of the chain may itself be a CA
+   * @param leafKeyUsage the bits that the leaf's keyUsage must have, or 0 for no requirement
+   * @param leafExtendedKeyUsage the extended key usages that the leaf must have, as dotted OIDs
+   * @param criticalHandled the OIDs of critical extensions that the caller checks itself
+   * @param leafMayBeCa whether the leaf may be a CA
    * @param caKeyUsageRequired whether a CA without any keyUsage is refused
    */
   public record Rules(
@@ -72,23 +70,22 @@ public final class Chains {
 
     private static final Rules STRICT = new Rules(0, Set.of(), Set.of(), false, true);
 
-    /** Any leaf that is no CA, under CAs with keyUsage. */
+    /** Requires that the leaf is not a CA and that every CA has a keyUsage extension. */
     public static Rules strict() {
       return STRICT;
     }
 
-    /** The same for leaves that sign. */
+    /** Like {@link #strict}, and also requires the digitalSignature usage in the leaf. */
     public static Rules signer() {
       return new Rules(Cert.KEY_DIGITAL_SIGNATURE, Set.of(), Set.of(), false, true);
     }
   }
 
   /**
-   * Looks for the way from the leaf to an anchor.
+   * Builds a path from the leaf to an anchor and validates it.
    *
-   * @param pool certificates that may stand between, in any order, not believed; the leaf and the
-   *     root may be among them
-   * @param links remembers signatures that were checked before
+   * @param pool untrusted candidate intermediates in any order; may include the leaf and the root
+   * @param links the cache of verified signatures
    */
   public static Result verify(
       Cert leaf,

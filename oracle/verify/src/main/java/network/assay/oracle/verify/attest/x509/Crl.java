@@ -62,9 +62,9 @@ public final class Crl {
   }
 
   /**
-   * Reads one list, DER or PEM, and nothing after it.
+   * Parses exactly one CRL in DER or PEM.
    *
-   * @throws AttestException if it is none, has no next update, is a delta or indirect list
+   * @throws AttestException if it is malformed, has no nextUpdate, or is a delta or indirect CRL
    */
   public static Crl parse(byte[] pemOrDer) {
     if (pemOrDer.length > 2 * BYTES_MAX) {
@@ -108,7 +108,7 @@ public final class Crl {
     }
   }
 
-  /** The bytes; not to be changed. */
+  /** Returns the DER encoding. The caller must not modify the array. */
   public byte[] der() {
     return der;
   }
@@ -133,12 +133,12 @@ public final class Crl {
     return Cert.commonName(issuer);
   }
 
-  /** From when it says what is revoked. */
+  /** Returns the start of the list's validity period. */
   public Instant thisUpdate() {
     return thisUpdate;
   }
 
-  /** Until when. */
+  /** Returns the end of the list's validity period. */
   public Instant nextUpdate() {
     return nextUpdate;
   }
@@ -153,15 +153,15 @@ public final class Crl {
     return revoked.contains(serial);
   }
 
-  /** Whether this key signed the list; decides nothing else. */
+  /** Returns whether the given key signed this list. Nothing else is checked. */
   public boolean signedBy(VerifyKey signer) {
     return signer.verifies(algorithm, der, tbsFrom, tbsTo, signature);
   }
 
   /**
-   * What is wrong with this list as the word of {@code issuerCert} at this time, or nothing.
+   * Returns why this is not a valid CRL of {@code issuerCert} at the given time, or empty if it is.
    *
-   * @param links remembers signatures that were checked before
+   * @param links the cache of verified signatures
    */
   public Optional<Chains.Invalid> problem(Cert issuerCert, Instant at, LinkCache links) {
     if (!Arrays.equals(issuer, issuerCert.subject())) {

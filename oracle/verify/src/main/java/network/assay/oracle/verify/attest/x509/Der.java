@@ -6,9 +6,9 @@ import java.util.Arrays;
 import network.assay.oracle.verify.attest.AttestException;
 
 /**
- * A reader over a stretch of DER (ITU-T X.690): definite, minimal lengths and one-byte tags only.
- * Reading an element moves the cursor past it and gives a reader over its contents. Every step is
- * bounded by the stretch, and nothing is copied until asked for.
+ * A bounds-checked reader for DER (ITU-T X.690). It accepts only definite, minimal lengths and
+ * one-byte tags. Reading an element advances the cursor and returns a reader over the element's
+ * contents. Bytes are copied only on request.
  */
 public final class Der {
   public static final int BOOLEAN = 0x01;
@@ -37,12 +37,11 @@ public final class Der {
     this.at = from;
   }
 
-  /** A reader over all of these bytes. */
   public static Der of(byte[] bytes) {
     return new Der(bytes, 0, 0, bytes.length);
   }
 
-  /** A reader over part of these bytes. */
+  /** Creates a reader over the range {@code [from, to)} of the array. */
   public static Der of(byte[] bytes, int from, int to) {
     java.util.Objects.checkFromToIndex(from, to, bytes.length);
     return new Der(bytes, from, from, to);
@@ -89,7 +88,7 @@ public final class Der {
     return new Der(bytes, start, contents, at);
   }
 
-  /** Reads an element of this tag. */
+  /** Reads the next element, which must have the given tag. */
   public Der read(int tag) {
     if (peek() != tag) {
       throw bad("tag " + peek() + " at " + at, "tag " + tag);
@@ -97,19 +96,18 @@ public final class Der {
     return any();
   }
 
-  /** Reads a sequence. */
   public Der sequence() {
     return read(SEQUENCE);
   }
 
-  /** Reads past an element of this tag. */
+  /** Skips the next element, which must have the given tag. */
   @CanIgnoreReturnValue
   public Der skip(int tag) {
     read(tag);
     return this;
   }
 
-  /** Refuses what comes after the last element that is understood. */
+  /** Throws if unread bytes remain. */
   public void end() {
     if (at != to) {
       throw bad((to - at) + " bytes left over", "none");
@@ -156,19 +154,19 @@ public final class Der {
     return text.toString();
   }
 
-  /** Reads a whole number of at most {@code bytesMax} bytes. */
+  /** Reads an INTEGER of at most {@code bytesMax} bytes. */
   public BigInteger integer(int bytesMax) {
     Der number = read(INTEGER);
     number.minimal(bytesMax);
     return new BigInteger(bytes, number.from, number.to - number.from);
   }
 
-  /** Reads a whole number from 0 to 2^31-1. */
+  /** Reads an INTEGER from 0 to 2^31-1. */
   public int smallInteger() {
     return smallInteger(INTEGER);
   }
 
-  /** Reads a whole number from 0 to 2^31-1 under another tag (ENUMERATED). */
+  /** Reads an integer from 0 to 2^31-1 that has the given tag, such as ENUMERATED. */
   public int smallInteger(int tag) {
     Der number = read(tag);
     number.minimal(5);
@@ -234,17 +232,17 @@ public final class Der {
     return bytes[header] & 0xff;
   }
 
-  /** Where this element's header begins. */
+  /** Returns the offset of this element's header in the underlying array. */
   public int headerAt() {
     return header;
   }
 
-  /** Where this element ends. */
+  /** Returns the offset just past this element in the underlying array. */
   public int endAt() {
     return to;
   }
 
-  /** How many bytes of contents there are. */
+  /** Returns the length of the contents in bytes. */
   public int length() {
     return to - from;
   }

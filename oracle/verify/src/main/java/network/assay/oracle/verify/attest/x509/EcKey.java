@@ -10,8 +10,8 @@ import org.bouncycastle.math.ec.ECAlgorithms;
 import org.bouncycastle.math.ec.ECPoint;
 
 /**
- * A public key on P-256, P-384 or P-521 (FIPS 186-5), over Bouncy Castle's curve arithmetic made
- * for these primes.
+ * A public key on P-256, P-384 or P-521 (FIPS 186-5). Verification uses Bouncy Castle's optimised
+ * arithmetic for these curves.
  */
 public final class EcKey implements VerifyKey {
 
@@ -34,7 +34,7 @@ public final class EcKey implements VerifyKey {
       this.bytes = bytes;
     }
 
-    /** Bytes of a coordinate, and of r and s each. */
+    /** Returns the length in bytes of a coordinate, which is also that of r and of s. */
     public int bytes() {
       return bytes;
     }
@@ -48,7 +48,7 @@ public final class EcKey implements VerifyKey {
     this.point = point;
   }
 
-  /** A key of a curve's OID and an uncompressed point (04 ‖ x ‖ y). */
+  /** Creates a key from a curve's OID and an uncompressed point (04 ‖ x ‖ y). */
   static EcKey of(String oid, byte[] encoded) {
     for (Curve curve : Curve.values()) {
       if (curve.oid.equals(oid)) {
@@ -59,7 +59,7 @@ public final class EcKey implements VerifyKey {
   }
 
   /**
-   * A key of an uncompressed point, 04 ‖ x ‖ y.
+   * Creates a key from an uncompressed point, 04 ‖ x ‖ y.
    *
    * @throws AttestException if the point is not on the curve
    */
@@ -75,7 +75,7 @@ public final class EcKey implements VerifyKey {
     }
   }
 
-  /** A key of the raw coordinates x ‖ y, as quotes carry it. */
+  /** Creates a key from the raw coordinates x ‖ y, the encoding used in quotes. */
   public static EcKey ofRaw(Curve curve, byte[] xy) {
     byte[] encoded = new byte[xy.length + 1];
     encoded[0] = 4;
@@ -83,7 +83,6 @@ public final class EcKey implements VerifyKey {
     return of(curve, encoded);
   }
 
-  /** The curve. */
   public Curve curve() {
     return curve;
   }
@@ -114,7 +113,7 @@ public final class EcKey implements VerifyKey {
     return verifiesHash(VerifyKey.hash(algorithm, data, from, to), r, s);
   }
 
-  /** Whether r ‖ s, each of the curve's size, big-endian, is this key's signature of the hash. */
+  /** Verifies a signature of the hash given as r ‖ s, each big-endian and of the curve's size. */
   @CheckReturnValue
   public boolean verifiesRaw(byte[] hash, byte[] rs) {
     if (rs.length != 2 * curve.bytes) {
@@ -126,7 +125,7 @@ public final class EcKey implements VerifyKey {
         new BigInteger(1, Arrays.copyOfRange(rs, curve.bytes, rs.length)));
   }
 
-  /** ECDSA verification (FIPS 186-5, 6.4.2): r and s from 1 to n-1. */
+  /** Verifies an ECDSA signature (FIPS 186-5, 6.4.2). Both r and s must be from 1 to n-1. */
   @CheckReturnValue
   public boolean verifiesHash(byte[] hash, BigInteger r, BigInteger s) {
     BigInteger n = curve.parameters.getN();

@@ -3,9 +3,9 @@ package network.assay.oracle.verify.attest.x509;
 import network.assay.contracts.protocol.cache.LruCache;
 
 /**
- * Remembers which signatures were found good: this certificate or list, by that certificate's key.
- * Only what no time can change is kept; validity, usage and revocation are looked at every time.
- * Bad signatures are not remembered. May be shared by threads.
+ * A thread-safe cache of successful signature checks. An entry, or link, records that a certificate
+ * or CRL was signed by a certain issuer's key. Failed checks are not cached, and validity, key
+ * usage and revocation are checked on every use.
  */
 public final class LinkCache {
   private final int linksMax;
@@ -14,16 +14,16 @@ public final class LinkCache {
   private record Link(String signed, String signer) {}
 
   /**
-   * A cache that forgets the link used longest ago.
+   * Creates an LRU cache.
    *
-   * @param linksMax 0 remembers nothing
+   * @param linksMax the maximum number of entries; 0 disables caching
    */
   public LinkCache(int linksMax) {
     this.linksMax = linksMax;
     this.links = new LruCache<>(linksMax);
   }
 
-  /** A cache that remembers nothing. */
+  /** Returns an instance with caching disabled. */
   public static LinkCache none() {
     return new LinkCache(0);
   }

@@ -12,17 +12,17 @@ import network.assay.oracle.verify.attest.Hashes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer of an OCSP responder (RFC 6960), as bytes. Parsing believes nothing; {@link #judge}
- * asks who signed it, about which certificate it speaks, and for how long.
+ * A parsed OCSP response (RFC 6960). Parsing implies no trust: {@link #judge} checks the signer,
+ * the certificate that the response covers, and the validity period.
  */
 public final class OcspResponse {
-  /** Answers with a responder's certificate have some 2 kB. */
+  /** The size limit. A response with a responder's certificate has about 2 kB. */
   public static final int BYTES_MAX = 64 << 10;
 
-  /** Extended key usage of a responder to whom a CA has delegated its answers. */
+  /** The extended key usage of a delegated OCSP responder. */
   public static final String OCSP_SIGNING = "1.3.6.1.5.5.7.3.9";
 
-  /** How long an answer counts that names no end of its own. */
+  /** The validity period of a response that has no nextUpdate. */
   public static final Duration WITHOUT_END = Duration.ofDays(1);
 
   private static final String BASIC = "1.3.6.1.5.5.7.48.1.1";
@@ -40,7 +40,7 @@ public final class OcspResponse {
     "unauthorized"
   };
 
-  /** How an answer came out for one certificate. */
+  /** The result of checking a response for one certificate. */
   public enum Status {
     /** Signed, fresh, and the certificate is not revoked. */
     GOOD,
@@ -48,28 +48,28 @@ public final class OcspResponse {
     REVOKED,
     /** Signed, and the responder does not know the certificate. */
     UNKNOWN,
-    /** Signed, but its time is over. */
+    /** The response is validly signed but has expired. */
     STALE,
-    /** Signed, but its time has not come. */
+    /** The response is validly signed but not yet valid. */
     NOT_YET,
-    /** It speaks about other certificates only. */
+    /** The response covers only other certificates. */
     OTHER_CERTIFICATE,
-    /** Nobody signed it who may answer for the issuer. */
+    /** Neither the issuer nor one of its delegated responders signed the response. */
     UNTRUSTED,
-    /** Our nonce is not in it. */
+    /** The response does not contain the request's nonce. */
     NONCE_MISMATCH,
     /** The responder refused to answer. */
     REFUSED
   }
 
   /**
-   * How the answer came out.
+   * A status with the actual and the expected value.
    *
-   * @param until until when it holds; the time of judgement where it does not hold at all
+   * @param until the response's expiry if the status is GOOD, otherwise the time of the check
    */
   public record Answer(Status status, String got, String want, Instant until) {}
 
-  /** One certificate that the answer speaks of. */
+  /** A SingleResponse: the status of one certificate. */
   private record Single(
       String hash,
       byte[] nameHash,
@@ -112,9 +112,9 @@ public final class OcspResponse {
   }
 
   /**
-   * Reads one response and nothing after it.
+   * Parses exactly one DER response.
    *
-   * @throws AttestException if it is none
+   * @throws AttestException if it is malformed
    */
   public static OcspResponse parse(byte[] der) {
     if (der.length > BYTES_MAX) {
@@ -134,7 +134,7 @@ public final class OcspResponse {
     }
   }
 
-  /** Serial numbers that the answer speaks of, lower-case hex. */
+  /** Returns the serial numbers that the response covers, in lower-case hex. */
   public List<String> serials() {
     return singles.stream().map(single -> single.serial().toString(16)).toList();
   }
@@ -255,11 +255,11 @@ public final class OcspResponse {
   }
 
   /**
-   * What the answer says of a certificate.
+   * Validates the response and returns the status of a certificate.
    *
-   * @param issuer whose answers count: its own, or those of a responder that it signed for that
-   * @param asked the nonce that was sent with the request; empty where the answer was fetched for
-   *     many. Where one was sent, an answer without it is none
+   * @param issuer the certificate's issuer; it or a delegated responder must have signed
+   * @param asked the request's nonce, which the response must echo; empty for a shared response
+   *     that was fetched without one
    */
   public Answer judge(Cert cert, Cert issuer, Optional<byte[]> asked, Instant at) {
     if (responseStatus != 0 || basic.length == 0) {
@@ -305,7 +305,7 @@ public final class OcspResponse {
     return new Answer(status, got, want, until);
   }
 
-  /** The value is an octet string; some responders echo the bytes bare. */
+  /** Checks the nonce, which should be an OCTET STRING but which some responders echo raw. */
   private boolean echoes(byte[] asked) {
     if (nonce == null || asked.length == 0) {
       return false;

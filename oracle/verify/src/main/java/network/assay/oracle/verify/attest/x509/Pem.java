@@ -7,13 +7,13 @@ import java.util.Base64;
 import java.util.List;
 import network.assay.oracle.verify.attest.AttestException;
 
-/** PEM (RFC 7468), strictly: blocks of one label, and between them only white space and NUL. */
+/** A strict PEM parser (RFC 7468): one label, and only white space and NUL between blocks. */
 public final class Pem {
   private static final byte[] DASHES = "-----".getBytes(StandardCharsets.US_ASCII);
 
   private Pem() {}
 
-  /** Certificates as DER: from PEM, or DER one after the other. */
+  /** Returns the DER encoding of each certificate in PEM or concatenated DER input. */
   public static List<byte[]> certificates(byte[] pemOrDer, int countMax) {
     return blocks(pemOrDer, "CERTIFICATE", countMax);
   }
@@ -28,9 +28,10 @@ public final class Pem {
   }
 
   /**
-   * Blocks of a label, decoded; or, where the bytes begin with a DER sequence, its elements.
+   * Decodes the PEM blocks with the given label. Input that starts with a DER sequence is split
+   * into its top-level elements instead.
    *
-   * @throws AttestException for more than {@code countMax}, other labels, other text
+   * @throws AttestException if there are over {@code countMax} blocks, other labels or stray text
    */
   public static List<byte[]> blocks(byte[] pemOrDer, String label, int countMax) {
     if (pemOrDer.length > 0 && pemOrDer[0] == Der.SEQUENCE) {

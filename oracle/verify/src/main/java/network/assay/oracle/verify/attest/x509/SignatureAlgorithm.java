@@ -3,7 +3,7 @@ package network.assay.oracle.verify.attest.x509;
 import java.util.Arrays;
 import network.assay.oracle.verify.attest.AttestException;
 
-/** The signatures that vendors of evidence use. For PSS the salt is as long as the hash. */
+/** The signature algorithms that hardware vendors use. The PSS salt is as long as the hash. */
 public enum SignatureAlgorithm {
   ECDSA_SHA256("SHA-256", Kind.ECDSA),
   ECDSA_SHA384("SHA-384", Kind.ECDSA),
@@ -15,7 +15,7 @@ public enum SignatureAlgorithm {
   RSA_PSS_SHA384("SHA-384", Kind.PSS),
   RSA_PSS_SHA512("SHA-512", Kind.PSS);
 
-  /** The scheme around the hash. */
+  /** The signature scheme, independent of the hash algorithm. */
   enum Kind {
     ECDSA,
     PKCS1,

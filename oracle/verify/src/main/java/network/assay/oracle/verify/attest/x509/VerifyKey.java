@@ -16,25 +16,25 @@ import org.bouncycastle.crypto.signers.Ed25519Signer;
 import org.bouncycastle.crypto.signers.PSSSigner;
 import org.bouncycastle.crypto.signers.RSADigestSigner;
 
-/** A public key that checks signatures: an elliptic curve's or RSA's. May be shared by threads. */
+/** A thread-safe public key that verifies signatures: ECDSA, RSA or Ed25519. */
 public sealed interface VerifyKey permits EcKey, VerifyKey.Rsa, VerifyKey.Ed25519 {
 
   /**
-   * Whether the signature is this key's over these bytes. An algorithm of another kind of key, and
-   * a signature that does not parse, is not.
+   * Verifies a signature over the range {@code [from, to)} of the data. Returns false if the
+   * algorithm does not match the key type or the signature is malformed.
    *
    * @param signature DER for ECDSA, as certificates carry it; see {@link EcKey} for raw r ‖ s
    */
   @CheckReturnValue
   boolean verifies(SignatureAlgorithm algorithm, byte[] data, int from, int to, byte[] signature);
 
-  /** The same over all of the bytes. */
+  /** Verifies a signature over the whole array. */
   @CheckReturnValue
   default boolean verifies(SignatureAlgorithm algorithm, byte[] data, byte[] signature) {
     return verifies(algorithm, data, 0, data.length, signature);
   }
 
-  /** Words for claims: "P-256", "RSA-4096". */
+  /** Returns the key type for messages, such as "P-256" or "RSA-4096". */
   String kind();
 
   /**
@@ -79,7 +79,7 @@ public sealed interface VerifyKey permits EcKey, VerifyKey.Rsa, VerifyKey.Ed2551
       this.key = key;
     }
 
-    /** A key of modulus and exponent, both within sensible bounds. */
+    /** Creates a key from an odd modulus of 2048 to 8192 bits and a small odd exponent. */
     public static Rsa of(BigInteger modulus, BigInteger exponent) {
       int bits = modulus.signum() > 0 ? modulus.bitLength() : 0;
       boolean sane = bits >= 2048 && bits <= 8192 && modulus.testBit(0);
@@ -127,8 +127,8 @@ public sealed interface VerifyKey permits EcKey, VerifyKey.Rsa, VerifyKey.Ed2551
     }
 
     /**
-     * PSS with the longest salt that the key has room for, as TPMs make it which are not in FIPS
-     * mode; {@link #verifies} wants a salt as long as the hash.
+     * Verifies a PSS signature with the maximum salt length, which TPMs use outside FIPS mode.
+     * {@link #verifies} requires a salt as long as the hash.
      */
     @CheckReturnValue
     public boolean verifiesLongestSalt(
@@ -155,7 +155,7 @@ public sealed interface VerifyKey permits EcKey, VerifyKey.Rsa, VerifyKey.Ed2551
     }
   }
 
-  /** An Ed25519 key (RFC 8032): for tokens, since no vendor's certificates have one. */
+  /** An Ed25519 key (RFC 8032). Only tokens use one; no vendor's certificates do. */
   final class Ed25519 implements VerifyKey {
     private static final int SIGNATURE_BYTES = 64;
     private final Ed25519PublicKeyParameters key;
@@ -165,9 +165,9 @@ public sealed interface VerifyKey permits EcKey, VerifyKey.Rsa, VerifyKey.Ed2551
     }
 
     /**
-     * A key of its 32 bytes.
+     * Creates a key from its 32-byte encoding.
      *
-     * @throws AttestException if they are no point
+     * @throws AttestException if the bytes are not a valid curve point
      */
     public static Ed25519 of(byte[] raw) {
       try {
@@ -175,7 +175,7 @@ public sealed interface VerifyKey permits EcKey, VerifyKey.Rsa, VerifyKey.Ed2551
           return new Ed25519(new Ed25519PublicKeyParameters(raw, 0));
         }
       } catch (IllegalArgumentException e) {
-        // Falls through to the one refusal.
+        // Reported by the exception below.
       }
       throw new AttestException("ED25519_KEY", raw.length + " bytes", "32 bytes of a point");
     }
@@ -185,7 +185,7 @@ public sealed interface VerifyKey permits EcKey, VerifyKey.Rsa, VerifyKey.Ed2551
       return "Ed25519";
     }
 
-    /** Certificates' algorithms are none of this key's. */
+    /** Returns false, because no {@link SignatureAlgorithm} applies to an Ed25519 key. */
     @Override
     public boolean verifies(
         SignatureAlgorithm algorithm, byte[] data, int from, int to, byte[] signature) {
@@ -205,7 +205,7 @@ public sealed interface VerifyKey permits EcKey, VerifyKey.Rsa, VerifyKey.Ed2551
     }
   }
 
-  /** The hash that the algorithm signs, of a stretch of bytes. */
+  /** Hashes the range {@code [from, to)} of the data with the algorithm's hash function. */
   static byte[] hash(SignatureAlgorithm algorithm, byte[] data, int from, int to) {
     MessageDigest digest = Hashes.messageDigest(algorithm.hash());
     digest.update(data, from, to - from);

@@ -6,7 +6,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import network.assay.oracle.verify.attest.AttestException;
 
-/** Times of certificates and lists: UTCTime and GeneralizedTime, in seconds, with Z. */
+/** Parses the UTCTime and GeneralizedTime of certificates and CRLs, in whole UTC seconds. */
 final class X509Time {
 
   private X509Time() {}

@@ -1,6 +1,6 @@
 /**
- * Certificates, revocation lists and signatures, from bounded DER to pinned roots; no network, no
- * clock. RFC 5280 as far as the vendors of evidence use it; whatever is not understood is refused.
+ * Parses and verifies X.509 certificates, revocation lists and signatures, without network or clock
+ * access. It covers the part of RFC 5280 that hardware vendors use and refuses the rest.
  */
 @NullMarked
 package network.assay.oracle.verify.attest.x509;
