@@ -7,8 +7,8 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * Where the money for one Order waits, computed without asking the chain; docs/PROTOCOL.md §11.
- * Sources: EIP-1014 (CREATE2), EIP-1167 (minimal proxy).
+ * Computes an Order's deposit address without a chain request (docs/PROTOCOL.md §11). Sources:
+ * EIP-1014 (CREATE2), EIP-1167 (minimal proxy).
  *
  * @param factory the DepositFactory
  * @param code the contract that every deposit address is a clone of
@@ -20,10 +20,10 @@ public record DepositAddresses(Address factory, Address code) {
       HexFormat.of().parseHex("5af43d82803e903d91602b57fd5bf3");
 
   /**
-   * The address that an order's payer pays to.
+   * Returns an order's deposit address.
    *
-   * @param payer the Order's consumer, to whom all goes back that the Order does not take
-   * @param refundableAt from when on anybody may send it back, chain time in seconds
+   * @param payer the Order's consumer, which is refunded any funds that the Order does not use
+   * @param refundableAt the chain time in seconds from which anyone may trigger the refund
    */
   public Address of(Bytes32 orderHash, Address payer, long refundableAt) {
     Bytes32 salt =

@@ -10,7 +10,7 @@ import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.payment.AccountSignature;
 import tools.jackson.databind.JsonNode;
 
-/** Scheme {@code exact} by EIP-3009: one signed transfer of just the price. */
+/** A payment in x402's {@code exact} scheme: a signed EIP-3009 transfer of exactly the price. */
 public record ExactPayment(TransferAuthorization authorization, AccountSignature signature)
     implements WalletPayment {
   public static final String SCHEME = "exact";

@@ -1,9 +1,9 @@
 package network.assay.coordinator.pay;
 
 /**
- * Why a payment is not taken.
+ * The reason why a payment is rejected.
  *
- * @param reason x402's name of the error, or one of ours in its manner
- * @param detail what was wanted and what came
+ * @param reason an x402 error code, or an Assay code in the same style
+ * @param detail the expected and the actual value
  */
 public record Fault(String reason, String detail) {}

@@ -9,7 +9,7 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.payment.AccountSignature;
 import tools.jackson.databind.JsonNode;
 
-/** Members of hostile JSON, each of the type that it must have. */
+/** Reads the fields of untrusted JSON, and checks their types and sizes. */
 final class Members {
   private static final int KEY_SIGNATURE_CHARS = 2 + 2 * Signature.SIZE;
 
@@ -46,7 +46,7 @@ final class Members {
     return Bytes32.fromHex(hex(in, name, 66));
   }
 
-  /** In any case: wallets write addresses with a checksum in it. */
+  /** Reads hexadecimal text as lower case, because wallets write mixed-case checksums. */
   static String hex(JsonNode in, String name, int charsMax) {
     return text(in, name, charsMax).toLowerCase(Locale.ROOT);
   }
@@ -57,7 +57,7 @@ final class Members {
         withStandardV(hex(in, name, 2 + 2 * AccountSignature.BYTES_MAX)));
   }
 
-  /** 65 bytes; a wallet's v of 0 or 1 is 27 or 28. */
+  /** Reads a 65-byte signature, and converts a v of 0 or 1 to 27 or 28. */
   static Signature signature(JsonNode in, String name) {
     return Signature.fromHex(withStandardV(hex(in, name, KEY_SIGNATURE_CHARS)));
   }

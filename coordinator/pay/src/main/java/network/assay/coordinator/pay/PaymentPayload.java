@@ -9,13 +9,13 @@ import network.assay.contracts.protocol.ProtocolException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What a client pays with; header {@value X402#SIGNATURE}.
+ * A client's payment, from the header {@value X402#SIGNATURE}.
  *
- * @param accepted the way that it chose, as it was offered
- * @param payload what the scheme wants
- * @param extensions what the client says besides; hostile like all of it
- * @param identifier the client's own name for this payment, where it gave one
- * @param hash of the header: equal payments are the same payment
+ * @param accepted the offered payment requirements that the client chose
+ * @param payload the scheme-specific data
+ * @param extensions the client's extension data, which is untrusted like all the rest
+ * @param identifier the client's own id for this payment, if it gave one
+ * @param hash the header's hash, by which a repeated payment is recognized
  */
 public record PaymentPayload(
     Requirements accepted,
@@ -25,14 +25,14 @@ public record PaymentPayload(
     Bytes32 hash) {
   static final String IDENTIFIER = "payment-identifier";
 
-  /** Reads a hostile header. */
+  /** Parses an untrusted header value. */
   public static PaymentPayload decode(String header) {
     JsonNode in = X402.decode(header);
     return read(in, Keccak.hash(header.getBytes(UTF_8)));
   }
 
   /**
-   * Reads one that stands in a body.
+   * Parses a payment from a request body.
    *
    * @param in an object of type PaymentPayload
    */

@@ -5,11 +5,11 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What a request costs, and the ways to pay it; header {@value X402#REQUIRED} of an answer 402.
+ * The payment options of a 402 response, sent in the header {@value X402#REQUIRED}.
  *
- * @param error why it was not served, for people
- * @param url of the resource
- * @param model that the request names, for catalogs; empty for none
+ * @param error a human-readable reason why the request was not served
+ * @param url the resource's URL
+ * @param model the model that the request names, for catalogs; empty for none
  */
 public record PaymentRequired(
     String error,
@@ -18,7 +18,7 @@ public record PaymentRequired(
     String mimeType,
     List<Requirements> accepts,
     String model) {
-  /** Bounds of payment-identifier's id. */
+  /** The JSON Schema of the payment-identifier extension. */
   private static final String IDENTIFIER_SCHEMA =
       """
       {"$schema":"https://json-schema.org/draft/2020-12/schema","type":"object","properties":\
@@ -26,7 +26,7 @@ public record PaymentRequired(
       "required":["required"]}\
       """;
 
-  /** What a client adds to it: the permit that it signed. */
+  /** The JSON Schema of the approval extension, in which a client sends its signed permit. */
   private static final String APPROVAL_SCHEMA =
       """
       {"$schema":"https://json-schema.org/draft/2020-12/schema","type":"object","required":\
@@ -43,7 +43,7 @@ public record PaymentRequired(
     this(error, url, description, mimeType, accepts, "");
   }
 
-  /** The header's value. */
+  /** Encodes this message as the header's value. */
   public String encode() {
     ObjectNode out = X402.JSON.createObjectNode();
     out.put("x402Version", X402.VERSION);

@@ -12,12 +12,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * One way to pay, as x402 version 2 writes it ({@code PaymentRequirements}).
+ * One payment option: x402 version 2's {@code PaymentRequirements}.
  *
- * @param network CAIP-2, as {@code eip155:1}
- * @param amount of the asset's base units
- * @param payTo who is paid
- * @param extra what the scheme needs besides; texts
+ * @param network a CAIP-2 chain id, such as {@code eip155:1}
+ * @param amount in the asset's base units
+ * @param payTo the recipient
+ * @param extra additional, scheme-specific fields
  */
 public record Requirements(
     String scheme,
@@ -27,7 +27,7 @@ public record Requirements(
     Address payTo,
     long maxTimeoutSeconds,
     SortedMap<String, String> extra) {
-  /** The member of {@code extra} that says when a payment is settled. */
+  /** The key in {@code extra} whose value specifies when a payment is settled. */
   public static final String FLOW = "paymentFlow";
 
   /** The payment is settled before the request is served. */
@@ -41,12 +41,12 @@ public record Requirements(
     extra = Collections.unmodifiableSortedMap(new TreeMap<>(extra));
   }
 
-  /** CAIP-2's name of an EVM chain. */
+  /** Returns the CAIP-2 id of an EVM chain. */
   public static String network(long chainId) {
     return "eip155:" + chainId;
   }
 
-  /** A text that the scheme put beside its members. */
+  /** Returns a required scheme-specific field, and throws if it is missing. */
   public String extra(String name) {
     String value = extra.get(name);
     if (value == null) {
@@ -56,8 +56,8 @@ public record Requirements(
   }
 
   /**
-   * What another's terms have otherwise, by x402's names of errors; empty where they say the same.
-   * Neither time nor {@link #extra} is looked at.
+   * Compares other requirements with these, and returns the first mismatch as an x402 error. The
+   * timeout and {@link #extra} are ignored.
    */
   public Optional<Fault> fault(Requirements got) {
     if (!scheme.equals(got.scheme)) {
@@ -89,7 +89,7 @@ public record Requirements(
     extra.forEach(more::put);
   }
 
-  /** Reads what a client echoes; what we did not write ourselves is refused by name. */
+  /** Parses the requirements that a client echoes. Malformed input gives INVALID_PAYMENT. */
   public static Requirements read(JsonNode in) {
     SortedMap<String, String> extra = new TreeMap<>();
     JsonNode more = in.path("extra");

@@ -10,24 +10,24 @@ import network.assay.contracts.protocol.Signature;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Scheme {@value #SCHEME}: money is put into escrow once, for one provider, and each request brings
- * a signed voucher over all that is owed so far. docs/PROTOCOL.md §16.
+ * A payment in the scheme {@value #SCHEME}. Funds are put into escrow once, for one provider, and
+ * each request carries a signed voucher for the total owed so far. See docs/PROTOCOL.md §16.
  *
- * @param opening what opens the session, in its first payment; later it is known
- * @param cumulative owed with this request, base units
+ * @param opening the data that opens the session; needed only in its first payment
+ * @param cumulative the total owed including this request, in base units
  */
 public record SessionPayment(
     long jobId, BigInteger cumulative, Signature voucher, Optional<Opening> opening) {
   public static final String SCHEME = "assay-session";
 
   /**
-   * The Order and what pays for it: its consumer's signature (payment lane 1), or a transfer that
-   * anybody signed to the Order's deposit address (lane 4). The latter is how somebody gives a
-   * program a budget: the program's key is the consumer, and has no money of its own.
+   * A session's Order and its funding: either the consumer's signature (payment lane 1), or a
+   * transfer by any payer to the Order's deposit address (lane 4). The latter gives a budget to a
+   * program whose key is the consumer and has no funds of its own.
    *
-   * @param validBefore exclusive, Unix seconds; of a deposit when it may be sent back
-   * @param payment {@link Signature#NONE} of a deposit
-   * @param transfer empty where the deposit was made before
+   * @param validBefore exclusive, Unix seconds; for a deposit, the time when it becomes refundable
+   * @param payment the consumer's signature, or {@link Signature#NONE} for a deposit
+   * @param transfer empty unless the deposit still has to be made
    */
   public record Opening(
       Order order, BigInteger validBefore, Signature payment, Optional<ExactPayment> transfer) {}

@@ -6,12 +6,12 @@ import network.assay.contracts.protocol.Address;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What became of a payment; header {@value X402#RESPONSE}.
+ * The outcome of a payment, sent in the header {@value X402#RESPONSE}.
  *
- * @param transaction its hash; empty where there is none
- * @param errorReason empty where it succeeded
- * @param amount what was charged, base units, where the scheme says so
- * @param extra further members that the scheme answers with
+ * @param transaction the transaction hash; empty if there is none
+ * @param errorReason empty if the payment succeeded
+ * @param amount the amount charged in base units, if the scheme reports it
+ * @param extra additional, scheme-specific fields
  */
 public record SettlementResponse(
     String transaction,
@@ -20,7 +20,7 @@ public record SettlementResponse(
     Optional<String> errorReason,
     Optional<BigInteger> amount,
     java.util.SortedMap<String, String> extra) {
-  /** One that was made. */
+  /** Creates the response for a successful payment. */
   public static SettlementResponse paid(
       String transaction, String network, Address payer, BigInteger amount) {
     return new SettlementResponse(
@@ -32,7 +32,7 @@ public record SettlementResponse(
         java.util.Collections.emptySortedMap());
   }
 
-  /** One that was not. */
+  /** Creates the response for a failed payment. */
   public static SettlementResponse failed(String network, Address payer, String reason) {
     return new SettlementResponse(
         "",
@@ -58,7 +58,7 @@ public record SettlementResponse(
     return out;
   }
 
-  /** The header's value. */
+  /** Encodes this response as the header's value. */
   public String encode() {
     return X402.encode(toJson());
   }

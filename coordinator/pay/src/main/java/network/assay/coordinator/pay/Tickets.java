@@ -3,23 +3,23 @@ package network.assay.coordinator.pay;
 import java.util.Optional;
 
 /**
- * Which requests of a session are paid for. Its vouchers are cumulative, so voucher number n owes n
- * prices; each number is a ticket for one request, once, whatever is repeated or comes out of turn.
- * The highest one pays for all below it.
+ * A sliding window of a session's used vouchers. Vouchers are cumulative: voucher number n is for n
+ * times the price. Each number is a ticket for exactly one request, even if requests are repeated
+ * or reordered. The highest voucher pays for all lower ones.
  *
- * @param highest number seen; 0 before the first
- * @param used bit i: ticket {@code highest - i} was taken
+ * @param highest the highest number seen; 0 before the first
+ * @param used a bit set in which bit i means that ticket {@code highest - i} is used
  */
 public record Tickets(long highest, long used) {
-  /** How far apart requests that are under way at the same time may be. */
+  /** The window's size, which limits how far apart concurrent requests' tickets may be. */
   public static final int SPREAD_MAX = 64;
 
   public static final Tickets NONE = new Tickets(0, 0);
 
   /**
-   * Takes a ticket.
+   * Marks a ticket as used.
    *
-   * @return empty where it was taken before, or lies too far from the highest one
+   * @return the new state, or empty if the ticket is already used or too far from the highest
    */
   public Optional<Tickets> take(long ticket) {
     if (ticket < 1 || ticket > highest + SPREAD_MAX || ticket <= highest - SPREAD_MAX) {
@@ -38,7 +38,7 @@ public record Tickets(long highest, long used) {
     return !release(ticket).equals(this);
   }
 
-  /** Gives one back that nothing was served for: it may be taken again. */
+  /** Marks a ticket as unused again, after its request could not be served. */
   public Tickets release(long ticket) {
     boolean known = ticket <= highest && ticket > highest - SPREAD_MAX;
     return known ? new Tickets(highest, used & ~(1L << (highest - ticket))) : this;

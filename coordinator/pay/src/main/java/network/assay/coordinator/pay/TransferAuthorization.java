@@ -7,8 +7,8 @@ import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
 /**
- * What public x402 clients sign: anybody may hand it to the token, and its nonce is random. Domain:
- * the token's own. Source: EIP-3009.
+ * The EIP-3009 transfer authorization that standard x402 clients sign, in the token's EIP-712
+ * domain. Anyone may submit it to the token, and its nonce is random.
  *
  * @param value token base units
  * @param validAfter exclusive lower bound, Unix seconds

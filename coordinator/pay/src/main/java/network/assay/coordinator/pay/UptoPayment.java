@@ -16,14 +16,13 @@ import network.assay.contracts.protocol.payment.AccountSignature;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Scheme {@code upto} by Permit2: a maximum, of which the one facilitator that is signed for moves
- * as much as is due, once, to the one address that is signed for. Source: x402, scheme {@code upto}
- * on EVM.
+ * A payment in x402's {@code upto} scheme on EVM, which uses Permit2. The payer signs a maximum, a
+ * facilitator and a recipient. That facilitator can then transfer the amount due, once.
  *
  * @param max token base units
- * @param deadline last second in which it holds, Unix
- * @param validAfter first second in which it holds, Unix
- * @param approval the token's permit for Permit2, where the payer never approved it
+ * @param deadline the last Unix second in which the permit is valid
+ * @param validAfter the first Unix second in which the permit is valid
+ * @param approval the token's permit for Permit2, if the payer has not approved Permit2 before
  */
 public record UptoPayment(
     Address payer,
@@ -40,13 +39,13 @@ public record UptoPayment(
     implements WalletPayment {
   public static final String SCHEME = "upto";
 
-  /** The member of a price's extra that names who may move the money. */
+  /** The key in the requirements' {@code extra} that names the facilitator. */
   public static final String FACILITATOR = "facilitatorAddress";
 
-  /** x402's extension by which the token is told by a signature that Permit2 may move its money. */
+  /** The x402 extension that approves Permit2 with a signature instead of a transaction. */
   public static final String APPROVAL = "eip2612GasSponsoring";
 
-  /** The same on every chain. */
+  /** Permit2's address, which is the same on every chain. */
   public static final Address PERMIT2 =
       Address.fromHex("0x000000000022d473030f116ddee9f6b43ac78ba3");
 
@@ -78,9 +77,9 @@ public record UptoPayment(
       selector("settleWithPermit((uint256,uint256,bytes32,bytes32,uint8)," + PERMIT + AFTER_PERMIT);
 
   /**
-   * EIP-2612's permit of just the maximum.
+   * An EIP-2612 permit for exactly the maximum.
    *
-   * @param deadline last second in which it holds, Unix
+   * @param deadline the last Unix second in which the permit is valid
    */
   public record Approval(
       Address owner,
@@ -155,7 +154,7 @@ public record UptoPayment(
     return digest(token.chainId());
   }
 
-  /** What is signed: Permit2's typed data, whose domain has no version. */
+  /** Returns the EIP-712 digest that the payer signs. Permit2's domain has no version. */
   public Bytes32 digest(BigInteger chainId) {
     Bytes32 domain =
         Keccak.hash(
@@ -206,7 +205,7 @@ public record UptoPayment(
         .toArray();
   }
 
-  /** What such calldata moves, token base units; empty of any other. */
+  /** Returns the base units that {@link #settle} calldata transfers, or empty for other calls. */
   public static Optional<BigInteger> moved(byte[] calldata) {
     boolean plain = begins(calldata, SETTLE);
     if (!plain && !begins(calldata, SETTLE_WITH_PERMIT)) {

@@ -8,7 +8,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.payment.AccountSignature;
 
-/** What a wallet signed so that its money comes to the address of one Order. */
+/** A wallet's signed authorization to transfer funds to one Order's deposit address. */
 public sealed interface WalletPayment permits ExactPayment, UptoPayment {
   Address payer();
 
@@ -18,20 +18,20 @@ public sealed interface WalletPayment permits ExactPayment, UptoPayment {
   Bytes32 digest(Eip712Domain token);
 
   /**
-   * What is wrong with it, by x402's names of errors; empty where nothing is.
+   * Validates the payment, and returns its first x402 error, or empty if it is valid.
    *
-   * @param want what was to be paid
+   * @param want the required payment
    * @param nowS chain time
    * @param pace sets how long the signature must remain valid
-   * @param signatureCheck says why the signature is not valid; asked only if the terms are right
+   * @param signatureCheck returns why the signature is invalid; called only if the terms are right
    */
   Optional<Fault> fault(
       Requirements want, long nowS, BlockPace pace, Supplier<Optional<String>> signatureCheck);
 
   /**
-   * The same for a signature that must be a key's. Checking a contract wallet takes the chain.
+   * Validates a payment signed by a plain key. A contract wallet would need a chain request.
    *
-   * @param token the asset's own domain
+   * @param token the asset's EIP-712 domain
    */
   default Optional<Fault> fault(Requirements want, Eip712Domain token, long nowS, BlockPace pace) {
     Supplier<Optional<String>> byKey =
@@ -47,7 +47,7 @@ public sealed interface WalletPayment permits ExactPayment, UptoPayment {
     return pace.marginS(3, 6);
   }
 
-  /** Reads the payload of either scheme; others were refused before. */
+  /** Parses an "exact" or "upto" payload. The caller must have rejected other schemes. */
   static WalletPayment of(PaymentPayload payment) {
     return payment.accepted().scheme().equals(UptoPayment.SCHEME)
         ? UptoPayment.of(payment)

@@ -11,7 +11,7 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Version 2 of x402 over HTTP: names, and how a message becomes a header. */
+/** The header names and header encoding of x402 version 2 over HTTP. */
 public final class X402 {
   public static final int VERSION = 2;
 
@@ -19,7 +19,7 @@ public final class X402 {
   public static final String SIGNATURE = "PAYMENT-SIGNATURE";
   public static final String RESPONSE = "PAYMENT-RESPONSE";
 
-  /** Below what the HTTP server takes of headers in all. */
+  /** Below the HTTP server's limit for all headers together. */
   public static final int HEADER_CHARS_MAX = 12 * 1024;
 
   static final JsonMapper JSON =
@@ -28,7 +28,7 @@ public final class X402 {
                   .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                   .streamReadConstraints(
                       StreamReadConstraints.builder()
-                          .maxNestingDepth(16) // an extension brings its JSON Schema along
+                          .maxNestingDepth(16) // extensions embed a JSON Schema
                           .maxStringLength(HEADER_CHARS_MAX)
                           .maxNumberLength(80)
                           .build())
@@ -41,7 +41,7 @@ public final class X402 {
     return Base64.getEncoder().encodeToString(JSON.writeValueAsBytes(message));
   }
 
-  /** Reads a header's value; refused by name where it is too long, no Base64 or no object. */
+  /** Decodes a header. Gives INVALID_PAYMENT if it is too long or not a JSON object in Base64. */
   static JsonNode decode(String header) {
     if (header.length() > HEADER_CHARS_MAX) {
       throw new ProtocolException(

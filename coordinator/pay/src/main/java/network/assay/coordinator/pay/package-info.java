@@ -1,4 +1,4 @@
-/** Payments over HTTP: their messages, and what they must be to be taken. Pure. */
+/** The messages of payments over HTTP, and their validation. This package does no I/O. */
 @NullMarked
 package network.assay.coordinator.pay;
 

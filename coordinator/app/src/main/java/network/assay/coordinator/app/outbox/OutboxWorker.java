@@ -33,20 +33,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends what the outbox owes, and draws the consequences where the chain refused it. Coordinators
- * on one database share the rows by claims; what a dead one had claimed is another's after {@link
- * #CLAIM}.
+ * Sends the transactions in the outbox, and handles those that the chain rejects. Coordinators that
+ * share a database claim rows before they send them. A dead coordinator's claims expire after
+ * {@link #CLAIM}.
  */
 public final class OutboxWorker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OutboxWorker.class);
 
-  /** One look takes so many rows at most; also how many ends are committed together. */
+  /** The most rows that are claimed, or marked as done, in one database transaction. */
   private static final int BATCH = 50;
 
-  /** On their way at a time; more waits in the table, where another may take it. */
+  /** The most transactions in flight. Further rows stay available to other coordinators. */
   private static final int IN_FLIGHT_MAX = 400;
 
-  /** Renewed each look; a process that stalls longer finds its rows in other hands. */
+  /** How long a claim lasts. Each step renews it, so a stalled process loses its rows. */
   public static final Duration CLAIM = Duration.ofSeconds(5);
 
   private final Database database;
@@ -57,14 +57,14 @@ public final class OutboxWorker implements AutoCloseable {
   private final LongSupplier clockMs;
   private final String holder;
 
-  /** Whose claims are renewed; one that falls out by an error is anybody's after its term. */
+  /** The keys of the rows whose claims are renewed. A row dropped by an error loses its claim. */
   private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
 
   private final Queue<Done> ended = new ConcurrentLinkedQueue<>();
   private final ReentrantLock committing = new ReentrantLock();
 
   /**
-   * @param holder names this process's life; its claims are its own
+   * @param holder an id that is unique to this run of the process, and marks its claims
    */
   public OutboxWorker(
       Database database,
@@ -83,7 +83,7 @@ public final class OutboxWorker implements AutoCloseable {
     this.holder = holder;
   }
 
-  /** Hands everything that is due and in nobody's hands to the sender. */
+  /** Claims the rows that are due and unclaimed, and passes them to the sender. */
   public void step() {
     while (true) {
       int room = Math.min(BATCH, IN_FLIGHT_MAX - inFlight.size());
@@ -131,7 +131,7 @@ public final class OutboxWorker implements AutoCloseable {
     }
   }
 
-  /** Ends that come together are committed together, by whoever comes first. */
+  /** Marks a row as done. The thread that gets the lock commits all queued rows in batches. */
   private void done(Claimed claimed, String txHash) {
     ended.add(new Done(claimed, txHash));
     while (!ended.isEmpty() && committing.tryLock()) {
@@ -150,8 +150,7 @@ public final class OutboxWorker implements AutoCloseable {
 
   private void failed(Claimed claimed, Failed failed) {
     Entry entry = claimed.entry();
-    // A journal that was lost, or somebody else's submission of the same order: it is open all the
-    // same.
+    // The job exists anyway: the journal was lost, or a third party submitted the same order.
     if (entry.kind() == Kind.OPEN && chain.state(entry.jobId()) != JobState.NONE) {
       done(claimed, failed.txHash());
       return;
@@ -161,7 +160,7 @@ public final class OutboxWorker implements AutoCloseable {
         database.transaction(tx -> {
           long nowMs = clockMs.getAsLong();
           if (!Outbox.failed(tx, claimed, failed.txHash(), failed.detail(), nowMs)) {
-            return false; // another coordinator took it over and draws the consequences
+            return false; // another coordinator has claimed the row and handles the failure
           }
           String text = entry.kind() + " refused: " + detail(entry, failed);
           String clipped = text.length() <= 512 ? text : text.substring(0, 512);
@@ -180,7 +179,7 @@ public final class OutboxWorker implements AutoCloseable {
             && attempt.device() != null
             && desk.blame(failed.reason(), attempt.offerHash(), attempt.device());
     if (entry.kind() == Kind.JOIN) {
-      return; // still FUNDED: the keeper places it again
+      return; // the job is still FUNDED, so the keeper task places it again
     }
     if (anotherMayDo) {
       boolean placed = placer.place(entry.jobId());
@@ -190,7 +189,7 @@ public final class OutboxWorker implements AutoCloseable {
     database.run(tx -> Jobs.giveUp(tx, entry.jobId(), detail(entry, failed)));
   }
 
-  /** A metered order is tried without its device's Accept once the wait for that is over. */
+  /** Explains a failure. A metered order is sent without an Accept if its device times out. */
   private static String detail(Entry entry, Failed failed) {
     boolean unaccepted =
         entry.kind() == Kind.OPEN
@@ -199,7 +198,7 @@ public final class OutboxWorker implements AutoCloseable {
     return unaccepted ? "the device did not answer in time" : failed.detail();
   }
 
-  /** Gives back what is claimed, so that another coordinator takes it at once. */
+  /** Releases this worker's claims, so that another coordinator can take the rows at once. */
   @Override
   public void close() {
     database.run(tx -> Outbox.release(tx, holder));

@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * x402's facilitator interface for payments of prices that this coordinator named, as for a gateway
- * that stands before it. Others are refused: we would pay a stranger's gas.
+ * Implements x402's facilitator interface, for example for a gateway in front of this coordinator.
+ * It accepts only payments of prices that this coordinator quoted, because it would otherwise pay
+ * the gas for third parties.
  */
 public final class Facilitator {
   private static final Duration LOOK = Duration.ofMillis(40);
@@ -43,8 +44,8 @@ public final class Facilitator {
 
   /**
    * @param sentAs as for {@link PaymentFollower}
-   * @param wake called when a transaction is owed
-   * @param wait how long a settlement's end is waited for
+   * @param wake called after a transaction is added to the outbox
+   * @param wait the timeout for a settlement's outcome
    */
   public Facilitator(
       Database database,
@@ -75,7 +76,7 @@ public final class Facilitator {
 
   public record Verification(boolean isValid, @Nullable String invalidReason, Address payer) {}
 
-  /** What is settled here. */
+  /** Returns the payment schemes that this facilitator settles. */
   public Supported supported() {
     PaymentKind exact = new PaymentKind(2, ExactPayment.SCHEME, network(), null);
     Map<String, List<Address>> signers = Map.of("eip155:*", List.of(chain.self()));
@@ -88,9 +89,9 @@ public final class Facilitator {
   }
 
   /**
-   * Whether a payment would be taken now.
+   * Checks whether a payment would be accepted now.
    *
-   * @param wanted what the caller wants paid, where he says so: another price of ours is none
+   * @param wanted the caller's requirements, if given; they must match the paid order's terms
    */
   public Verification verify(PaymentPayload paid, Optional<Requirements> wanted) {
     try {
@@ -105,10 +106,10 @@ public final class Facilitator {
     }
   }
 
-  /** What became of a payment; {@code known} false where its end is still to come. */
+  /** A settlement's response. {@code known} is false while the transfer is still pending. */
   public record Settled(boolean known, ObjectNode response) {}
 
-  /** The order that is paid, by the terms that it was sold at. */
+  /** Returns the paid order, after checking the payment against the order's terms. */
   private Order order(PaymentPayload paid, Optional<Requirements> wanted) {
     Order order = desk.order(paid);
     String scheme = paid.accepted().scheme();
@@ -122,8 +123,9 @@ public final class Facilitator {
   }
 
   /**
-   * Makes a payment, once; the same again tells more. Of a maximum all moves, since no device is
-   * known yet: what is over the price goes home when the job is opened.
+   * Settles a payment once. Repeating the call returns the current status. An "upto" payment
+   * transfers its whole maximum, because no device is known yet. The excess over the price is
+   * refunded when the job is opened.
    *
    * @param wanted as for {@link #verify}
    */
@@ -153,13 +155,13 @@ public final class Facilitator {
     return new Settled(true, SettlementResponse.failed(network(), payer, reason).toJson());
   }
 
-  /** Its transfer is owed, or was made before, when this returns. */
+  /** Adds the payment's transfer to the outbox, unless it is there or was already made. */
   private void owe(Order order, PaymentPayload paid) {
     Bytes32 orderHash = desk.hash(order);
     if (sent(orderHash).isEmpty()) {
       Optional<Call> transfer = desk.transfer(order, desk.checked(order, paid), order.amount());
       if (transfer.isEmpty()) {
-        return; // somebody handed it in himself
+        return; // a third party has already submitted the transfer
       }
       desk.reserveGas(order.consumer(), orderHash);
       boolean fresh =

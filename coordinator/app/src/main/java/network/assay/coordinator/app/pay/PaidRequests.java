@@ -87,11 +87,11 @@ public final class PaidRequests {
   }
 
   /**
-   * A request.
+   * A request that costs money.
    *
-   * @param payer the wallet that would pay, where the client named it
+   * @param payer the wallet that would pay, if the client named it
    * @param payment header {@value X402#SIGNATURE}
-   * @param holder where it comes from
+   * @param holder the client's IP address
    */
   public record Asked(
       String url, Optional<Address> payer, Optional<String> payment, String holder, Work work) {
@@ -138,7 +138,7 @@ public final class PaidRequests {
 
   public record PaidError(OpenAiError error) {}
 
-  /** Makes the body out of a result. */
+  /** Builds the response body from a result. */
   @FunctionalInterface
   public interface Answer {
     Object of(byte[] plaintext, long tokens, Proof proof);
@@ -313,7 +313,7 @@ public final class PaidRequests {
     };
   }
 
-  /** Clients that repeat failed requests by themselves would sign a second payment. */
+  /** Starts a response to a paid request. It forbids retries, which would sign a new payment. */
   private ResponseEntity.BodyBuilder paid(
       int status, Payment payment, String network, Progress progress) {
     SettlementResponse response =

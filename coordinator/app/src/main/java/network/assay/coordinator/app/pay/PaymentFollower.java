@@ -31,9 +31,9 @@ import network.assay.coordinator.app.store.Transaction;
 import network.assay.coordinator.match.HardwareAsk;
 
 /**
- * Brings payments to their end: transfer, order, result; and back to the payer what no order took.
- * Whoever waits for an answer does it, and a loop for those that nobody waits for any more; twice
- * is once.
+ * Advances payments from transfer to order to result, and refunds the funds that no order took. A
+ * waiting request advances its own payment, and a background loop advances the others. Every step
+ * is idempotent.
  */
 public final class PaymentFollower {
   private static final int AT_ONCE_MAX = 100;
@@ -48,8 +48,8 @@ public final class PaymentFollower {
   private final LongSupplier clockMs;
 
   /**
-   * @param sentAs the newest hash under which a transaction was sent, by its key in the outbox;
-   *     empty before it was
+   * @param sentAs maps an outbox key to the newest hash of its transaction, or to an empty string
+   *     if it has not been sent
    */
   public PaymentFollower(
       Database database,
@@ -70,43 +70,43 @@ public final class PaymentFollower {
     this.clockMs = clockMs;
   }
 
-  /** Where a payment stands. */
+  /** The status of a payment. */
   public sealed interface Progress {
-    /** Hash of the transfer; empty before it is sent. */
+    /** The transfer's transaction hash, or an empty string before it is sent. */
     String transaction();
   }
 
   /**
-   * Not over.
+   * The purchase is still in progress.
    *
-   * @param sentence what is waited for
+   * @param sentence describes what it is waiting for
    */
   public record Pending(String transaction, String sentence) implements Progress {}
 
   /**
-   * A result that matches the commitment that the committee holds. The verdict may still be to
-   * come.
+   * A result that matches the commitment that the committee holds. The verdict may still be
+   * pending.
    *
-   * @param commit what the device signed for it
+   * @param commit the device's signed commitment to the result
    * @param price in base units; below the payment if that was a maximum
    */
   public record Served(String transaction, WorkCommit commit, byte[] plaintext, BigInteger price)
       implements Progress {}
 
   /**
-   * The job is ordered, and its result is for its payer alone.
+   * The job is ordered, and only the payer can decrypt its result.
    *
-   * @param jobId of its newest attempt
+   * @param jobId the id of the newest attempt
    */
   public record Ordered(String transaction, long jobId) implements Progress {}
 
-  /** Nothing will come; what was paid goes back. */
+  /** The purchase has failed, and any payment is refunded. */
   public record Over(String transaction, String reason) implements Progress {}
 
   /** The job has no result that may be served, and the refund is not certain. */
   public record Unusable(String transaction, String code, String message) implements Progress {}
 
-  /** Does what can be done for a payment now, and says where it stands. */
+  /** Advances a payment as far as is possible now, and returns its status. */
   public Progress look(Bytes32 orderHash) {
     Payment payment = database.transaction(tx -> Payments.find(tx, orderHash)).orElseThrow();
     Optional<Outbox.End> end =
@@ -114,7 +114,7 @@ public final class PaymentFollower {
     String hash = hash(orderHash, end);
     return switch (payment.state()) {
       case PAYING -> {
-        // Without a transfer of ours the money was there when it was taken.
+        // Without an outbox entry, the funds had already arrived when the payment was accepted.
         String state = end.map(Outbox.End::state).orElse("DONE");
         if (state.equals("DUE")) {
           yield new Pending(hash, "the transfer is pending");
@@ -133,7 +133,7 @@ public final class PaymentFollower {
     };
   }
 
-  /** Sends on a payment that waits at its forwarding address. True while that transfer is due. */
+  /** Forwards a payment from its forwarding address. Returns true while that is pending. */
   private boolean forwards(Payment payment, String keyPrefix) {
     String key = keyPrefix + payment.orderHash().hex();
     Optional<Outbox.End> known = database.transaction(tx -> Outbox.end(tx, key));
@@ -160,7 +160,7 @@ public final class PaymentFollower {
     database.run(tx -> Payments.set(tx, payment.orderHash(), payment.state(), to, reason));
   }
 
-  /** What lies at the order's deposit address. */
+  /** Returns the token balance of the order's deposit address. */
   private BigInteger waiting(Payment payment) {
     Address at =
         Deposits.of(
@@ -181,7 +181,7 @@ public final class PaymentFollower {
                   HardwareAsk.ANY,
                   0));
     } catch (RefusedException e) {
-      // Room may come back until the order's time is over.
+      // Capacity may become available before the order's deadline.
       if (e.status() == 503 || e.reason().equals("NO_OFFER")) {
         return new Pending(hash, e.detail());
       }
@@ -242,7 +242,7 @@ public final class PaymentFollower {
         : unplaced;
   }
 
-  /** For payments that nobody waits for: orders what is paid, and gives back what is not taken. */
+  /** Orders the jobs of payments that have arrived, and refunds the unused payments. */
   public void step() {
     for (Payment payment : database.transaction(tx -> Payments.paying(tx, AT_ONCE_MAX))) {
       var _ = look(payment.orderHash());
@@ -252,8 +252,8 @@ public final class PaymentFollower {
   }
 
   /**
-   * Payments whose price was taken cost their payers nothing, so they have their own batch. Their
-   * transfers can arrive until their signatures expire.
+   * Returns the payments to refund. Those whose quote another wallet claimed cost nothing to
+   * create, so they have their own batch. Their transfers can arrive until their signatures expire.
    */
   static List<Payment> dueForRefund(Transaction tx, long nowS) {
     return Stream.concat(

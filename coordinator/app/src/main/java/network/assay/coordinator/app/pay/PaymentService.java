@@ -46,25 +46,25 @@ import network.assay.coordinator.pay.UptoPayment;
 import network.assay.coordinator.pay.WalletPayment;
 
 /**
- * Sells one job for one payment, scheme {@code exact} or {@code upto}. Each price names an address
- * of its own, made from the Order that it buys: what is paid there can go into that Order's escrow
- * or back to the payer, and nowhere else. Nothing is kept before somebody pays; the Order comes
- * back with the payment. By {@code upto} a maximum is signed for, and the price of the device that
- * is free by then moves (decision 0024).
+ * Sells one job for one payment, with the x402 scheme {@code exact} or {@code upto}. Each quote has
+ * its own deposit address, derived from the Order. Funds sent there can only enter that Order's
+ * escrow or return to the payer. Nothing is stored before payment, because the client sends the
+ * Order with it. With {@code upto}, the client signs a maximum and pays the price of the device
+ * that is free at that time (decision 0024).
  */
 public final class PaymentService {
   private static final BigInteger ANY_PRICE = BigInteger.ONE.shiftLeft(96).subtract(BigInteger.ONE);
 
-  /** Until the market must have the order, chain seconds; then its money may go back. */
+  /** Chain seconds in which the order must be opened. After that, its funds are refundable. */
   private static final long ORDER_S = ForwardedPayments.REFUNDABLE_S;
 
-  /** How long a client's signature holds: less, so that the order can still be opened. */
+  /** A client's signature expires earlier, which leaves time to open the order. */
   private static final long SIGNED_S = ForwardedPayments.SIGNATURE_S;
 
-  /** The most that a job may cost by {@code upto}, in prices of the cheapest device now. */
+  /** The {@code upto} maximum, as a multiple of the cheapest device's current price. */
   private static final BigInteger HEADROOM = BigInteger.TWO;
 
-  /** Its place among an Order's members. */
+  /** The index of the result key among an Order's fields. */
   private static final int RESULT_KEY = 16;
 
   private final Database database;
@@ -78,9 +78,9 @@ public final class PaymentService {
   private final SecureRandom random = new SecureRandom();
 
   /**
-   * @param secret from which each order's one-time result key is made, the same in every
-   *     coordinator of a database
-   * @param wake called when a transaction is owed
+   * @param secret the seed of each order's one-time result key; all coordinators of a database must
+   *     share it
+   * @param wake called after a transaction is added to the outbox
    */
   public PaymentService(
       Database database,
@@ -101,14 +101,13 @@ public final class PaymentService {
   }
 
   /**
-   * The price of this work now, and where this payer pays it; then, where the chain has x402's
-   * proxy, the maximum that he may sign for instead.
+   * Quotes the work: the exact price and its payment address, followed by an "upto" maximum if the
+   * chain has x402's proxy and the payer is known.
    *
    * @param payer zero if the client did not name its wallet; any wallet can then pay the exact
    *     price
-   * @param holder who asks, for what one may keep: where he calls from
-   * @throws network.assay.coordinator.app.problem.RefusedException NO_OFFER where nobody would do
-   *     it
+   * @param holder the client's IP address, which limits how much capacity it may reserve
+   * @throws network.assay.coordinator.app.problem.RefusedException NO_OFFER if no offer matches
    */
   public List<Requirements> prices(Address payer, Work work, String holder) {
     chain.requireUnpaused(Pauses.Market.JOBS);
@@ -122,7 +121,7 @@ public final class PaymentService {
     return List.of(exact, terms(UptoPayment.SCHEME, payer, work, quoted, most));
   }
 
-  /** Whether the chain has what moves a part of a maximum. */
+  /** Whether the contracts that the "upto" scheme needs are deployed on this chain. */
   boolean takesMaximum() {
     return chain.hasCode(UptoPayment.PROXY) && chain.hasCode(UptoPayment.PERMIT2);
   }
@@ -158,7 +157,7 @@ public final class PaymentService {
   }
 
   /**
-   * @param amount the order's, and the most that its device may ask
+   * @param amount the order's amount, which is also its price limit
    */
   private Order order(Address payer, QuoteService.Quoted quoted, BigInteger amount) {
     Order q = quoted.order();
@@ -185,7 +184,7 @@ public final class PaymentService {
         random.nextLong(Long.MAX_VALUE));
   }
 
-  /** Shows that a price that comes back is one of ours, unchanged. */
+  /** Returns the MAC that proves that this coordinator quoted exactly this order. */
   private Bytes32 mac(Order order) {
     return Keccak.hash(secret.toArray(), order.words(), "price".getBytes(UTF_8));
   }
@@ -198,7 +197,7 @@ public final class PaymentService {
         .filter(key -> ResultSealing.publicKey(key).equals(order.resultKey()));
   }
 
-  /** The one-time key that opens this order's result, made from all else that the order says. */
+  /** Derives the one-time key that decrypts this order's result from the order's other fields. */
   private Bytes32 resultSecret(Order order) {
     return Keccak.hash(secret.toArray(), withResultKey(order, Bytes32.ZERO).words());
   }
@@ -215,7 +214,7 @@ public final class PaymentService {
     return Order.fromWords(Order.TYPE.wordsFromText(members));
   }
 
-  /** An order that was quoted for an unknown payer becomes that of the wallet that signed. */
+  /** Makes the signing wallet the consumer of an order that was quoted for an unknown payer. */
   private Order paidBy(Order quoted, PaymentPayload paid) {
     if (!quoted.consumer().isZero() || !paid.accepted().scheme().equals(ExactPayment.SCHEME)) {
       return quoted;
@@ -256,13 +255,13 @@ public final class PaymentService {
   }
 
   /**
-   * Takes a payment: its transfer is owed to the chain when this returns, once, however often and
-   * wherever it is handed in.
+   * Accepts a payment and adds its transfer to the outbox. This happens only once, even if the
+   * payment is submitted repeatedly or to several replicas.
    *
    * @param holder as for {@link #prices}
-   * @throws Unpaid where it is none: nothing was sent
-   * @throws network.assay.coordinator.app.problem.RefusedException NO_OFFER where nobody would do
-   *     it for the maximum any more: nothing was sent, either
+   * @throws Unpaid if the payment is invalid; nothing was sent
+   * @throws network.assay.coordinator.app.problem.RefusedException NO_OFFER if no offer is within
+   *     the maximum any more; nothing was sent
    */
   public Payment take(PaymentPayload paid, Work work, String holder) {
     Order quoted = order(paid, work);
@@ -330,11 +329,11 @@ public final class PaymentService {
   }
 
   /**
-   * The transfer that is still to be sent to the payer's own deposit address. Empty if the money is
-   * there: anyone may submit a signed transfer, and its payer must not be asked to pay again.
+   * Returns the transfer to the payer's deposit address, or empty if the funds have arrived. Anyone
+   * may submit a signed transfer, and its payer must not be asked to pay again.
    *
-   * @param due base units of it that are to move
-   * @throws Unpaid where the token would refuse it
+   * @param due the amount to transfer, in base units
+   * @throws Unpaid if the token would reject the transfer
    */
   Optional<Call> transfer(Order order, WalletPayment wallet, BigInteger due) {
     Optional<Fault> revert = simulate(wallet, due);
@@ -359,7 +358,7 @@ public final class PaymentService {
         .map(why -> new Fault(reason(wallet, due, why), why));
   }
 
-  /** Permit2 does not say why a token refused it. */
+  /** Infers the x402 error code, because Permit2 does not report why a token transfer failed. */
   private String reason(WalletPayment wallet, BigInteger due, String why) {
     if (why.contains("InsufficientBalance")) {
       return "insufficient_funds";
@@ -372,7 +371,7 @@ public final class PaymentService {
         : "permit2_allowance_required";
   }
 
-  /** What hands a payment in. */
+  /** Returns the contract call that executes a payment. */
   Call call(WalletPayment wallet, BigInteger due) {
     return switch (wallet) {
       case ExactPayment exact -> calls.transfer(exact.authorization(), exact.signature());
@@ -380,7 +379,7 @@ public final class PaymentService {
     };
   }
 
-  /** What a payment for the order moved, or moves: of a maximum the price, base units. */
+  /** Returns the amount transferred for the order, in base units. For "upto", it is the price. */
   BigInteger moved(Order order, Bytes32 orderHash) {
     return database
         .transaction(tx -> Outbox.find(tx, key(orderHash)))
@@ -389,9 +388,9 @@ public final class PaymentService {
   }
 
   /**
-   * The payment, which is one for this order.
+   * Returns the wallet's payment after checking it against the order.
    *
-   * @throws Unpaid where it is not
+   * @throws Unpaid if it is not a valid payment for this order
    */
   WalletPayment checked(Order order, PaymentPayload paid) {
     return checked(order, payTo(order), paid);
@@ -429,7 +428,7 @@ public final class PaymentService {
         && chain.signatures().needsDeployment(wallet.payer(), wallet.signature());
   }
 
-  /** The order that the client's price was for, checked to be one of ours for this very work. */
+  /** Returns the paid order, after checking that this coordinator quoted it for this work. */
   private Order order(PaymentPayload paid, Work work) {
     Order order = order(paid);
     if (!order.specHash().equals(JobSpec.hash(work.spec()))) {
@@ -440,7 +439,7 @@ public final class PaymentService {
     return order;
   }
 
-  /** The order that a price of ours was for. */
+  /** Returns the order in a payment, after checking that this coordinator quoted it. */
   Order order(PaymentPayload paid) {
     Order order =
         Order.fromWords(
@@ -457,7 +456,7 @@ public final class PaymentService {
     return order;
   }
 
-  /** What pays for an order of ours by a scheme. */
+  /** Returns the payment requirements for an order under the given scheme. */
   Requirements want(Order order, String scheme) {
     return want(order, scheme, payTo(order));
   }
@@ -478,7 +477,7 @@ public final class PaymentService {
         extra);
   }
 
-  /** The same payment again; another one for the same order or under the same name is refused. */
+  /** Finds a repeated payment, and rejects a different one with the same order or identifier. */
   private Optional<Payment> known(PaymentPayload paid, Order order, Bytes32 orderHash) {
     Optional<Payment> known =
         database.transaction(tx -> {
@@ -512,7 +511,7 @@ public final class PaymentService {
       wake.run();
       return payment;
     }
-    // Somebody handed it in at the same moment, here or at another coordinator.
+    // A concurrent request stored a payment first, here or on another replica.
     Payment known =
         database
             .transaction(tx -> Payments.find(tx, payment.orderHash()))
@@ -528,7 +527,7 @@ public final class PaymentService {
     chain.allowance().reserve(payer, Relay.X402_PURCHASE, orderHash.hex());
   }
 
-  /** The transfer as a transaction that is owed, once for an order. */
+  /** Returns the outbox entry for a transfer. Its key allows only one transfer per order. */
   public static Outbox.Entry entry(Bytes32 orderHash, Call transfer) {
     return new Outbox.Entry(key(orderHash), Outbox.Kind.PAY, JobIds.of(orderHash, 1), transfer);
   }

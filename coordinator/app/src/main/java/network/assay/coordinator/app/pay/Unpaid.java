@@ -3,7 +3,7 @@ package network.assay.coordinator.app.pay;
 import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.pay.Fault;
 
-/** What came as a payment is none; nothing was sent to the chain, and a new one may be signed. */
+/** Thrown for an invalid payment. Nothing was sent to the chain, so the client may sign again. */
 public final class Unpaid extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

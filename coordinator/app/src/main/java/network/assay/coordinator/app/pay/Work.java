@@ -22,13 +22,13 @@ import network.assay.coordinator.app.orders.OrderRules;
 import network.assay.coordinator.app.problem.RefusedException;
 
 /**
- * What a paid request wants computed.
+ * The computation that a paid request asks for.
  *
- * @param model as the request names it
- * @param modelHash as it is registered
+ * @param model the model's name in the request
+ * @param modelHash the model's registered hash
  * @param spec the exact bytes of the job's specification
- * @param passages how many embeddings it is for; 1 of a chat
- * @param resultKey to which the result is sealed; empty where we open it and send what is in it
+ * @param passages the number of embeddings; 1 for a chat
+ * @param resultKey the key to which the result is sealed; empty if the coordinator decrypts it
  */
 public record Work(
     String model,
@@ -54,7 +54,7 @@ public record Work(
           "e5-small-v2");
 
   /**
-   * Embeddings, one for each text.
+   * Creates the work of computing one embedding for each text.
    *
    * @param model a name or a registered hash
    */
@@ -72,7 +72,7 @@ public record Work(
   }
 
   /**
-   * The answer to a conversation.
+   * Creates the work of answering a conversation.
    *
    * @param model a name or a registered hash
    */
@@ -112,9 +112,9 @@ public record Work(
   }
 
   /**
-   * Any job at a fixed price.
+   * Creates the work for any fixed-price job.
    *
-   * @param key to which the result is sealed: its payer opens it, not we
+   * @param key the payer's public key, to which the result is sealed
    */
   public static Work job(byte[] spec, byte[] input, Grade grade, Bytes32 key) {
     JobSpec parsed = JobSpec.parse(spec);
@@ -174,7 +174,7 @@ public record Work(
     }
   }
 
-  /** A model's hash by its name. */
+  /** Resolves a model's name, alias or hexadecimal hash to its hash. */
   public static Bytes32 model(String nameOrHash) {
     if (nameOrHash.startsWith("0x")) {
       return Bytes32.fromHex(nameOrHash);

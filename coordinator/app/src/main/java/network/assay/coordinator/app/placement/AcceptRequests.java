@@ -25,26 +25,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows orders whose device was asked for its Accept. One that declines, hangs up or is silent
- * loses the order before anything is paid, and the next is asked at once. Where nobody else can
- * take it, the order is opened with a device that was only silent, which may still accept on chain.
- * An order that every device declined is never opened.
+ * Tracks orders whose device was asked for its Accept. A device that declines, disconnects or times
+ * out loses the order before anything is paid, and the next device is asked at once. If no other
+ * device can take the order, it is opened with a device that only timed out, which may still accept
+ * on chain. An order that every device declined is never opened.
  */
 public final class AcceptRequests implements Agents {
   private static final Logger LOG = LoggerFactory.getLogger(AcceptRequests.class);
 
-  /**
-   * Less than the outbox waits ({@link OrderIntake#ACCEPT_WAIT}): after that it sends what it has.
-   */
+  /** The timeout for an Accept, below the outbox's delay of {@link OrderIntake#ACCEPT_WAIT}. */
   public static final Duration SILENCE = Duration.ofSeconds(2);
 
-  /** A consumer waits for each. */
+  /** The most devices that are asked in turn, because each one delays the consumer. */
   private static final int ASKED_MAX = 5;
 
-  /** An order that so many devices declined is not offered to more. */
+  /** After this many declines, an order is not offered to further devices. */
   private static final int DECLINES_MAX = 16;
 
-  /** Orders wait for seconds only, so the oldest entry is long over. */
+  /** Orders wait for seconds only, so an evicted entry belongs to an order that has ended. */
   private static final int DECLINED_ORDERS_MAX = 10_000;
 
   /**
@@ -64,7 +62,7 @@ public final class AcceptRequests implements Agents {
       Collections.synchronizedMap(BoundedMap.lru(DECLINED_ORDERS_MAX));
 
   /**
-   * @param silence after which an asked device has lost the order
+   * @param silence the timeout after which a device that was asked loses the order
    */
   public AcceptRequests(Agents agents, Database database, Placer placer, Duration silence) {
     this.agents = agents;
@@ -73,7 +71,7 @@ public final class AcceptRequests implements Agents {
     this.silence = silence;
   }
 
-  /** One order's way from device to device. */
+  /** The devices that were asked for one order, and the pending answer of the current one. */
   private static final class Round {
     private final Set<Address> asked = new HashSet<>();
     private Address now;
@@ -127,7 +125,7 @@ public final class AcceptRequests implements Agents {
         database.transaction(tx -> Jobs.attempt(tx, jobId)).map(Attempt::device).orElse(null);
     if (device == null
         || !(JobIds.isMetered(jobId) ? reachesMetered(device) : isConnected(device))) {
-      return; // its OPEN does not wait either
+      return; // the outbox sends this job's OPEN without waiting for an Accept
     }
     Round round = new Round(device);
     rounds.put(jobId, round);
@@ -150,7 +148,7 @@ public final class AcceptRequests implements Agents {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      // The outbox sends what it has.
+      // The outbox sends the OPEN for the current device when its delay ends.
       LOG.info("job {} is not passed on: {}", JobIds.text(jobId), e.getMessage());
     } finally {
       rounds.remove(jobId, round);
@@ -158,7 +156,7 @@ public final class AcceptRequests implements Agents {
     }
   }
 
-  /** The device does not accept the job, for this reason. */
+  /** Records that a device declined a job, so that the order moves to another device. */
   public void declined(long jobId, Address device, String reason) {
     if (REFUSAL.matcher(reason).lookingAt()) {
       declines.computeIfAbsent(jobId, _ -> new ConcurrentHashMap<>()).put(device, reason);
@@ -199,7 +197,7 @@ public final class AcceptRequests implements Agents {
     }
   }
 
-  /** The device said what it does with the job. */
+  /** Records whether a device accepted a job. */
   public void answered(long jobId, Address device, boolean accepted) {
     Round round = rounds.get(jobId);
     if (round != null) {
@@ -207,7 +205,7 @@ public final class AcceptRequests implements Agents {
     }
   }
 
-  /** The device's agent hung up: it answers nothing any more. */
+  /** Treats the disconnection of a device's agent as a refusal of its pending requests. */
   public void hungUp(Address device) {
     rounds.values().forEach(round -> round.answered(device, false));
   }

@@ -25,9 +25,9 @@ import network.assay.coordinator.app.store.Outbox;
 import network.assay.coordinator.app.store.Outbox.Kind;
 
 /**
- * Takes the Accept of a device before its job is on chain, and makes one transaction of two: the
- * OPEN that still waits in the outbox opens and accepts. Where the Accept comes too late, or the
- * market would refuse it, the OPEN goes as it is.
+ * Takes a device's Accept before its job is on chain, which saves a transaction: the OPEN that
+ * waits in the outbox is replaced by a call that both opens and accepts the job. If the Accept is
+ * too late, or the market would reject it, the OPEN is sent unchanged.
  */
 public final class EarlyAccepts {
   private final Database database;
@@ -43,9 +43,9 @@ public final class EarlyAccepts {
   }
 
   /**
-   * Refuses by a {@link ProtocolException}; then nothing changed.
+   * Merges an Accept into the pending OPEN, or throws a {@link ProtocolException} and leaves it.
    *
-   * @return whose it was
+   * @return the device that signed the Accept
    */
   @CanIgnoreReturnValue
   public Address take(Accept accept, Signature signature) {

@@ -39,14 +39,14 @@ import network.assay.coordinator.match.OfferView;
 import network.assay.coordinator.match.Placement;
 import network.assay.coordinator.match.Request;
 
-/** Finds another offer for an order whose first choice fell through; says what later ones ask. */
+/** Finds another offer for an order whose first one failed, and builds the requests of retries. */
 public final class Placer {
   public static final String STOPPED = "stopped by its consumer";
 
-  /** Each failure costs a look at the chain; after so many the order is not served. */
+  /** Each failure costs a chain request, so an order is abandoned after this many. */
   private static final int FAILURES_MAX = 8;
 
-  /** Cheaper offers whose agents cannot be asked here. */
+  /** The most cheaper offers that are skipped because their agents are not connected. */
   private static final int PASSED_OVER_MAX = 16;
 
   private final Database database;
@@ -56,7 +56,7 @@ public final class Placer {
   private final Agents agents;
 
   /**
-   * @param agents who are asked for the Accept without which a metered job cannot be opened
+   * @param agents used to request the Accept that is needed to open a metered job
    */
   public Placer(
       Database database, Chain chain, OfferService desk, LongSupplier clockMs, Agents agents) {
@@ -68,9 +68,9 @@ public final class Placer {
   }
 
   /**
-   * Chooses another offer for an order that is not yet paid, and owes its OPEN.
+   * Chooses another offer for an unpaid order, and adds its OPEN to the outbox.
    *
-   * @return false where no offer fits now, or its consumer stopped it
+   * @return false if the order has ended, for example because no offer fits or it was stopped
    */
   public boolean place(long jobId) {
     Attempt attempt = database.transaction(tx -> Jobs.attempt(tx, jobId)).orElseThrow();
@@ -83,7 +83,7 @@ public final class Placer {
       return giveUp(attempt, STOPPED);
     }
     if (job.order().grade() == Grade.REPLICATED.code()) {
-      return giveUp(attempt, "the market refused its payment"); // whoever does it is drawn later
+      return giveUp(attempt, "the market refused its payment"); // its device is drawn later
     }
     if (failures >= FAILURES_MAX) {
       return giveUp(attempt, "given up after " + failures + " refused transactions");
@@ -104,26 +104,26 @@ public final class Placer {
     return true;
   }
 
-  /** The OPEN is on its way, or its consumer stopped the order: it is nobody else's any more. */
+  /** The order cannot be reassigned, because its OPEN was sent or its consumer stopped it. */
   private static final class UnderWay extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
 
   /**
-   * Gives an order whose OPEN still waits for its device's Accept to another device: nothing is
-   * paid yet, so the one that it had loses it without a trace on chain.
+   * Reassigns an order whose OPEN still waits for its device's Accept. Nothing has been paid yet,
+   * so the previous device loses the order without any record on chain.
    *
-   * @param asked devices that had their turn
-   * @param connected whose agent can be asked now
-   * @param wait how long the next one has for its Accept
-   * @return who has it now; empty where it stays as it is
+   * @param asked the devices that were already asked
+   * @param connected tests whether a device's agent can be asked now
+   * @param wait the timeout for the next device's Accept
+   * @return the new device, or empty if the order is unchanged
    */
   Optional<Address> passOn(
       long jobId, Set<Address> asked, Predicate<Address> connected, Duration wait) {
     Attempt attempt = database.transaction(tx -> Jobs.attempt(tx, jobId)).orElseThrow();
     Job job = database.transaction(tx -> Jobs.find(tx, attempt.orderHash())).orElseThrow();
     if (job.unit() != Offer.FIXED) {
-      return Optional.empty(); // opened with its Accept alone, for which it waits longer
+      return Optional.empty(); // a metered job needs its Accept, and waits longer for it
     }
     Set<Address> excluded = new HashSet<>(asked);
     BigInteger payable = Deposits.payable(chain, job);
@@ -205,7 +205,7 @@ public final class Placer {
     });
   }
 
-  /** What a paid attempt asks now; empty where nothing more is to be tried. */
+  /** Returns the match request for a funded attempt, or empty if it must not be placed. */
   Optional<Request> wish(Job job, Attempt attempt) {
     int failures = database.transaction(tx -> Outbox.failures(tx, attempt.jobId(), Kind.JOIN));
     boolean over =
@@ -215,7 +215,7 @@ public final class Placer {
     return over ? Optional.empty() : Optional.of(request(job, attempt, attempt.amount(), failures));
   }
 
-  /** Owes the JOIN of a paid attempt to this offer. */
+  /** Adds the JOIN of a funded attempt with this offer to the outbox. */
   void join(Job job, Attempt attempt, Standing offer) {
     Call call =
         chain.join(
@@ -223,7 +223,7 @@ public final class Placer {
     owe(job, attempt, Kind.JOIN, offer, call);
   }
 
-  /** Without what failed the order, and where that leaves something, all of its owners. */
+  /** Excludes the devices that failed the order, and their providers too if an offer remains. */
   private Request request(Job job, Attempt attempt, BigInteger amount, int failures) {
     Set<Address> failed = excluded(attempt, failures);
     Set<Address> owners =
@@ -266,7 +266,7 @@ public final class Placer {
     database.transaction(tx -> {
       Jobs.lock(tx, attempt.jobId());
       if (Outbox.owes(tx, attempt.jobId(), kind)) {
-        return false; // somebody was faster
+        return false; // another thread or replica has already placed it
       }
       Jobs.choose(tx, attempt.jobId(), offer.offerHash(), offer.offer().device());
       Offers.keepJoined(tx, offer.offerHash(), offer.offer(), offer.signature());

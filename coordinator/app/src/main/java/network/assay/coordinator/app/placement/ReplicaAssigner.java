@@ -26,13 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives replicated work to whom the block drew after the last replica was paid for, and to nobody
- * else: oracles draw again. Who is drawn and does not take it leaves his seat empty.
+ * Assigns replicated work only to the devices drawn by a block after the last replica's payment.
+ * Oracles repeat the draw to check it. If a drawn device declines, its seat stays empty.
  */
 public final class ReplicaAssigner {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaAssigner.class);
 
-  /** A block that is dropped would have drawn others: so many must lie above it. */
+  /** The confirmations that the draw's block needs, because a reorg would change the draw. */
   private static final int BLOCKS_ABOVE = 2;
 
   private static final int FAILURES_MAX = 8;
@@ -41,7 +41,7 @@ public final class ReplicaAssigner {
   private final Chain chain;
   private final Placer placer;
 
-  /** Whether an order is replicated; it never changes. */
+  /** Caches whether each order is replicated, which never changes. */
   private final Map<Bytes32, Boolean> known = new HashMap<>();
 
   public ReplicaAssigner(Database database, Chain chain, Placer placer) {
@@ -50,7 +50,7 @@ public final class ReplicaAssigner {
     this.placer = placer;
   }
 
-  /** Whether this attempt's device is drawn, not chosen. */
+  /** Whether the attempt belongs to a replicated order, whose device is drawn at random. */
   public boolean isOne(Attempt attempt) {
     return known.computeIfAbsent(
         attempt.orderHash(), _ -> job(attempt).order().grade() == Grade.REPLICATED.code());
@@ -61,10 +61,10 @@ public final class ReplicaAssigner {
   }
 
   /**
-   * One round.
+   * Assigns each replicated attempt to its drawn device.
    *
-   * @param funded attempts that are paid, in time and joining nothing
-   * @return whether a transaction is owed now that was not before
+   * @param funded funded attempts that have not expired and have no pending JOIN
+   * @return whether a transaction was added to the outbox
    */
   public boolean step(List<Attempt> funded) {
     known.keySet().retainAll(Set.copyOf(funded.stream().map(Attempt::orderHash).toList()));
@@ -97,7 +97,7 @@ public final class ReplicaAssigner {
             chain.deployment().marketDomain());
     Optional<ReplicaGroup.Member> drawn =
         draw(group).map(members -> members.get(ReplicaGroup.seatOf(job.order())));
-    // The mined JOIN's event may still be on its way: ask before a second one is sent.
+    // A JOIN may be mined but not indexed yet, so check the chain before sending another.
     if (drawn.isEmpty() || chain.state(attempt.jobId()) != JobState.FUNDED) {
       return false;
     }
@@ -108,7 +108,7 @@ public final class ReplicaAssigner {
     return true;
   }
 
-  /** Empty until all are paid for, and the block after that lies deep enough. */
+  /** Returns the draw, or empty until all replicas are funded and its block is confirmed. */
   private Optional<List<ReplicaGroup.Member>> draw(ReplicaGroup group) {
     List<Long> blocks = new ArrayList<>();
     for (long jobId : group.jobIds()) {

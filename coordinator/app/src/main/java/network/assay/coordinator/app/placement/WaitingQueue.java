@@ -27,17 +27,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Paid attempts that wait for a node, in a {@link FairQueue}: start-time fair turns between
- * consumers, and a node kept for whoever waited too long. What it comes to is told in the database,
- * for every coordinator; only the keeper's seat has the queue itself.
+ * Queues funded attempts that wait for a device in a {@link FairQueue}, which alternates fairly
+ * between consumers and reserves a device for a job that has waited too long. Only the replica that
+ * runs the keeper task has the queue. It publishes the positions in the database.
  */
 public final class WaitingQueue {
   private static final Logger LOG = LoggerFactory.getLogger(WaitingQueue.class);
 
-  /** After so long others may not go past a job that needs more of a node than is ever free. */
+  /** After this wait, other jobs may not overtake a job that needs more than a device has free. */
   private static final long PATIENCE_MS = 30_000;
 
-  /** Of the time between placements; what is older says little. */
+  /** The smoothing factor of the moving average of the time between placements. */
   private static final double LEARN = 0.2;
 
   private final Database database;
@@ -62,10 +62,10 @@ public final class WaitingQueue {
   }
 
   /**
-   * One round.
+   * Updates the queue and places the attempts for which a device is free.
    *
-   * @param funded attempts that are paid, in time and joining nothing
-   * @return whether a transaction is owed now that was not before
+   * @param funded funded attempts that have not expired and have no pending JOIN
+   * @return whether a transaction was added to the outbox
    */
   public boolean step(List<Attempt> funded) {
     Map<Bytes32, Attempt> attempts = new HashMap<>();
@@ -94,7 +94,7 @@ public final class WaitingQueue {
     return owed;
   }
 
-  /** The queue holds those and no others, each as it asks now; who stays keeps his place. */
+  /** Makes the queue hold exactly these jobs. A job with an unchanged request keeps its place. */
   private void refill(Map<Bytes32, Job> jobs, Map<Bytes32, Request> wishes) {
     for (FairQueue.Waiting waiting : queue.waiting()) {
       if (!waiting.request().equals(wishes.get(waiting.id()))) {
@@ -114,7 +114,7 @@ public final class WaitingQueue {
 
   private boolean join(Served served, Job job, Attempt attempt) {
     try {
-      // The mined JOIN's event may still be on its way: ask before a second one is sent.
+      // A JOIN may be mined but not indexed yet, so check the chain before sending another.
       if (chain.state(attempt.jobId()) != JobState.FUNDED) {
         desk.giveBack(served);
         return false;

@@ -12,7 +12,7 @@ import java.util.Properties;
 import java.util.concurrent.locks.LockSupport;
 import network.assay.contracts.service.InstalledPostgres;
 
-/** Starts PostgreSQL over a folder, durable, on a port of loopback, and waits until it answers. */
+/** Starts a durable PostgreSQL server on a loopback port, and waits until it takes connections. */
 final class PostgresLaunch {
   static final String USER = "assay";
   private static final Duration START_MAX = Duration.ofSeconds(90);
@@ -33,8 +33,8 @@ final class PostgresLaunch {
   private PostgresLaunch() {}
 
   /**
-   * A server that answers. The last processes of one that was killed go by themselves, but until
-   * then PostgreSQL refuses to start: so it is tried again for a moment.
+   * Starts the server and waits until it is ready. It retries briefly, because PostgreSQL refuses
+   * to start until the remaining processes of a killed server have exited.
    */
   static ProcessHandle run(Path root, Path data, int port, String password) throws IOException {
     InstalledPostgres installed =

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** How PostgreSQL's programs are started and stopped. */
+/** Helpers that start and stop PostgreSQL's processes. */
 final class PostgresProcess {
   private static final Duration STOP_MAX = Duration.ofSeconds(30);
 
@@ -21,8 +21,8 @@ final class PostgresProcess {
   }
 
   /**
-   * Asks for a fast shutdown (SIGINT), and kills only what does not heed it; a crash recovery at
-   * the next start then brings back all that was committed.
+   * Requests a fast shutdown (SIGINT), and kills the server only if that times out. Crash recovery
+   * at the next start then restores all committed data.
    */
   static void stop(ProcessHandle process) {
     signal(process, "INT");
@@ -39,14 +39,14 @@ final class PostgresProcess {
       return;
     }
     try {
-      // The shell's own kill: small systems have no program of that name.
+      // Use the shell's built-in kill, because minimal systems have no kill program.
       new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + process.pid())
           .redirectOutput(ProcessBuilder.Redirect.DISCARD)
           .redirectError(ProcessBuilder.Redirect.DISCARD)
           .start()
           .waitFor(5, TimeUnit.SECONDS);
     } catch (IOException e) {
-      process.destroy(); // SIGTERM waits for clients, but ends all the same
+      process.destroy(); // SIGTERM also stops the server, after its clients disconnect
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

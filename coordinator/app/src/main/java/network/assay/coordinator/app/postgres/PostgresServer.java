@@ -24,16 +24,17 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * A PostgreSQL of our own over one folder, durable: {@code fsync} and {@code synchronous_commit}
- * are on, nothing is ever cleaned away. The usual embedded starters turn both off and leave the
- * server behind when their process is killed; so this one starts the machine's own programs itself.
+ * An embedded PostgreSQL server in one folder. It is durable: {@code fsync} and {@code
+ * synchronous_commit} are on, and its data is never deleted. The usual embedded launchers turn both
+ * off and orphan the server when their process is killed, so this class starts the installed
+ * PostgreSQL programs itself.
  *
- * <p>The folder has one owner at a time, by a file lock that dies with its process. Whoever holds
- * it and finds a server of an earlier owner still running over the same data (that owner was
- * killed) adopts it, or stops it where it does not answer.
+ * <p>A file lock, which is released when its process exits, gives the folder one owner at a time.
+ * If the new owner finds that a killed owner's server is still running, it adopts that server, or
+ * stops it if it does not respond.
  *
- * <p>It listens on 127.0.0.1 only, on a port of its own choice, and asks for a password that only
- * the folder's owner can read.
+ * <p>The server listens only on 127.0.0.1, on a free port, and requires a password that only the
+ * folder's owner can read.
  */
 public final class PostgresServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PostgresServer.class);
@@ -63,9 +64,9 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   /**
-   * Starts or adopts the server of a folder; the folder is made where it lacks.
+   * Starts or adopts the server of a folder, and creates the folder if it is missing.
    *
-   * @throws PostgresException where another process owns the folder, or the server does not start
+   * @throws PostgresException if another process owns the folder, or the server does not start
    */
   public static PostgresServer start(Path home) {
     try {
@@ -144,7 +145,7 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   private static String password(Path file) throws IOException {
-    // An earlier release left an empty file if the disk was full.
+    // The file can be empty if an older release wrote it on a full disk.
     if (!Files.exists(file) || Files.size(file) == 0) {
       byte[] secret = new byte[24];
       new SecureRandom().nextBytes(secret);
@@ -153,7 +154,7 @@ public final class PostgresServer implements AutoCloseable {
     return Files.readString(file).strip();
   }
 
-  /** A folder that initdb did not finish has no name yet, so that it is never taken for whole. */
+  /** Runs initdb in a temporary folder and renames it, so that a partial folder is never used. */
   private static void initialise(Path root, Path data) throws IOException {
     Path fresh = root.resolve("data-new");
     FileSystemUtils.deleteRecursively(fresh);
@@ -195,8 +196,7 @@ public final class PostgresServer implements AutoCloseable {
                 .formatted(pid.get().pid()));
       }
       if (pid.flatMap(found -> ProcessHandle.of(found.pid())).isPresent()) {
-        // The number was given out again: PostgreSQL would take the stranger for a server of its
-        // own.
+        // The process id was reused. PostgreSQL would mistake that process for a running server.
         Files.delete(data.resolve(PostmasterPid.FILE));
       }
       return Optional.empty();
@@ -212,10 +212,10 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   /**
-   * Starts the server again where it died under us, on the same port, so that whoever knows its
-   * address goes on. What was committed is there: PostgreSQL recovers it from its log.
+   * Restarts the server if it has died. It keeps its port, so that clients can reconnect.
+   * PostgreSQL recovers the committed data from its write-ahead log.
    *
-   * @return whether it had died and runs again
+   * @return whether the server had died and was restarted
    */
   public synchronized boolean revive() {
     if (closed || process.isAlive()) {
@@ -243,12 +243,11 @@ public final class PostgresServer implements AutoCloseable {
     return password;
   }
 
-  /** Whether the server was already running when we came. */
+  /** Whether the server was already running when this process started. */
   public boolean adopted() {
     return adopted;
   }
 
-  /** The server's process id. */
   public long pid() {
     return process.pid();
   }

@@ -7,17 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a running PostgreSQL says of itself in {@code postmaster.pid}. Source: PostgreSQL, "Database
- * File Layout" and src/include/utils/pidfile.h: line 1 process id, 2 data directory, 4 port, 8
- * status.
+ * The content of a running PostgreSQL's {@code postmaster.pid}. Source: PostgreSQL, "Database File
+ * Layout" and src/include/utils/pidfile.h: line 1 process id, 2 data directory, 4 port, 8 status.
  *
  * @param port TCP port
- * @param ready the server takes connections
+ * @param ready whether the server accepts connections
  */
 record PostmasterPid(long pid, int port, boolean ready) {
   static final String FILE = "postmaster.pid";
 
-  /** Empty where there is no such file, or not yet all of it. */
+  /** Reads the file, or returns empty if it is missing or incomplete. */
   static Optional<PostmasterPid> read(Path dataFolder) {
     try {
       List<String> lines = Files.readAllLines(dataFolder.resolve(FILE));

@@ -4,7 +4,7 @@ import java.util.List;
 import network.assay.coordinator.match.Refusal;
 import network.assay.oracle.inference.workload.RequestRefused;
 
-/** A request that we do not take, with a name for programs and a sentence for people. */
+/** A rejected request, with an HTTP status, an error code and a human-readable message. */
 public final class RefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -19,27 +19,27 @@ public final class RefusedException extends RuntimeException {
     this.refusals = List.copyOf(refusals);
   }
 
-  /** The request itself is wrong. */
+  /** 400: the request is malformed. */
   public static RefusedException malformed(String reason, String detail) {
     return new RefusedException(400, reason, detail, List.of());
   }
 
-  /** The request is well-formed and cannot be done as things are. */
+  /** 409: the request is well-formed, but conflicts with the current state. */
   public static RefusedException conflict(String reason, String detail) {
     return new RefusedException(409, reason, detail, List.of());
   }
 
-  /** No offer fits. */
+  /** 409: no offer matches the request. */
   public static RefusedException noOffer(String detail, List<Refusal> refusals) {
     return new RefusedException(409, "NO_OFFER", detail, refusals);
   }
 
-  /** Who asks must say who he is. */
+  /** 401: the caller must authenticate. */
   public static RefusedException unauthorized(String reason, String detail) {
     return new RefusedException(401, reason, detail, List.of());
   }
 
-  /** Somebody else may. */
+  /** 403: this caller is not allowed to make the request. */
   public static RefusedException forbidden(String reason, String detail) {
     return new RefusedException(403, reason, detail, List.of());
   }
@@ -56,12 +56,12 @@ public final class RefusedException extends RuntimeException {
     return new RefusedException(413, reason, detail, List.of());
   }
 
-  /** It was here, and is not any more. */
+  /** 410: the resource does not exist any more. */
   public static RefusedException gone(String reason, String detail) {
     return new RefusedException(410, reason, detail, List.of());
   }
 
-  /** Try again later. */
+  /** 503: the caller should retry later. */
   public static RefusedException unavailable(String reason, String detail) {
     return new RefusedException(503, reason, detail, List.of());
   }
@@ -80,7 +80,7 @@ public final class RefusedException extends RuntimeException {
     return status;
   }
 
-  /** Upper-case, stable. */
+  /** The stable, upper-case error code. */
   public String reason() {
     return reason;
   }
@@ -89,7 +89,7 @@ public final class RefusedException extends RuntimeException {
     return String.valueOf(getMessage());
   }
 
-  /** Why no offer fits; empty for other reasons. */
+  /** The reasons why no offer matches. The list is empty for other errors. */
   public List<Refusal> refusals() {
     return refusals;
   }

@@ -22,8 +22,8 @@ import network.assay.coordinator.app.store.Results;
 import network.assay.coordinator.app.store.Transaction;
 
 /**
- * Deletes inputs and results so long after an order's end as its specification or this coordinator
- * says, whichever is sooner, and signs that it did: the receipt carries it from then on.
+ * Deletes an order's input and results after the shorter of the specification's and this
+ * coordinator's retention periods. It signs the deletion and adds that signature to the receipts.
  */
 public final class Retention {
   private static final int AT_ONCE = 100;
@@ -35,7 +35,7 @@ public final class Retention {
 
   /**
    * @param nowS chain time
-   * @param signer the key that is the Orders' matcher
+   * @param signer signs with the key that the Orders name as their matcher
    */
   public Retention(
       Database database,
@@ -48,7 +48,7 @@ public final class Retention {
     this.deleteAfterS = deleteAfterS;
   }
 
-  /** One round. */
+  /** Sets the deletion time of ended orders, and deletes the data that is due. */
   public void step() {
     long now = nowS.getAsLong();
     database.run(tx -> {
@@ -93,7 +93,7 @@ public final class Retention {
     return new Receipt(receipt.format(), receipt.authenticated(), hints).toJson();
   }
 
-  /** What a receipt says of it. */
+  /** Returns the receipt fields that record a deletion. */
   public static Map<String, String> hints(Signed signed) {
     return Map.of(
         Receipt.DELETED_AT,

@@ -25,9 +25,9 @@ import network.assay.coordinator.pay.Requirements;
 import network.assay.coordinator.pay.SessionPayment;
 
 /**
- * Sessions that somebody else pays for than the key that spends them. His transfer goes to the
- * address of that one Order, which names the key, the model, the price, the time and the amount:
- * the chain holds the spender to them, not we.
+ * Funds sessions whose payer differs from the key that spends them. The payer's transfer goes to
+ * the deposit address of one Order, which fixes the key, model, price, duration and amount. The
+ * contracts enforce these limits, so the coordinator need not be trusted.
  */
 public final class Budgets {
   private static final long WAIT_BLOCKS = 5;
@@ -50,9 +50,9 @@ public final class Budgets {
   }
 
   /**
-   * Returns when the money is at the Order's address; hands the transfer in where it is not.
+   * Waits until the Order's deposit address is funded, and submits the transfer if necessary.
    *
-   * @throws Unpaid where there is no transfer that brings it
+   * @throws Unpaid if the funds are missing and the opening has no valid transfer
    */
   public void require(SessionPayment.Opening opening, Bytes32 orderHash) {
     Order order = opening.order();

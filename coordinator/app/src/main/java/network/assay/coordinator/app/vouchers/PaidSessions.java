@@ -26,7 +26,7 @@ import org.springframework.http.ResponseEntity;
 
 /** Answers requests that are paid by a session's vouchers. */
 public final class PaidSessions implements SessionScheme {
-  /** Of one request: all cost the same. */
+  /** The most texts in one request. It is limited because every request costs the same. */
   public static final int TEXTS_MAX = 16;
 
   /** The life of the Order that opens a session. */
@@ -82,7 +82,7 @@ public final class PaidSessions implements SessionScheme {
         .body(answer.of(sold.done().plaintext(), sold.done().tokens(), proof));
   }
 
-  /** What of the time was for the payment, and what for the work. */
+  /** Formats the Server-Timing header, with the time spent on payment and on the device. */
   private static String timing(long payNs, long deviceNs) {
     return "pay;dur=" + millis(payNs) + ", device;dur=" + millis(deviceNs);
   }
@@ -145,7 +145,7 @@ public final class PaidSessions implements SessionScheme {
     return new StopTransaction(session.consumer(), stop.to(), Hex.encode(stop.data()));
   }
 
-  /** Where a session stands: what a client needs that lost count. */
+  /** Returns a session's status, from which a client can recover the total that it owes. */
   public SessionResponse view(String id) {
     Session session = find(id);
     BigInteger owed = session.price().multiply(BigInteger.valueOf(session.tickets().highest()));

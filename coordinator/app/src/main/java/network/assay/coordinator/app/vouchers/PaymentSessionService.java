@@ -48,17 +48,17 @@ import network.assay.coordinator.pay.Tickets;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Opens sessions: one wallet signature puts money into the RateMarket's escrow for one provider,
- * who agreed to it. What is not used goes back when the session is over.
+ * Opens sessions. One wallet signature moves funds into the RateMarket's escrow for one provider,
+ * which has accepted the session. Unused funds are refunded when the session ends.
  */
 public final class PaymentSessionService {
-  /** What we propose to fund; the client may change the Order's amount. */
+  /** The number of requests that a proposed Order funds. The client may change its amount. */
   private static final BigInteger REQUESTS = BigInteger.valueOf(1_000);
 
   private static final long ORDER_S = 240;
   private static final long RUN_S = 3_600;
 
-  /** The provider pays the fee: the consumer is owed his price whatever it is. */
+  /** Allows any fee, because the provider pays it and the consumer's price is unaffected. */
   private static final int ANY_FEE = 10_000;
 
   private final Database database;
@@ -72,10 +72,10 @@ public final class PaymentSessionService {
   private final SecureRandom random = new SecureRandom();
 
   /**
-   * @param depositMin base units: a smaller session is not worth the gas of opening and settling it
-   * @param deposits returns when an Order's money is at its deposit address, and throws where it is
-   *     not
-   * @param wake called when a transaction is owed
+   * @param depositMin in base units; a smaller session is not worth the gas of opening and settling
+   *     it
+   * @param deposits waits until an Order's deposit address is funded, and throws if it is not
+   * @param wake called after a transaction is added to the outbox
    */
   public PaymentSessionService(
       Database database,
@@ -104,14 +104,12 @@ public final class PaymentSessionService {
     return Requirements.network(chain.deployment().chainId());
   }
 
-  /**
-   * What a request of a new session costs now; empty where no device serves any with this model.
-   */
+  /** Quotes one request of a new session, or returns empty if no device serves this model. */
   public Optional<Requirements> price(Address payer, Bytes32 model) {
     return devices.cheapest(model).map(standing -> price(payer, model, standing));
   }
 
-  /** The same, if the device that a new session would get can do this work. */
+  /** Quotes one request of a new session, or returns empty if its device cannot do this work. */
   Optional<Requirements> price(Address payer, Work work) {
     return devices
         .cheapest(work.modelHash())
@@ -177,9 +175,9 @@ public final class PaymentSessionService {
   }
 
   /**
-   * Opens a session, or finds it opened: its transaction is owed when this returns.
+   * Returns the existing session, or creates it and adds its opening transaction to the outbox.
    *
-   * @throws Unpaid where nobody pays for it: nothing was sent
+   * @throws Unpaid if the payment is invalid; nothing was sent
    */
   Session open(SessionPayment payment, Bytes32 model) {
     SessionPayment.Opening opening = payment.opening().orElseThrow();
@@ -291,7 +289,7 @@ public final class PaymentSessionService {
     return database.transaction(tx -> SessionRows.find(tx, jobId));
   }
 
-  /** Notes what became of the transaction that opens a session; the session as it stands then. */
+  /** Updates a session from the outcome of its opening transaction, and returns it. */
   Session opened(Session session) {
     if (session.state() != State.OPENING) {
       return session;
@@ -307,7 +305,7 @@ public final class PaymentSessionService {
         return moved(session, State.OPEN, job.runUntil());
       }
       if (chain.nowS() <= session.expiresAt()) {
-        return session; // it was in a block that is gone, and may come again
+        return session; // a reorg removed the transaction, and it may be mined again
       }
     }
     return moved(session, State.REFUSED, session.expiresAt());
@@ -320,7 +318,7 @@ public final class PaymentSessionService {
     });
   }
 
-  /** Hash of the transaction that opened it, and why it was refused; empty before. */
+  /** Returns the outbox status of a session's opening transaction, or empty if it has none. */
   Optional<Outbox.End> opening(long jobId) {
     return database.transaction(tx -> Outbox.end(tx, key(jobId)));
   }
@@ -329,7 +327,7 @@ public final class PaymentSessionService {
     return "session/" + JobIds.text(jobId);
   }
 
-  /** One request, at the session's device. */
+  /** Sends one request to the session's device. */
   CompletableFuture<SessionDevices.Done> serve(Session session, SessionPayment paid, Work work) {
     if (!takes(session.device(), work)) {
       throw malformed(
@@ -353,7 +351,7 @@ public final class PaymentSessionService {
         work.hasLongPassages());
   }
 
-  /** Why one that is not open sells nothing. */
+  /** Returns the error for a request to a session that is not open. */
   static RefusedException gone(Session session) {
     if (session.state() == State.OPENING) {
       return RefusedException.unavailable(

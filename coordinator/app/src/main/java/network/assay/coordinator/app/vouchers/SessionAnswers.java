@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import network.assay.coordinator.app.problem.RefusedException;
 
-/** Waiting for what a device answers. */
+/** Waits for a device's response and unwraps its failure. */
 final class SessionAnswers {
   private SessionAnswers() {}
 

@@ -30,18 +30,18 @@ import network.assay.coordinator.pay.Fault;
 import network.assay.coordinator.pay.SessionPayment;
 
 /**
- * Sells requests for vouchers. A voucher buys one request, once: that is durable before the request
- * is served, and taken back where nothing was. The same voucher with the same request again gets
- * the same answer while that is remembered.
+ * Serves requests in exchange for vouchers. A voucher buys exactly one request. Its use is stored
+ * before the request is served, and undone if serving fails. Repeating a voucher with the same
+ * request returns the same response while that is cached.
  */
 public final class SessionCounter {
-  /** Written together at most. */
+  /** The most voucher uses in one group commit. */
   private static final int TOGETHER_MAX = 256;
 
-  /** Answers that are remembered. */
+  /** The size of the response cache. */
   private static final int ANSWERS_MAX = 2_000;
 
-  /** The largest one; embeddings of one request have 24 kB. */
+  /** The size limit of a response. The embeddings of one request have 24 kB. */
   private static final int ANSWER_BYTES_MAX = ChatAnswer.BYTES_MAX;
 
   private static final int SESSIONS_MAX = 10_000;
@@ -50,13 +50,13 @@ public final class SessionCounter {
   private final LongSupplier nowS;
   private final GroupCommit<Taking, Boolean> takings;
 
-  /** What never changes of open sessions. */
+  /** Caches open sessions. Only their immutable fields may be relied on. */
   private final Map<Long, Session> known = new ConcurrentHashMap<>();
 
   /**
-   * What was sold.
+   * A served request.
    *
-   * @param deviceNs of the time that it took, how long the device had it
+   * @param deviceNs the time spent waiting for the device
    */
   public record Sold(Session session, Done done, long deviceNs) {}
 
@@ -75,7 +75,7 @@ public final class SessionCounter {
       };
 
   /**
-   * @param nowS the chain's time, about: asking the chain would take longer than the request
+   * @param nowS the approximate chain time; asking the chain would be slower than the request
    */
   public SessionCounter(Database database, PaymentSessionService desk, LongSupplier nowS) {
     this.nowS = nowS;
@@ -86,7 +86,7 @@ public final class SessionCounter {
   /**
    * Serves one request.
    *
-   * @throws Unpaid where the voucher is none, or the money is used up
+   * @throws Unpaid if the voucher is invalid, or the session's funds are used up
    */
   Sold serve(SessionPayment paid, Work work) {
     Session session = session(paid.jobId());
@@ -179,12 +179,12 @@ public final class SessionCounter {
     return row;
   }
 
-  /** Forgets what it knows of a session that may be over. */
+  /** Evicts a session that may have ended from the cache. */
   void forget(long jobId) {
     known.remove(jobId);
   }
 
-  /** The voucher's number; refused where it is not this session's consumer's, or not covered. */
+  /** Checks the voucher's model, amount and signature, and returns its sequence number. */
   private long ticket(Session session, SessionPayment paid, Work work) {
     BigInteger[] parts = paid.cumulative().divideAndRemainder(session.price());
     if (!work.modelHash().equals(session.model())) {

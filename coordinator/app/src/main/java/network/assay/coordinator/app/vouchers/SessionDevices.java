@@ -11,21 +11,21 @@ import network.assay.contracts.protocol.Signature;
 
 /** Devices that serve sessions, whichever replica they are connected to. */
 public interface SessionDevices {
-  /** An offer by the request that stands now. */
+  /** A current offer that is priced per request. */
   record Standing(Offer offer, Bytes32 offerHash) {}
 
   /**
-   * What one request came to.
+   * The result of one request.
    *
-   * @param plaintext as a job's result before it is sealed
-   * @param tokens that were computed
+   * @param plaintext in the format of a job's result before it is sealed
+   * @param tokens the number of tokens that were processed
    */
   record Done(byte[] plaintext, long tokens) {}
 
   /**
    * One request with its payment.
    *
-   * @param cumulative what its consumer owes with it
+   * @param cumulative the total that the consumer owes, including this request
    */
   record Request(
       long jobId,
@@ -43,10 +43,10 @@ public interface SessionDevices {
     return false;
   }
 
-  /** The device's signature of its Accept; fails with what it said, or where it is away. */
+  /** Requests the device's signed Accept. Fails if the device refuses or is disconnected. */
   CompletableFuture<Signature> open(Address device, Order order);
 
-  /** Has a request served; fails with what the device said, or where it is away. */
+  /** Sends a request to the device. Fails if the device refuses or is disconnected. */
   CompletableFuture<Done> serve(Address device, Request request);
 
   /**

@@ -20,14 +20,14 @@ import network.assay.coordinator.app.store.SessionRows.Session;
 import network.assay.coordinator.app.store.SessionRows.State;
 
 /**
- * Has sessions settled: when one is used up or over its highest voucher goes on chain, with those
- * of others in one transaction, and later what is left goes back to its consumer.
+ * Settles sessions. When a session is used up or has expired, its highest voucher is claimed on
+ * chain, in a batch with others. Later the session is closed, which refunds the remainder.
  */
 public final class SessionKeeper {
   private static final int AT_ONCE_MAX = 200;
   private static final int CLAIMS_MAX = 50;
 
-  /** A claim that is not seen on chain by then is sent again; the market pays nothing twice. */
+  /** A claim that is not on chain after this time is resent. The market never pays twice. */
   private static final long AGAIN_MS = 60_000;
 
   private final Database database;
@@ -77,7 +77,7 @@ public final class SessionKeeper {
   private void look(Session session, long nowS, List<Owed> owed) {
     RateFacts job = chain.metered().orElseThrow().job(session.jobId());
     if (job.state() == JobState.NONE) {
-      // A reorganisation dropped it. It is sent again, but its money may be elsewhere by then.
+      // A reorg dropped the opening. It is resent, but its funds may have been spent by then.
       set(session, State.OPENING, session.expiresAt());
       return;
     }

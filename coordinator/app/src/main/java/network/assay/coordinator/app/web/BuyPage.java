@@ -34,7 +34,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code /}: from what one wants done to a price that is kept for a minute, before any wallet. */
+/** {@code /}: the page on which a consumer describes a job and gets a quote, without a wallet. */
 @Controller
 public class BuyPage {
   private static final int OFFERS_MAX = 500;
@@ -44,7 +44,7 @@ public class BuyPage {
   private final String image;
 
   /**
-   * @param image what the page proposes for containers; empty for nothing
+   * @param image the container image that the page suggests; empty for none
    */
   public BuyPage(OfferService desk, QuoteService quotes, String image) {
     this.desk = desk;
@@ -77,10 +77,10 @@ public class BuyPage {
   }
 
   /**
-   * A price for work of whose input only root and length come here.
+   * Quotes a job. The server receives only the root and the length of its input.
    *
    * @param text the specification
-   * @param price the most that is to be paid, as typed
+   * @param price the price limit, as typed
    * @param owner the only provider that may do the work; empty for any
    */
   @PostMapping("/quote")

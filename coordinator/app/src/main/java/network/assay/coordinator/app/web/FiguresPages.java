@@ -35,10 +35,10 @@ public class FiguresPages {
   private static final int NODE_PAGES_MAX = 100;
   private static final int HOURS_SHOWN = 48;
 
-  /** A device was on offer just now if it was seen so shortly before the newest block. */
+  /** A device counts as on offer if it was seen within this time before the newest block. */
   private static final long NOW_S = 60;
 
-  /** Spans to choose from, in days. */
+  /** The selectable time spans: their labels and lengths in days. */
   private static final Map<String, Long> SPANS = spans();
 
   private final FiguresService desk;
@@ -58,7 +58,7 @@ public class FiguresPages {
     return out;
   }
 
-  /** The span that a link names; any other is the standard one. */
+  /** Resolves the "days" parameter to a time span. An unknown value selects the default. */
   private Asked span(Optional<String> days, Model model) {
     Period newest = desk.period(Asked.NEWEST);
     Optional<Long> chosen =
@@ -74,7 +74,7 @@ public class FiguresPages {
     return out.asked();
   }
 
-  /** Not from before the first device: empty columns would say that nothing was sold then. */
+  /** Returns the last days, but none before the first device, which would look like no sales. */
   private static Asked since(Period newest, long days) {
     long toS = newest.through().atS() + 1;
     return new Asked(Optional.of(Math.max(newest.beginS(), toS - days * 86_400)), Optional.of(toS));
@@ -115,7 +115,7 @@ public class FiguresPages {
     return "network";
   }
 
-  /** The largest of an hour, a minute and a second that some value reaches. */
+  /** Returns an hour, a minute or a second: the largest unit that the longest value reaches. */
   private static long timeUnitS(List<Long> valuesS) {
     long longestS = valuesS.stream().max(Long::compare).orElse(0L);
     if (longestS >= 3_600) {
@@ -196,7 +196,7 @@ public class FiguresPages {
         .orElseGet(() -> PageFormats.device(node.deviceClass(), node.model()));
   }
 
-  /** What checked a job's result. */
+  /** Returns a label for how a job's result was checked. */
   public static String checked(JobLine job) {
     return switch (job.work()) {
       case ATTESTED -> "attested";
@@ -212,7 +212,7 @@ public class FiguresPages {
     return BigDecimal.valueOf(micros, 6).setScale(2, RoundingMode.DOWN).toPlainString();
   }
 
-  /** How a node stands, as far as this server knows. */
+  /** Describes a node's availability, as far as this coordinator knows it. */
   public static String standing(NodeLine node, long throughS) {
     Long retiredS = node.retiredS();
     if (retiredS != null) {

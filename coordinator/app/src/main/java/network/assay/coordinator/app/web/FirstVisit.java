@@ -21,15 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A server's visit to its own pages, beside its start. Whoever comes first waits until templates
- * are read, classes loaded and files compressed: seconds. So that nobody has to, the server comes
- * first. A visit that fails changes nothing.
+ * Warms up the server at startup by requesting its own pages. Otherwise the first visitor would
+ * wait for seconds while templates are parsed, classes loaded and files compressed. A failed
+ * warm-up has no effect.
  */
 public final class FirstVisit implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FirstVisit.class);
   private static final Duration ANSWER = Duration.ofSeconds(20);
 
-  /** What people open first comes first. */
+  /** The pages to request, in the order in which users usually open them. */
   private static final List<String> PAGES =
       List.of("/", "/jobs/0x" + "0".repeat(64), "/network", "/nodes", "/verify");
 
@@ -46,9 +46,9 @@ public final class FirstVisit implements AutoCloseable {
   }
 
   /**
-   * Begins the visit.
+   * Starts the warm-up in the background.
    *
-   * @param host where the server listens
+   * @param host the address on which the server listens
    */
   public static FirstVisit begin(String host, int port) {
     FirstVisit visit = new FirstVisit(host, port);
@@ -56,7 +56,7 @@ public final class FirstVisit implements AutoCloseable {
     return visit;
   }
 
-  /** Lets the page under way come to its end: the server is closed next. */
+  /** Stops the warm-up and waits for its current request, because the server closes next. */
   @Override
   public void close() {
     over = true;
@@ -87,7 +87,7 @@ public final class FirstVisit implements AutoCloseable {
     return new URI("http", null, reached.getHostAddress(), port, "/", null, null);
   }
 
-  /** A page with all that it loads, as a browser asks for it. */
+  /** Requests a page and the assets that it loads, as a browser would. */
   private void open(HttpClient http, URI page) throws IOException, InterruptedException {
     String html = send(http, request(page).build());
     for (MatchResult file : LOADED.matcher(html).results().toList()) {
@@ -96,13 +96,13 @@ public final class FirstVisit implements AutoCloseable {
     }
   }
 
-  /** Nothing once the visit is over. */
+  /** Returns the response body, or an empty string without a request after closing. */
   private String send(HttpClient http, HttpRequest request)
       throws IOException, InterruptedException {
     return over ? "" : http.send(request, BodyHandlers.ofString()).body();
   }
 
-  /** For nothing nobody works: this asks for a price, and keeps no place. */
+  /** Builds a quote request with a price limit of zero, so that no capacity is reserved. */
   private static HttpRequest price(URI server) {
     JobSpec spec =
         new JobSpec(1, "embeddings", EmbeddingModel.MINI_LM.hash(), "fp32", Bytes32.ZERO, 1, 1);

@@ -15,10 +15,10 @@ import network.assay.contracts.protocol.VerdictCode;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One thing that happened to a job.
+ * One entry in a job's timeline.
  *
  * @param at time of day in UTC
- * @param proved whether the chain says so; else it is somebody's word
+ * @param proved true for an event on chain, false for an unverified note
  * @param tx hash of the transaction; empty for none
  */
 public record JobLine(String at, boolean proved, String source, String text, String tx) {
@@ -28,7 +28,7 @@ public record JobLine(String at, boolean proved, String source, String text, Str
   private static final Pattern CODES = Pattern.compile("^([A-Z_]{4,}: )+");
   private static final Pattern ADDRESS = Pattern.compile("(0x[0-9a-f]{8})[0-9a-f]{32}\\b");
 
-  /** The consumer's words for notes, by their phase. They replace a coordinator's own text. */
+  /** The text shown for a note of each phase. It replaces the text of a coordinator's note. */
   private static final Map<String, String> PHASES =
       Map.of(
           "TAKEN", "the coordinator received your order",
@@ -47,7 +47,7 @@ public record JobLine(String at, boolean proved, String source, String text, Str
   /** Events that changed nothing for the consumer. */
   private static final Set<String> INTERNAL = Set.of("VoucherSkipped", "VerdictSkipped");
 
-  /** The time line of an attempt; blocks know whole seconds, so within one they come last. */
+  /** Builds an attempt's timeline. Block times are in seconds, so chain events sort last in one. */
   static List<JobLine> of(JsonNode attempt, JobKind kind) {
     Set<String> said = new HashSet<>();
     List<JsonNode> lines = attempt.path("timeline").valueStream().toList();

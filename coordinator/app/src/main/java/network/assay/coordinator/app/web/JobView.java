@@ -12,14 +12,14 @@ import network.assay.contracts.protocol.internal.PurchaseState;
 import tools.jackson.databind.JsonNode;
 
 /**
- * An order as its page tells it: where it stands, where the money is, and everything that happened.
+ * The view model of an order's page: its status, its funds and its timeline.
  *
- * @param stage the index of its current stage; those before it are done
- * @param over whether nothing more will happen by itself
- * @param good whether it has a verified result; only then there is one to open
- * @param container whether it may have said something itself
- * @param delivered whether a container's result waits for its buyer's word
- * @param escrow what the contracts hold now
+ * @param stage the index of the current stage; earlier stages are done
+ * @param over whether the order needs no further updates
+ * @param good whether a verified result is ready to be opened
+ * @param container whether the job is a container, which may have its own output
+ * @param delivered whether a container's result waits for the consumer's acceptance
+ * @param escrow the amount that the contracts hold now
  */
 public record JobView(
     String jobId,
@@ -46,10 +46,10 @@ public record JobView(
           "The job has ended",
           "The provider was paid for the time used. The rest of the escrow was refunded.");
 
-  /** What a state means for its consumer. */
+  /** The description of a job's state for its consumer. */
   private record Telling(int stage, boolean over, String headline, String explanation) {}
 
-  /** An order before this server has it. */
+  /** Returns the view of an order that this coordinator has not received yet. */
   static JobView unknown() {
     return new JobView(
         "",
@@ -69,9 +69,9 @@ public record JobView(
   }
 
   /**
-   * Reads an order.
+   * Builds the view of an order.
    *
-   * @param job what {@code GET /v1/jobs/ID} answers
+   * @param job the response of {@code GET /v1/jobs/ID}
    */
   static JobView of(JsonNode job) {
     List<JsonNode> attempts = job.path("attempts").valueStream().toList();
@@ -154,7 +154,7 @@ public record JobView(
   }
 
   /**
-   * @param byBuyer whether its buyer said that the result is good, and nobody verified it
+   * @param byBuyer whether the job has the grade "accepted", so that no oracle verifies it
    */
   private static Telling telling(String state, String verdict, boolean ready, boolean byBuyer) {
     return switch (state) {
@@ -199,7 +199,7 @@ public record JobView(
     };
   }
 
-  /** Why it was not placed, its place while it waits, or its cost by the second while it runs. */
+  /** Describes why a job was not placed, its queue position, or its cost while it runs. */
   private static String meanwhile(JsonNode attempt, String state) {
     if (state.equals("UNPLACED")) {
       return " Reason: " + text(attempt, "unplaced");
@@ -251,7 +251,7 @@ public record JobView(
             .formatted(time(attempt, "deadlineS")));
   }
 
-  /** The consumer's money is not affected by such a verdict, nor by a dispute about it. */
+  /** Describes a verdict given after the refund. Neither it nor a dispute affects the refund. */
   private static Telling afterRefund(String state, String verdict) {
     return new Telling(
         4,
@@ -267,7 +267,7 @@ public record JobView(
         && text(line.path("values"), "upheld").equals("false");
   }
 
-  /** Final at once; below stands who showed what. */
+  /** Describes an overturned verdict, which is final at once. The timeline has the details. */
   private static Telling overturned(String state, String verdict, boolean ready) {
     boolean pays = verdict.equals("OK") || verdict.equals("PARTIAL");
     return new Telling(
@@ -299,7 +299,7 @@ public record JobView(
         "The verdict is %s: the rest of the escrow is refunded.".formatted(verdict));
   }
 
-  /** Ended jobs hold nothing; a report has said whose the money is. */
+  /** Returns the amount in escrow, which is zero after a report or the job's end. */
   private static BigInteger escrow(String state, JsonNode attempt) {
     // A metered job's amount is the price of one second.
     BigInteger amount =

@@ -5,9 +5,9 @@ import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.support.DollarText;
 import network.assay.coordinator.app.problem.RefusedException;
 
-/** Amounts as people write them; the tokens that jobs are paid in have six decimals. */
+/** Formats and parses dollar amounts. The payment token has six decimals. */
 public final class Money {
-  /** More than a uint96 has. */
+  /** More digits than a uint96 can have. */
   private static final int DIGITS_MAX = 30;
 
   private Money() {}

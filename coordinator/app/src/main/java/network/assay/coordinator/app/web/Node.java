@@ -10,17 +10,17 @@ import network.assay.coordinator.app.offers.OfferService.Shown;
 import network.assay.coordinator.match.Hardware;
 
 /**
- * A node with its standing offer, in words.
+ * A device and its current offer, formatted for a page.
  *
- * @param name as it calls itself
- * @param hardware as it says
- * @param price of a job, as a person writes it
+ * @param name the name that the device reports
+ * @param hardware the hardware that the device reports
+ * @param price the formatted price of a job
  * @param reputation 0 to 1,000
- * @param free whether it could begin now
+ * @param free whether it could start a job now
  */
 public record Node(
     String name, String hardware, String deviceClass, String price, int reputation, boolean free) {
-  /** Classes have names; the chain holds their hashes. These are the ones that our tools write. */
+  /** Labels for the device classes that Assay's tools register, by their hashes on chain. */
   private static final Map<Bytes32, String> CLASSES =
       Map.of(
           Keccak.hashUtf8("cpu-x86-64"), "Processor, x86-64",
@@ -38,7 +38,7 @@ public record Node(
         shown.view().concurrentLeft() > 0);
   }
 
-  /** Whether it would do work that needs this model or ability; price and room aside. */
+  /** Whether the offer has this model or capability, class and grade. Ignores price and load. */
   static boolean does(Shown shown, Bytes32 readiness, Optional<Bytes32> deviceClass, Grade grade) {
     Offer offer = shown.standing().offer();
     return offer.unit() == Offer.FIXED

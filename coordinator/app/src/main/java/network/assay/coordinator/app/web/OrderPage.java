@@ -15,8 +15,8 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 
 /**
- * {@code /jobs/ORDER}: what becomes of an order, live. The browser that signed it sends it from
- * here, so the page is there before the order is.
+ * {@code /jobs/ORDER}: shows an order's live status. The browser submits the signed order from this
+ * page, so the page also works for an order that is still unknown.
  */
 @Controller
 public class OrderPage {
@@ -33,11 +33,11 @@ public class OrderPage {
     return "job";
   }
 
-  /** The part that changes; the page asks for it again when the stream of events says so. */
+  /** Renders the status fragment, which the page reloads when it receives an event. */
   @GetMapping("/jobs/{order}/now")
   String now(@PathVariable("order") String order, HttpServletResponse response, Model model) {
     fill(order, response, model);
-    model.addAttribute("beside", "true"); // htmx puts the second part where its id is
+    model.addAttribute("beside", "true"); // htmx swaps in a second fragment by its id
     return "job-now";
   }
 

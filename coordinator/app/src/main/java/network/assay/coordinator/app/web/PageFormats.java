@@ -10,7 +10,7 @@ import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 
-/** Figures as people read them. */
+/** Formats numbers, amounts and times for the pages. */
 public final class PageFormats {
   private static final DateTimeFormatter DAY =
       DateTimeFormatter.ofPattern("d MMM", Locale.ENGLISH).withZone(ZoneOffset.UTC);
@@ -55,22 +55,24 @@ public final class PageFormats {
     return BigDecimal.valueOf(kbit / 100, 1) + " Mbit/s";
   }
 
-  /** A share in percent; of nothing there is none. */
+  /** Formats a share as a percentage, or as a dash if the total is zero. */
   public static String share(long some, long all) {
     return all == 0 ? "–" : some * 1_000 / all / 10 + "." + some * 1_000 / all % 10 + " %";
   }
 
-  /** A moment of chain time, UTC, as exact as this grain needs. */
+  /**
+   * Formats a chain time in UTC: as a date if the resolution is a day or more, else to the minute.
+   */
   public static String at(long second, long grainS) {
     return (grainS >= 86_400 ? DAY : MINUTE).format(Instant.ofEpochSecond(second));
   }
 
-  /** A moment of chain time to the minute, UTC. */
+  /** Formats a chain time in UTC, to the minute. */
   public static String at(long second) {
     return MINUTE.format(Instant.ofEpochSecond(second)) + " UTC";
   }
 
-  /** Both ends of an address or hash. */
+  /** Abbreviates an address or a hash to its first and last characters. */
   public static String brief(Object hex) {
     String text = hex.toString();
     return text.length() < 14
@@ -78,7 +80,7 @@ public final class PageFormats {
         : text.substring(0, 8) + "…" + text.substring(text.length() - 4);
   }
 
-  /** What nodes call their cards, else the class's name where it is a plain one, else its hash. */
+  /** Returns the reported GPU models, else the name of a known class, else the class's hash. */
   public static String device(Bytes32 deviceClass, String models) {
     if (!models.isEmpty()) {
       return models;

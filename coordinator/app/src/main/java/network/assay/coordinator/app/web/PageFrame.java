@@ -17,7 +17,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ModelAttribute;
 
-/** What every page of this package shows around its own content. */
+/** Supplies the model attributes that the layout of every page in this package needs. */
 @ControllerAdvice(basePackageClasses = PageFrame.class)
 public class PageFrame {
   private final Deployment deployment;
@@ -36,19 +36,18 @@ public class PageFrame {
     this.faucet = faucet;
   }
 
-  /** The chain where money moves. */
   @ModelAttribute("deployment")
   Deployment deployment() {
     return deployment;
   }
 
-  /** Where orders are paid by a transfer; null where that is not possible. */
+  /** The source of deposit addresses, or null if this deployment has none. */
   @ModelAttribute("deposits")
   @Nullable DepositAddresses deposits() {
     return Deposits.of(deployment).orElse(null);
   }
 
-  /** Null unless a market is paused. */
+  /** The notice that a market is paused, or null if none is. */
   @ModelAttribute("pauseNotice")
   @Nullable String pauseNotice() {
     return governance.stream()
@@ -63,7 +62,6 @@ public class PageFrame {
     return governance.stream().findAny().flatMap(GovernanceStatus::delay).orElse(null);
   }
 
-  /** Whether this network gives test money away. */
   @ModelAttribute("hasFaucet")
   boolean hasFaucet() {
     return faucet.getIfAvailable() != null;
@@ -95,7 +93,7 @@ public class PageFrame {
     return network.coordinator().map(url -> url + "#" + network.id());
   }
 
-  /** What the frame alone needs, for pages of problems: Spring adds nothing to those. */
+  /** The layout's minimal attributes for error pages, to which Spring adds no attributes. */
   Map<String, Object> bare() {
     return Map.of("deployment", deployment());
   }

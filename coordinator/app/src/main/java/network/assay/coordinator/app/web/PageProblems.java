@@ -12,7 +12,7 @@ import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 
-/** What goes wrong behind a page is told on a page, not in JSON. */
+/** Renders the errors of page controllers as HTML instead of JSON. */
 @ControllerAdvice(basePackageClasses = PageProblems.class)
 @Order(Ordered.HIGHEST_PRECEDENCE)
 public class PageProblems {
@@ -31,7 +31,7 @@ public class PageProblems {
 
   @ExceptionHandler({ChainUnavailable.class, StoreException.class})
   String unavailable(Exception e, HttpServletResponse response, Model model) {
-    LOG.warn("a page failed: {}", e.getMessage()); // health says since when
+    LOG.warn("a page failed: {}", e.getMessage()); // the health check shows when it began
     return page(
         503,
         "The chain or the database is not responding. Nothing is lost. Try again.",

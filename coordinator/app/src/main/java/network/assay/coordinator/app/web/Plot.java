@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.function.LongFunction;
 
 /**
- * Columns over time as an SVG's numbers; the template only writes them down.
+ * The coordinates and labels of an SVG column chart over time, ready for the template.
  *
  * @param id unique on its page
- * @param summary in words, for whoever does not see it
- * @param lines of the scale, from zero up
- * @param marks along the time line
+ * @param summary a text alternative for screen readers
+ * @param lines the grid lines of the value axis, from zero up
+ * @param marks the labels of the time axis
  */
 public record Plot(
     String id,
@@ -29,22 +29,22 @@ public record Plot(
   /** Keeps a small value visible beside a large one. */
   private static final int COLUMN_HEIGHT_MIN = 2;
 
-  /** The room that a date needs to its right. */
+  /** The width that a date label needs to the right of its position. */
   private static final int MARK_WIDTH = 115;
 
   /** One column; {@code label} is its time and value. */
   public record Column(int x, int y, int width, int height, String label) {}
 
-  /** One line of the scale and what it stands for. */
+  /** A horizontal grid line and its label. */
   public record Line(int y, String label) {}
 
-  /** A time below the columns. */
+  /** A label on the time axis. */
   public record Mark(int x, String label) {}
 
   /**
-   * @param unit of which the scale's lines are whole or half numbers
-   * @param name of one column: its time
-   * @param value as people read it
+   * @param unit the grid lines are at multiples of this value
+   * @param name formats a column's time
+   * @param value formats a value
    */
   static Plot of(
       String id,
@@ -88,7 +88,7 @@ public record Plot(
     return columns.stream().allMatch(column -> column.height() == 0);
   }
 
-  /** The next of 2, 4, 6, 10, 20, … that is no smaller. */
+  /** Rounds up to the next of 2, 4, 6, 10, 20, 40, and so on. */
   private static long scale(long highest) {
     for (long ten = 1; ; ten *= 10) {
       for (long of : new long[] {2, 4, 6}) {

@@ -8,8 +8,8 @@ import java.io.IOException;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * What a browser may do with our answers: run and load what comes from here, and nothing else. No
- * inline script or style, no frame around us, no address of ours told to others.
+ * Sets the security headers of every response. Pages may load only same-origin resources. Inline
+ * scripts and styles, framing and referrers are disabled.
  */
 public final class SecurityHeaders extends OncePerRequestFilter {
   private static final String POLICY =
@@ -17,7 +17,7 @@ public final class SecurityHeaders extends OncePerRequestFilter {
           + "connect-src 'self'%s; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
   private static final String DEFAULT_POLICY = POLICY.formatted("");
 
-  /** The same for a page that may also ask these origins, which are separated by spaces. */
+  /** Returns the policy for a page that may also connect to these space-separated origins. */
   static String policyWith(String origins) {
     return POLICY.formatted(" " + origins);
   }

@@ -5,11 +5,11 @@ import java.util.regex.Pattern;
 import network.assay.coordinator.match.Refusal;
 
 /**
- * One condition that turned nodes away, in words.
+ * A condition of a request that ruled out devices, described for the consumer.
  *
- * @param condition what it is about
- * @param sentence what was asked, and what there is
- * @param alone nodes that meet everything else
+ * @param condition the condition's label
+ * @param sentence what was requested, and what is available
+ * @param alone the number of devices that fail only this condition
  */
 public record Shortfall(String condition, String sentence, int alone) {
   private static final Pattern AMOUNT = Pattern.compile("[0-9]+");

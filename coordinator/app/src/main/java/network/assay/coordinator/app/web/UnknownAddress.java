@@ -13,9 +13,7 @@ import org.springframework.web.servlet.ModelAndView;
 import org.springframework.web.servlet.NoHandlerFoundException;
 import org.springframework.web.servlet.resource.NoResourceFoundException;
 
-/**
- * Where there is nothing, a browser gets a page. Programs go on to the interface's problem JSON.
- */
+/** Shows browsers an HTML page for an unknown URL. Other clients get the API's problem JSON. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 public class UnknownAddress implements HandlerExceptionResolver {
   private final PageFrame frame;
@@ -42,7 +40,7 @@ public class UnknownAddress implements HandlerExceptionResolver {
                 + " whole; all else is found from the start.");
   }
 
-  /** Programs that take anything do not name pages. */
+  /** Browsers list HTML explicitly, whereas API clients that accept any type do not. */
   private static boolean wantsPage(HttpServletRequest request) {
     String accept = request.getHeader(HttpHeaders.ACCEPT);
     return accept != null && accept.contains(MediaType.TEXT_HTML_VALUE);

@@ -12,7 +12,7 @@ import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** {@code /verify}: checks a receipt in the browser; this server is asked nothing. */
+/** {@code /verify}: checks a receipt in the browser, without relying on this server. */
 @Controller
 public class VerifyPage {
   private final DescriptionController description;
@@ -22,10 +22,9 @@ public class VerifyPage {
   }
 
   /**
-   * The page.
+   * Renders the page.
    *
-   * @param rpc an endpoint of the chain that the reader named: the page may ask it, besides the
-   *     network's
+   * @param rpc the user's own RPC endpoint, which the page may call besides the network's
    */
   @GetMapping("/verify")
   String page(
@@ -48,7 +47,7 @@ public class VerifyPage {
     return "verify";
   }
 
-  /** Only the published ones: the coordinator's own may hold a secret. */
+  /** Returns only the published RPC endpoints. The coordinator's own URLs may hold a secret. */
   private List<String> networksEndpoints() {
     return description.served().stream()
         .flatMap(network -> network.rpc().stream())
@@ -57,7 +56,7 @@ public class VerifyPage {
         .toList();
   }
 
-  /** Scheme, host and port of a plain web address; empty for anything else. */
+  /** Returns the origin of an HTTP or HTTPS URL, or empty for any other text. */
   private static Optional<String> origin(String text) {
     try {
       URI uri = URI.create(text.strip());

@@ -1,3 +1,3 @@
-/** The pages for people, rendered here; what talks to wallets is TypeScript in {@code web/}. */
+/** The server-rendered web pages. The wallet code is TypeScript in {@code web/}. */
 @org.jspecify.annotations.NullMarked
 package network.assay.coordinator.app.web;

@@ -10,32 +10,32 @@ import network.assay.contracts.support.PublicAddresses;
 import network.assay.coordinator.app.problem.RefusedException;
 
 /**
- * Whether we may send to a URL that a consumer names. Only addresses that anybody can reach: what a
- * coordinator can reach inside its own network must not be reachable through it.
+ * Validates a consumer's webhook URL. Only public addresses are allowed, so that a webhook cannot
+ * reach the coordinator's internal network (SSRF).
  *
- * <p>A name is looked up here and again by the HTTP client a moment later; in between the JVM
- * answers from its cache ({@code networkaddress.cache.ttl}, 30 s by default), so that a name that
- * changes between the two does not get through.
+ * <p>The host name is resolved here, and again by the HTTP client a moment later. The JVM serves
+ * the second lookup from its cache ({@code networkaddress.cache.ttl}, 30 s by default), which
+ * guards against DNS rebinding between the two.
  */
 public final class WebhookTarget {
   private static final int URL_CHARS_MAX = 2_048;
 
   private WebhookTarget() {}
 
-  /** Looks a name up. */
+  /** Resolves a host name to its addresses. */
   @FunctionalInterface
   public interface Lookup {
     List<InetAddress> all(String host) throws UnknownHostException;
   }
 
-  /** The system's own. */
+  /** The system's DNS resolver. */
   public static final Lookup SYSTEM = host -> List.of(InetAddress.getAllByName(host));
 
   /**
-   * Checks form and addresses.
+   * Checks the URL's syntax and the addresses of its host.
    *
-   * @param privateToo for development: plain http and addresses of the own network
-   * @throws RefusedException BAD_WEBHOOK with got and want
+   * @param privateToo allows plain HTTP and private addresses, for development
+   * @throws RefusedException BAD_WEBHOOK with the expected and the actual value
    */
   public static URI check(String url, boolean privateToo, Lookup lookup) {
     if (url.length() > URL_CHARS_MAX) {

@@ -24,9 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells consumers what happened, as standardwebhooks.com says: {@code webhook-id}, {@code
- * webhook-timestamp}, {@code webhook-signature: v1,base64(HMAC-SHA256(secret, id.timestamp.body))}.
- * At least once; the id is the same each time, so that a receiver drops what it has.
+ * Delivers webhooks to consumers with the headers of standardwebhooks.com: {@code webhook-id},
+ * {@code webhook-timestamp}, {@code webhook-signature: v1,base64(HMAC-SHA256(secret,
+ * id.timestamp.body))}. Delivery is at least once. Retries keep the id, so that a receiver can drop
+ * duplicates.
  */
 public final class WebhookWorker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WebhookWorker.class);
@@ -37,7 +38,7 @@ public final class WebhookWorker implements AutoCloseable {
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
   private static final Duration PAUSE_MAX = Duration.ofHours(1);
 
-  /** 5 s, 10 s, … 1 h: after about a day a message is not waited for any more. */
+  /** With a backoff from 5 s to 1 h, a delivery is abandoned after about a day. */
   private static final int TRIES_MAX = 32;
 
   private final Database database;
@@ -47,7 +48,7 @@ public final class WebhookWorker implements AutoCloseable {
   private final HttpClient http =
       HttpClient.newBuilder()
           .connectTimeout(TIMEOUT)
-          .followRedirects(HttpClient.Redirect.NEVER) // a redirect would lead past the check
+          .followRedirects(HttpClient.Redirect.NEVER) // a redirect would bypass the URL check
           .build();
 
   public WebhookWorker(
@@ -58,7 +59,7 @@ public final class WebhookWorker implements AutoCloseable {
     this.clockMs = clockMs;
   }
 
-  /** One round over what is due; returns when all of it was tried. */
+  /** Sends one batch of due deliveries in parallel, and waits until each has been tried. */
   public void step() {
     List<Delivery> due = database.transaction(tx -> Webhooks.claim(tx, CLAIM, AT_ONCE));
     List<Thread> sending = new ArrayList<>();
@@ -85,7 +86,7 @@ public final class WebhookWorker implements AutoCloseable {
     } catch (IOException e) {
       notTaken(delivery, e.getClass().getSimpleName(), false);
     } catch (RefusedException e) {
-      notTaken(delivery, e.detail(), false); // a name may point elsewhere again
+      notTaken(delivery, e.detail(), false); // retry, because the DNS record may change
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
@@ -110,12 +111,12 @@ public final class WebhookWorker implements AutoCloseable {
     HttpResponse<InputStream> answer =
         http.send(request, HttpResponse.BodyHandlers.ofInputStream());
     try (InputStream body = answer.body()) {
-      body.readNBytes(ANSWER_BYTES_MAX); // so that the connection can serve the next
+      body.readNBytes(ANSWER_BYTES_MAX); // lets the connection be reused
     }
     return answer.statusCode();
   }
 
-  /** The header's value. */
+  /** Computes the value of the {@code webhook-signature} header. */
   public static String signature(byte[] secret, String id, String timestamp, String body) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
@@ -138,7 +139,7 @@ public final class WebhookWorker implements AutoCloseable {
     write(tx -> Webhooks.again(tx, delivery.id(), pause(delivery.tries()), answer));
   }
 
-  /** Doubles from 5 s to an hour. */
+  /** Returns the retry delay, which doubles from 5 s up to an hour. */
   static Duration pause(int tries) {
     Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(tries - 1, 12));
     return pause.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause;

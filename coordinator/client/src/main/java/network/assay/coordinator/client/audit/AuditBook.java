@@ -16,14 +16,14 @@ import network.assay.oracle.verify.replica.AuditRate;
 import network.assay.oracle.verify.replica.Canaries;
 
 /**
- * What one consumer learnt about owners, and what it cost him.
+ * One consumer's audit history: its test results for each provider, and their cost.
  *
- * <p>It keeps who answered what. Who was right follows from that each time it is asked: where two
- * who are one person agreed on something wrong, and whoever differed was excluded, he is not any
- * more once as many others said what he said.
+ * <p>It stores every provider's answers, and recomputes the majority on each query. So if two
+ * colluding providers agreed on a wrong answer, an honest provider that was excluded for differing
+ * is readmitted once as many providers have given its answer.
  */
 final class AuditBook {
-  /** Each with its input: 64 MiB at most. Of older ones only the count of right and wrong stays. */
+  /** With their inputs, at most 64 MiB. Of older works, only pass and fail counts are kept. */
   static final int WORKS_MAX = 256;
 
   private final Map<Bytes32, Work> works = new LinkedHashMap<>();
@@ -43,22 +43,22 @@ final class AuditBook {
     this.testsPaid = testsPaid;
   }
 
-  /** Oldest first. */
+  /** Returns the stored works, oldest first. */
   List<Work> works() {
     return List.copyOf(works.values());
   }
 
-  /** Pay, and what no work here says any more. */
+  /** Returns each provider's payments, and its results in works that were evicted. */
   Map<Address, Standing> counted() {
     return counted;
   }
 
-  /** For jobs that had to be done, token base units. */
+  /** Returns the total paid for real jobs, in base units. */
   BigInteger jobsPaid() {
     return jobsPaid;
   }
 
-  /** For tests, and for those that are under way. */
+  /** Returns the total paid for tests, including the reservations of running tests. */
   BigInteger testsPaid() {
     return testsPaid;
   }
@@ -81,14 +81,14 @@ final class AuditBook {
     return new Standing(right ? 1 : 0, right ? 0 : 1, 0, BigInteger.ZERO);
   }
 
-  /** Everybody who was asked or paid. */
+  /** Returns every provider that was given a work or was paid. */
   Set<Address> owners() {
     Set<Address> out = new TreeSet<>(counted.keySet());
     works.values().forEach(work -> out.addAll(work.asked()));
     return out;
   }
 
-  /** Owners who get nothing more. */
+  /** Returns the providers that get no further orders. */
   Set<Address> excluded() {
     return owners().stream()
         .filter(owner -> standing(owner).isExcluded())
@@ -96,9 +96,9 @@ final class AuditBook {
   }
 
   /**
-   * A work of this kind with a known answer that the owner has not seen.
+   * Picks a work of this kind that has a known answer and that the provider has not seen.
    *
-   * @param seed secret, and another each time
+   * @param seed a fresh secret random value
    */
   Optional<Canaries.Canary> canary(Address owner, Bytes32 kind, Bytes32 seed) {
     Canaries pool = new Canaries(WORKS_MAX);
@@ -111,12 +111,12 @@ final class AuditBook {
     return pool.next(owner, seed, AuditRate.PPM);
   }
 
-  /** What most say to a work; empty while nobody agrees, or it is forgotten. */
+  /** Returns a work's majority answer, or empty if there is none or the work was evicted. */
   Optional<Bytes32> agreed(Bytes32 work) {
     return Optional.ofNullable(works.get(work)).flatMap(Work::agreed);
   }
 
-  /** Effects: the owner never gets this work again. */
+  /** Records that a provider was given a work, so that it is never tested with that work. */
   void asked(Bytes32 id, Bytes32 kind, Address owner) {
     works.computeIfAbsent(id, _ -> Work.fresh(id, kind)).asked().add(owner);
     while (works.size() > WORKS_MAX) {
@@ -131,7 +131,7 @@ final class AuditBook {
     works.remove(old.id());
   }
 
-  /** Effects: his newest answer counts, since his work is to be right each time. */
+  /** Records a provider's answer. It replaces an earlier one, since each run must be correct. */
   void answered(Bytes32 id, Address owner, Bytes32 answer) {
     Work work = works.get(id);
     if (work != null) {
@@ -139,7 +139,7 @@ final class AuditBook {
     }
   }
 
-  /** A job, or a test that was put aside before, is paid. */
+  /** Records a payment to a provider, for a job or for a test whose price was reserved. */
   void paid(Address owner, BigInteger price) {
     counted.merge(owner, new Standing(0, 0, 1, price), Standing::plus);
   }
@@ -148,17 +148,17 @@ final class AuditBook {
     jobsPaid = jobsPaid.add(price);
   }
 
-  /** Money for a test that begins: so that those under way at the same time know of each other. */
+  /** Reserves a test's price in the budget, so that concurrent tests cannot overspend it. */
   void putAside(BigInteger price) {
     testsPaid = testsPaid.add(price);
   }
 
-  /** It was not paid. */
+  /** Releases a reservation that was not spent on a test. */
   void takeBack(BigInteger price) {
     testsPaid = testsPaid.subtract(price).max(BigInteger.ZERO);
   }
 
-  /** Owners by what they were paid, most first. */
+  /** Returns the providers, the highest paid first. */
   List<Address> byPay() {
     List<Address> out = new ArrayList<>(owners());
     out.sort((a, b) -> standing(b).paid().compareTo(standing(a).paid()));

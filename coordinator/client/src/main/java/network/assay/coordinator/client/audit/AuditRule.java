@@ -9,21 +9,21 @@ import network.assay.oracle.verify.replica.AuditRate;
 import network.assay.oracle.verify.replica.Canaries;
 
 /**
- * When an owner is tested, and what that may cost. Pure.
+ * Decides when a provider is tested, and limits the cost of tests. It does no I/O.
  *
- * <p>A wrong answer to a job that is paid on its consumer's word costs no stake. What it costs is
- * the pay, and what this consumer would still have ordered: taken to be as much as he paid him so
- * far. So an owner who earned little is tested in every job, and one who earned much more seldom.
+ * <p>A wrong answer to a job that is paid on the consumer's acceptance costs no stake. The provider
+ * loses only the job's pay and this consumer's future orders, estimated as the total paid to it so
+ * far. So a provider that has earned little is tested in every job, and others less often.
  *
- * @param sharePercent of what jobs cost that tests may cost at most
+ * @param sharePercent the test budget, as a percentage of the cost of jobs
  */
 public record AuditRule(int sharePercent) {
   public static final int SHARE_PERCENT = 10;
 
-  /** From which on an answer is taken without another's. */
+  /** The credibility from which a provider's answer is accepted without a comparison. */
   static final double SURE = 0.95;
 
-  /** So many jobs' share may be spent before they are ordered: the first owners are strangers. */
+  /** The budget includes an advance for this many jobs, because no provider is trusted at first. */
   private static final int JOBS_AHEAD = 100;
 
   private static final int SHARE_PERCENT_MAX = 100;
@@ -36,30 +36,30 @@ public record AuditRule(int sharePercent) {
     }
   }
 
-  /** What comes before, or with, a job that an owner would get. */
+  /** The next action for the provider that would get a job. */
   sealed interface Step {}
 
   /**
-   * The job itself, paid when it is there.
+   * Order the job, and pay on delivery without a test.
    *
-   * @param isShort whether a test was due that the budget does not allow
+   * @param isShort whether a due test is skipped because the budget is spent
    */
   record Trust(boolean isShort) implements Step {}
 
-  /** An earlier work in its place, whose answer is known. */
+  /** Order an earlier work with a known answer instead of the job. */
   record Test(Canaries.Canary canary) implements Step {}
 
   /**
-   * The job, which another owner does, too.
+   * Order the job from this provider and from another one, and compare the results.
    *
-   * @param isStranger whether he is paid only once they agree
+   * @param isStranger whether the provider is untrusted, and so paid only if the results agree
    */
   record Compare(boolean isStranger) implements Step {}
 
-  /** Nothing: he is a stranger, and there is no money to test him. */
+  /** Skip the provider, because it is untrusted and the test budget is spent. */
   record PassOver() implements Step {}
 
-  /** Whether somebody's answer at this price is taken without looking at every one. */
+  /** Whether a provider is trusted enough at this price that only a sample of jobs is tested. */
   boolean covers(Standing owner, BigInteger price) {
     return !owner.isExcluded()
         && owner.credibility() >= SURE
@@ -67,8 +67,8 @@ public record AuditRule(int sharePercent) {
   }
 
   /**
-   * How many of an owner's jobs at a price are tests, in parts per million; at least half of the
-   * share, so that whoever was honest for long is found, too.
+   * Returns the test rate for a provider's jobs at this price, in parts per million. It is at least
+   * half of the budget's share, so that a provider with a long honest record is still caught.
    */
   public int ratePpm(Standing owner, BigInteger price) {
     return covers(owner, price)
@@ -77,7 +77,7 @@ public record AuditRule(int sharePercent) {
         : AuditRate.PPM;
   }
 
-  /** What tests may still cost; negative where the share was made smaller. */
+  /** Returns the remaining test budget, which can be negative if the share was reduced. */
   BigInteger left(AuditBook book, BigInteger price) {
     return book.jobsPaid()
         .add(price.multiply(BigInteger.valueOf(JOBS_AHEAD)))
@@ -87,9 +87,9 @@ public record AuditRule(int sharePercent) {
   }
 
   /**
-   * Decides.
+   * Chooses the next action for a provider.
    *
-   * @param seed secret, and another each time
+   * @param seed a fresh secret random value
    */
   Step next(AuditBook book, Address owner, Bytes32 kind, BigInteger price, Bytes32 seed) {
     Standing standing = book.standing(owner);

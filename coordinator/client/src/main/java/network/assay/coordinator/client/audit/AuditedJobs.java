@@ -22,11 +22,11 @@ import network.assay.coordinator.client.JobStatus;
 import network.assay.coordinator.client.ReplicaOrders;
 
 /**
- * Containers that are paid on their consumer's word, by owners whom he tests: with earlier work of
- * his whose answer he knows, and by having a job done twice. What he learns is his own (decision
- * 0018).
+ * Runs containers that are paid on the consumer's acceptance, and tests their providers. A test
+ * either repeats an earlier job with a known answer, or runs a job twice. The results stay private
+ * to the consumer (decision 0018).
  *
- * <p>The program must give the same files each time.
+ * <p>The program must produce the same files in every run.
  */
 public final class AuditedJobs {
   private final BookFile file;
@@ -35,9 +35,9 @@ public final class AuditedJobs {
   private final OwnerCheck check;
 
   /**
-   * @param orders the folder of the consumer's orders; the book lies in it
-   * @param told what is done and why, for a person
-   * @param check of what the coordinator says about owners
+   * @param orders the folder of the consumer's orders, which also holds the audit history
+   * @param told receives progress messages for the user
+   * @param check verifies the providers that the coordinator reports for devices
    */
   public AuditedJobs(Path orders, AuditRule rule, Consumer<String> told, OwnerCheck check) {
     this.file = new BookFile(orders);
@@ -47,11 +47,10 @@ public final class AuditedJobs {
   }
 
   /**
-   * Has a job done, and the tests that are due.
+   * Runs a job, together with any tests that are due.
    *
-   * @param limit for all of it together
-   * @return the order whose result is accepted: {@link ConsumerClient#awaitResult} has it in a
-   *     moment
+   * @param limit the timeout for the job and its tests together
+   * @return the hash of the accepted order, to pass to {@link ConsumerClient#awaitResult}
    */
   public Bytes32 run(
       ConsumerClient client, JobRequest request, Duration limit, Consumer<JobStatus> progress) {
@@ -64,15 +63,15 @@ public final class AuditedJobs {
     return new Auditor(market, file, rule, Seeds::next, told).run(task).ordered().order();
   }
 
-  /** A request whose replicas' answers can test others later. */
+  /** Salts a replicated request, so that its result can later be used to test providers. */
   public JobRequest prepared(JobRequest request) {
     return Task.of(request).salted();
   }
 
   /**
-   * Notes what the owners of replicated work answered.
+   * Records the providers' answers to replicated work in the audit history.
    *
-   * @param request as it was before it was {@link #prepared}
+   * @param request the original request, before it was {@link #prepared}
    */
   public void learn(ConsumerClient client, JobRequest request, ReplicaOrders.Outcome outcome) {
     Optional<Bytes32> agreed =
@@ -81,7 +80,7 @@ public final class AuditedJobs {
             .flatMap(result -> result.content().container())
             .map(result -> ClientMarket.answer(result.evidence()));
     if (agreed.isEmpty() || request.replicas().filter(r -> r.pictures().isPresent()).isPresent()) {
-      return; // nobody is right, or several are who say different things
+      return; // there is no majority, or correct results can differ
     }
     Task task = Task.of(request);
     for (JobStatus status : outcome.each()) {
@@ -106,7 +105,7 @@ public final class AuditedJobs {
     file.keepInput(task.work(), task.input());
   }
 
-  /** Whose offer it was, as the signed list says. */
+  /** Finds a receipt's provider in the specification's signed list of offers. */
   private static Optional<Address> owner(Receipt receipt) {
     Receipt.Authenticated part = receipt.authenticated();
     Bytes32 offer =
@@ -122,17 +121,16 @@ public final class AuditedJobs {
   }
 
   /**
-   * An owner as the book has him.
+   * A provider's entry in the audit history.
    *
-   * @param testedPpm how many of his next jobs are tests, in parts per million; 0 where he gets
-   *     none
+   * @param testedPpm the test rate of its next jobs, in parts per million; 0 if it is excluded
    */
   public record Known(Address owner, Standing standing, int testedPpm) {}
 
   /**
-   * The book.
+   * A summary of the audit history.
    *
-   * @param jobsPaid token base units, as testsPaid
+   * @param jobsPaid in token base units, like testsPaid
    */
   public record Summary(BigInteger jobsPaid, BigInteger testsPaid, List<Known> owners) {
     public Summary {
@@ -141,9 +139,9 @@ public final class AuditedJobs {
   }
 
   /**
-   * What was learnt so far.
+   * Summarizes the audit history.
    *
-   * @param price of the next job, token base units
+   * @param price the next job's price in token base units, which determines the test rates
    */
   public Summary summary(BigInteger price) {
     AuditBook book = file.read();

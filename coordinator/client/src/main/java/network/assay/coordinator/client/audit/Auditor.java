@@ -16,17 +16,17 @@ import network.assay.coordinator.client.audit.Market.Delivered;
 import network.assay.coordinator.client.audit.Market.Ordered;
 
 /**
- * Has jobs done by owners whom the consumer tests himself. Whoever answers wrongly is not paid and
- * gets no further order of his.
+ * Runs jobs on providers that the consumer tests itself. A provider that answers wrongly is not
+ * paid, and gets no further orders from this consumer.
  */
 final class Auditor {
-  /** Tests and silent owners, before one job is given up. */
+  /** The most tests and failed orders before a job is abandoned. */
   private static final int TURNS_MAX = 24;
 
-  /** Owners without a result, before it is the program's fault. */
+  /** After this many providers deliver no result, the program is assumed to be at fault. */
   private static final int SILENT_MAX = 3;
 
-  /** Two that differ need a third, and one may be silent. */
+  /** The most providers in a comparison: two, a tie-breaker, and one that may not deliver. */
   private static final int ASKED_MAX = 4;
 
   private final Market market;
@@ -36,8 +36,8 @@ final class Auditor {
   private final Consumer<String> told;
 
   /**
-   * @param seeds secret, another each time
-   * @param told what is done and why, for a person
+   * @param seeds supplies fresh secret random values
+   * @param told receives progress messages for the user
    */
   Auditor(
       Market market,
@@ -53,10 +53,10 @@ final class Auditor {
   }
 
   /**
-   * Has a job done, and the tests that are due.
+   * Runs a job, together with any tests that are due.
    *
-   * @return its result, which is accepted
-   * @throws ConsumerException where nobody is left who may do it
+   * @return the job's accepted result
+   * @throws ConsumerException if no eligible provider is left
    */
   Delivered run(Task task) {
     Set<Address> passedOver = new TreeSet<>();
@@ -84,7 +84,7 @@ final class Auditor {
         }
         case AuditRule.Test test -> {
           if (test(task, owner, test.canary().specHash())) {
-            continue; // he may have the job now, or another test: he cannot know
+            continue; // the provider cannot tell whether its next order is the job or a test
           }
         }
         case AuditRule.PassOver _ -> isShort = true;
@@ -130,7 +130,7 @@ final class Auditor {
     return delivered;
   }
 
-  /** An earlier work in the place of the job; false where he does not get the job. */
+  /** Tests a provider with an earlier work. Returns false if it fails or does not deliver. */
   private boolean test(Task task, Address owner, Bytes32 work) {
     Bench bench = new Bench(market, file, told, task.kind(), work);
     Optional<Delivered> result =
@@ -149,10 +149,10 @@ final class Auditor {
   }
 
   /**
-   * The job done by him and another, and by a third where they differ.
+   * Runs the job on this provider and another one, and on a third if their results differ.
    *
-   * @param isStranger nobody is paid before two agree; else the first is paid as always, and the
-   *     second asked later: he cannot see that he is compared
+   * @param isStranger if true, no provider is paid until two agree; otherwise the first is paid as
+   *     usual before the second is asked, so that it cannot detect the comparison
    */
   private Optional<Delivered> compare(Task task, Address owner, boolean isStranger) {
     List<Address> others = new ArrayList<>(market.owners(task.salted()));
@@ -190,7 +190,7 @@ final class Auditor {
   }
 
   /**
-   * Whoever says what most say is paid.
+   * Pays the providers that gave the majority answer, and rejects the others.
    *
    * @param paid how many of the first results are paid already
    */
@@ -215,7 +215,7 @@ final class Auditor {
     return right;
   }
 
-  /** Of what was put aside one pay is the job's. */
+  /** Moves one result's price from the cost of tests to the cost of jobs. */
   private void isTheJob(Delivered result) {
     file.change(book -> {
       book.takeBack(result.ordered().price());
@@ -224,7 +224,7 @@ final class Auditor {
     });
   }
 
-  /** Who is not paid yet is not paid now. */
+  /** Handles a comparison without a majority. No further provider is paid. */
   private Optional<Delivered> undecided(List<Delivered> results, int paid) {
     results.stream()
         .skip(paid)

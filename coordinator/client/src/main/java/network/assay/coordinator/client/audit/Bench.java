@@ -10,7 +10,7 @@ import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.audit.Market.Delivered;
 import network.assay.coordinator.client.audit.Market.Ordered;
 
-/** One work given to several owners, and what becomes of their answers and pay. */
+/** Orders one work from several providers, and records their answers and payments. */
 final class Bench {
   private final Market market;
   private final BookFile file;
@@ -26,7 +26,7 @@ final class Bench {
     this.work = work;
   }
 
-  /** Effects: he never gets this work again, and its price is put aside. */
+  /** Orders the work, records that the provider has seen it, and reserves its price. */
   Optional<Ordered> ask(JobRequest request, Address owner) {
     file.change(book -> {
       book.asked(work, kind, owner);
@@ -41,7 +41,7 @@ final class Bench {
     return ordered;
   }
 
-  /** Waits for an answer and notes it; nobody is paid yet. */
+  /** Waits for a result and records its answer, without paying for it. */
   Optional<Delivered> answer(Ordered ordered) {
     Optional<Delivered> delivered = market.delivery(ordered);
     file.change(book -> {
@@ -65,7 +65,7 @@ final class Bench {
     });
   }
 
-  /** A result that is not what others say. */
+  /** Rejects a result that differs from the majority, and saves the evidence. */
   void refuse(Delivered result, Bytes32 agreed, boolean isPaid) {
     Ordered ordered = result.ordered();
     if (!isPaid) {

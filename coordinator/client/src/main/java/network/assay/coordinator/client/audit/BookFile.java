@@ -22,15 +22,15 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The book on disk, beside the orders: readable by its consumer alone, and shared by all of his
- * clients on this machine.
+ * Stores the audit history beside the orders. Only the consumer can read it, and all of the
+ * consumer's clients on this machine share it.
  */
 final class BookFile {
   private static final JsonMapper JSON = JsonMapper.builder().build();
   private static final FileAttribute<Set<PosixFilePermission>> PRIVATE_FOLDER =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
-  /** A process cannot lock a file twice. */
+  /** Serializes this process's threads, because a process cannot lock a file twice. */
   private static final Object HERE = new Object();
 
   private final Path folder;
@@ -42,7 +42,7 @@ final class BookFile {
     this.folder = orders.resolve("audit");
   }
 
-  /** As it is now; empty where there is none yet. */
+  /** Reads the history, or returns an empty one if the file does not exist yet. */
   AuditBook read() {
     Path file = folder.resolve("book.json");
     try {
@@ -57,7 +57,7 @@ final class BookFile {
     }
   }
 
-  /** Effects: what the change did is on disk when this returns. */
+  /** Applies a change under a file lock, and saves the history before it returns. */
   <T> T change(Function<AuditBook, T> change) {
     synchronized (HERE) {
       try {
@@ -81,7 +81,7 @@ final class BookFile {
     }
   }
 
-  /** A work's files, without salt: they may be a test one day. */
+  /** Stores a work's unsalted input, so that it can be used as a test later. */
   void keepInput(Bytes32 work, byte[] input) {
     try {
       write(work.hex() + ".input", input);
@@ -99,7 +99,7 @@ final class BookFile {
     }
   }
 
-  /** Why an owner was excluded; the sealed result lies beside the order. */
+  /** Saves the evidence for excluding a provider. The sealed result is stored with the order. */
   Path keepEvidence(Bytes32 order, Map<String, String> evidence) {
     String name = "wrong-" + order.hex() + ".json";
     try {

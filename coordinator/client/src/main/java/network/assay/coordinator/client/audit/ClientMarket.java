@@ -22,7 +22,7 @@ import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.JobStatus;
 import network.assay.coordinator.client.OwnerWish;
 
-/** The market as a {@link ConsumerClient} finds it. */
+/** Implements {@link Market} with a {@link ConsumerClient}. */
 final class ClientMarket implements Market {
   private final ConsumerClient client;
   private final long endNanos;
@@ -31,7 +31,7 @@ final class ClientMarket implements Market {
   private final OwnerCheck check;
 
   /**
-   * @param limit for everything that is ordered here together
+   * @param limit the timeout for all orders of this instance together
    */
   ClientMarket(
       ConsumerClient client,
@@ -59,7 +59,7 @@ final class ClientMarket implements Market {
     return quote.map(q -> new Candidate(q.owner(), q.price()));
   }
 
-  /** Where nobody was excluded, the coordinator's sentence says best why there is none. */
+  /** Requests a quote. NO_OFFER gives empty only if the audit has narrowed the providers. */
   private Optional<ConsumerClient.Quote> quote(JobRequest request, OwnerWish owners) {
     try {
       return Optional.of(client.quote(request.ownedBy(owners)));
@@ -103,7 +103,7 @@ final class ClientMarket implements Market {
         .map(answer -> new Delivered(ordered, newest.jobId(), answer));
   }
 
-  /** A device may deliver noise: nobody is paid for that, and it is no answer. */
+  /** Decrypts a result. An invalid one gives empty: it is not paid and counts as no answer. */
   private Optional<DecryptedResult> readable(String order, String jobId) {
     try {
       return Optional.of(client.delivered(order, jobId));
@@ -118,7 +118,7 @@ final class ClientMarket implements Market {
     return Optional.empty();
   }
 
-  /** Names and contents; times and counters differ each time. */
+  /** Hashes the result files' names and contents. Times and counters vary, so they are omitted. */
   static Bytes32 answer(ContainerEvidence evidence) {
     Bytes out = Bytes.start().utf8("assay/audit/answer/v1");
     for (ContainerEvidence.File file : evidence.files()) {

@@ -8,7 +8,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.coordinator.client.JobRequest;
 
-/** Where jobs are ordered from owners. Waits end at the consumer's own patience. */
+/** The market operations that an audit needs. Waiting is limited by the consumer's timeout. */
 interface Market {
   /**
    * An order that was sent.
@@ -18,36 +18,36 @@ interface Market {
   record Ordered(Bytes32 order, Address owner, BigInteger price) {}
 
   /**
-   * A result that decrypts and is what was declared; nobody is paid for it yet.
+   * An unpaid result that was decrypted and matches its commitment.
    *
-   * @param answer what its files come to: equal for equal names and contents
+   * @param answer a hash of the names and contents of its files
    */
   record Delivered(Ordered ordered, String jobId, Bytes32 answer) {}
 
-  /** Who would do it, and for how much. */
+  /** The provider that would get a job, and its price. */
   record Candidate(Address owner, BigInteger price) {}
 
   /**
-   * Whose device would get a job now.
+   * Finds the provider whose device would get a job now.
    *
-   * @param not owners who are not wanted
-   * @return empty where no offer is left
+   * @param not the providers to exclude
+   * @return empty if no offer is left
    */
   Optional<Candidate> candidate(JobRequest request, Set<Address> not);
 
-  /** Owners who offer such work now, in no order that they could bring about. */
+  /** Returns the providers that offer such work now, in an order that they cannot influence. */
   List<Address> owners(JobRequest request);
 
   /**
-   * Orders from one owner.
+   * Orders a job from one provider.
    *
-   * @return empty where he has no room for it any more
+   * @return empty if the provider has no matching offer any more
    */
   Optional<Ordered> order(JobRequest request, Address owner);
 
-  /** Waits for its result; empty where there will be none, and the money comes back. */
+  /** Waits for an order's result. Returns empty if there is no valid one to pay for. */
   Optional<Delivered> delivery(Ordered ordered);
 
-  /** Effects: signs that it may be paid. */
+  /** Signs the acceptance that lets the provider be paid. */
   void accept(Delivered delivered);
 }

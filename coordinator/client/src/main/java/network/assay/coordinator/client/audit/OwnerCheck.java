@@ -9,16 +9,16 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.client.ConsumerException;
 
-/** Whether a device is whose the coordinator says. */
+/** Checks that a device belongs to the provider that the coordinator reports. */
 @FunctionalInterface
 public interface OwnerCheck {
-  /** Believes it. */
+  /** Trusts the coordinator without a check. */
   OwnerCheck NONE = (device, owner) -> {};
 
   /**
-   * Looks.
+   * Checks the device's provider.
    *
-   * @throws ConsumerException WRONG_OWNER where it is another's
+   * @throws ConsumerException WRONG_OWNER if the device belongs to another provider
    */
   void require(Address device, Address owner);
 

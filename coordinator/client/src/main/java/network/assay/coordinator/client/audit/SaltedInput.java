@@ -7,24 +7,24 @@ import network.assay.contracts.protocol.FilePackage;
 import network.assay.coordinator.client.ConsumerException;
 
 /**
- * A container's input with a file of random bytes beside the others. Receipts are public and name
- * the input's root and length: without it an owner could look whether he is given an earlier job.
+ * Adds a file of random bytes to a container's input. Public receipts show an input's root and
+ * length, so without the salt a provider could recognize a repeated job.
  */
 final class SaltedInput {
-  /** In {@code /assay/in}; programs leave it alone. */
+  /** The salt's file name in {@code /assay/in}. Programs must ignore this file. */
   static final String NAME = "_salt";
 
   private static final int SALT_BYTES = 32;
   private static final int BYTES_MIN = 4 * 1024;
 
-  /** What sealing may add fits beside it. */
+  /** Leaves room for the overhead of sealing. */
   private static final int BYTES_MAX = EvidenceBundle.INPUT_BYTES_MAX - 1024;
 
   private SaltedInput() {}
 
   /**
-   * The same files and the salt, filled up to a power of two or to the most: other inputs of about
-   * this size have the same length.
+   * Adds a salt that pads the input to a power of two, or to the size limit. Inputs of similar size
+   * then have the same length.
    */
   static byte[] of(byte[] input, SecureRandom random) {
     FilePackage.Input given = FilePackage.readInput(input);

@@ -10,10 +10,10 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * An {@link AuditBook} as its file has it.
+ * The file format of an {@link AuditBook}.
  *
  * @param version 1
- * @param jobsPaid token base units, as every amount here
+ * @param jobsPaid in token base units, like every amount in the file
  */
 record SavedBook(
     int version,
