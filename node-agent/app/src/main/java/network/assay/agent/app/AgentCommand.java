@@ -52,7 +52,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class AgentCommand {
   static final String DEFAULT_CONFIG = "assay-agent/agent.json";
 
-  /** Nothing is sold meanwhile, and any consumer can ask for a long answer. */
+  /** The drain before a restart is short, because nothing is sold while long answers finish. */
   private static final Duration RESTART_DRAIN = Duration.ofSeconds(30);
 
   /** EX_TEMPFAIL of sysexits.h. */
@@ -60,7 +60,7 @@ public final class AgentCommand {
 
   private AgentCommand() {}
 
-  /** Runs with these arguments and returns the exit code; the first one is {@code agent}. */
+  /** Runs the command and returns its exit code. The first argument must be {@code agent}. */
   public static int execute(PrintWriter out, PrintWriter err, String... args) {
     return CommandLines.of(new AgentCommand())
         .setOut(out)
@@ -70,8 +70,8 @@ public final class AgentCommand {
   }
 
   /**
-   * Whatever an operator can do something about is said in a sentence; only our own mistakes show
-   * where they happened.
+   * Prints an error that the provider can fix as one sentence. Other exceptions are bugs, and are
+   * rethrown to show their stack trace.
    */
   private static int sentence(Exception e, CommandLine command, CommandLine.ParseResult parsed)
       throws Exception {
@@ -110,10 +110,10 @@ public final class AgentCommand {
   }
 
   /**
-   * Announces the agent only once a signal would stop it in order.
+   * Runs the agent until shutdown or a restart. Announces it once signals stop it gracefully.
    *
-   * @param restart a reason to start it again, which is polled
-   * @return whether it has stopped for that
+   * @param restart polled for a reason to restart the agent
+   * @return whether the agent stopped in order to restart
    */
   static boolean runUntilShutdown(
       AgentNode node, Runnable announce, Supplier<Optional<String>> restart)
@@ -157,7 +157,7 @@ public final class AgentCommand {
     }
   }
 
-  /** The group of the agent's commands. */
+  /** The parent of the {@code assay agent} subcommands. */
   @Command(
       name = "agent",
       description = "Run and manage a node agent, which sells this machine's compute.",
@@ -214,7 +214,7 @@ public final class AgentCommand {
       startLogging();
       Supplier<Set<String>> cdi =
           loaded.settings().containers().isPresent() ? Up::cdiGpus : Set::of;
-      // The agent divides its GPUs at its start. Jobs and rentals outlast a new one.
+      // GPUs are assigned at start, so a new GPU needs a restart. Jobs and rentals survive it.
       while (true) {
         try (DriverWatch watch = DriverWatch.start(cdi)) {
           if (!run(loaded, watch)) {
@@ -251,7 +251,7 @@ public final class AgentCommand {
     }
   }
 
-  /** Asks a running agent what it does. */
+  /** Prints the status of a running agent. */
   @Command(
       name = "status",
       description = "Show the running agent's jobs, models, earnings and problems.",

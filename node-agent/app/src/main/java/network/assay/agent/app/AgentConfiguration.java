@@ -84,7 +84,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Wires the agent. A part that is not configured is null. Spring closes all in reverse order. */
+/** Wires the agent. Unconfigured beans are null. Spring closes the beans in reverse order. */
 @Configuration(proxyBeanMethods = false)
 class AgentConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(AgentConfiguration.class);
@@ -350,7 +350,7 @@ class AgentConfiguration {
         });
   }
 
-  /** Has an engine of its own, so that jobs and challenges never wait for each other's memory. */
+  /** The multiplier has its own engine, so jobs and challenges never compete for its memory. */
   @Bean
   @Nullable EngineMultiplier multiplier(AgentSettings settings) {
     if (!settings.offer().exactWork()) {
@@ -429,7 +429,7 @@ class AgentConfiguration {
         () -> challenges.map(ChallengeLoop::standing).orElse("challenges are not answered"));
   }
 
-  /** After the service, which registers the device. */
+  /** Depends on {@code AgentService}, because that registers the device first. */
   @Bean
   @Nullable SessionLoop sessions(
       LoadedAgent config,

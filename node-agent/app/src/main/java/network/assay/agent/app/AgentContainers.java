@@ -34,30 +34,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** Opens the sandbox for containers of strangers, where the operator wants any. */
+/** Opens the sandbox for consumers' containers, if the provider has enabled them. */
 final class AgentContainers {
   private static final Logger LOG = LoggerFactory.getLogger(AgentContainers.class);
 
   private AgentContainers() {}
 
   /**
-   * What the operator decided.
+   * The {@code containers} section of the configuration.
    *
    * @param engine podman, bubblewrap, docker, kubernetes or auto
-   * @param stateFolder on a disk; by default {@code containers} in the data folder
-   * @param imageFolders where OCI layouts lie; others are pulled by name and digest
-   * @param imageBytesMax of one image, unpacked
-   * @param cacheBytesMax of all images that are kept; by default four times {@code imageBytesMax}
-   * @param most no container gets more
-   * @param egress how far those are let out whose jobs list whom they must reach; empty for not at
-   *     all
-   * @param serve ports by which consumers reach what their containers serve; empty for none
-   * @param kubernetes the cluster of that engine
+   * @param stateFolder a folder on disk; by default {@code containers} in the data folder
+   * @param imageFolders folders with OCI layouts; other images are pulled by name and digest
+   * @param imageBytesMax the largest unpacked size of one image
+   * @param cacheBytesMax the size limit of the image cache; by default four times {@code
+   *     imageBytesMax}
+   * @param most the highest limits that a container may request
+   * @param egress the limits for jobs that list their outgoing targets; empty to refuse such jobs
+   * @param serve the host ports through which consumers reach containers; empty for none
+   * @param kubernetes the cluster's settings, for the engine kubernetes
    * @param programs the manifests of the programs that are sold
    * @param unitsPerJob how many units of a program the price of one job buys
    * @param writableRoot whether jobs may write to their image, with Docker's usual capabilities
-   * @param openNetwork lets jobs connect to public addresses; empty for not at all
-   * @param rent rents out machines; empty for none
+   * @param openNetwork lets jobs connect to public addresses; empty to forbid that
+   * @param rent the settings for rentals; empty to offer none
    * @param gpus the numbers or UUIDs of the GPUs for containers; absent for all
    */
   record Choice(
@@ -118,13 +118,13 @@ final class AgentContainers {
   }
 
   /**
-   * Rentals.
+   * The settings for rentals.
    *
    * @param store the coordinator's URL, where volumes are kept
    * @param reserveS the stake for this many seconds of rent is kept for wallets that have paid
    * @param outageS how long a rental may run unpaid while the coordinator is unreachable
    * @param interruptible whether idle capacity is rented at half the price until it is ordered
-   * @param noticeS how long an interruptible rental runs on after that order
+   * @param noticeS how long an interruptible rental keeps running after that order
    * @param services whether the coordinator may serve a rental's port at an HTTPS address
    * @param clusters whether a rental may be a node of a cluster
    */
@@ -165,10 +165,9 @@ final class AgentContainers {
   }
 
   /**
-   * Opens it and removes what no unfinished job wants any more.
+   * Opens the sandbox and removes the containers that no unfinished job needs.
    *
-   * @throws ConfigProblem where nothing may be sold here: an operator who wants containers must
-   *     hear of it
+   * @throws ConfigProblem if the sandbox is unusable, so that the provider learns of it at start
    */
   static Containers open(Choice choice, Path state, Set<RunId> wanted, Gpu gpu, PullRules pulls) {
     try {

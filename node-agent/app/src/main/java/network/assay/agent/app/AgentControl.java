@@ -7,10 +7,10 @@ import java.util.Optional;
 import network.assay.agent.app.inference.InferenceStatus;
 import network.assay.contracts.protocol.Bytes32;
 
-/** What an operator may ask a running agent to do or to show. */
+/** The commands and queries that a provider can send to a running agent. */
 interface AgentControl {
 
-  /** Takes no more jobs, or takes jobs again; running ones are finished in any case. */
+  /** Stops or resumes accepting jobs. Running jobs are finished in either case. */
   void drain(boolean on);
 
   /** Drains the agent, and ends its rentals at this time. */
@@ -21,14 +21,14 @@ interface AgentControl {
   AgentStatus status(Optional<InferenceStatus> inference);
 
   /**
-   * An offer that stands.
+   * An active offer.
    *
    * @param offerHash its EIP-712 digest
-   * @param unit job or second: what the price is for
-   * @param price token base units
-   * @param volumeMax ceiling on the device's cumulative volume
-   * @param expiry chain time
-   * @param nonce grows with each offer
+   * @param unit what the price buys: "job" or "second"
+   * @param price the price in base units
+   * @param volumeMax the limit on the device's cumulative volume
+   * @param expiry the expiry in chain time
+   * @param nonce increases with each offer
    */
   record OfferLine(
       Bytes32 offerHash,

@@ -22,8 +22,8 @@ import network.assay.oracle.inference.workload.EngineOptions;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * A running agent. Several may run in one process: nothing is static, nothing is scanned for, and
- * the process's logging is left as it is.
+ * A running agent. Several can run in one process, because an agent has no static state, does no
+ * component scan, and leaves the logging configuration unchanged.
  */
 public final class AgentNode implements AutoCloseable {
   private final ConfigurableApplicationContext context;
@@ -33,8 +33,7 @@ public final class AgentNode implements AutoCloseable {
   }
 
   /**
-   * Starts an agent: registers and stakes where that is missing, takes up unfinished jobs, offers
-   * itself.
+   * Starts an agent, which registers and stakes if needed, resumes jobs and publishes offers.
    *
    * @throws ServiceStartException with the reason in one sentence
    */
@@ -46,7 +45,7 @@ public final class AgentNode implements AutoCloseable {
    * Starts an agent whose ports the caller has wrapped or replaced, such as the runtime or the
    * acceptance policy.
    *
-   * @param ports gets the real ones and answers with those to be used
+   * @param ports receives the real ports and returns the ones to use
    */
   public static AgentNode start(LoadedAgent config, UnaryOperator<Ports> ports) {
     return start(config, ports, AgentNode::openEngine);
@@ -75,9 +74,9 @@ public final class AgentNode implements AutoCloseable {
   }
 
   /**
-   * Starts an agent that follows the oracles while it works.
+   * Starts an agent that tracks changes of the oracles' addresses.
    *
-   * @param oracles where they listen by now; asked every few seconds
+   * @param oracles supplies the oracles' current endpoints; polled every few seconds
    */
   static AgentNode start(
       LoadedAgent config,
@@ -109,12 +108,11 @@ public final class AgentNode implements AutoCloseable {
     return Engines.qualified(model, options);
   }
 
-  /** Where {@code /health} and {@code /status} are served, on loopback. */
+  /** Returns the loopback port that serves {@code /health} and {@code /status}. */
   public int healthPort() {
     return ServiceApplication.port(context);
   }
 
-  /** What the agent is doing. */
   public AgentStatus status() {
     var inference = context.getBeanProvider(InferenceService.class).stream().findFirst();
     return context.getBean(AgentService.class).status(inference.map(InferenceService::status));
@@ -136,7 +134,7 @@ public final class AgentNode implements AutoCloseable {
     }
   }
 
-  /** Stops; unfinished jobs are taken up at the next start over the same folder. */
+  /** Stops the agent. Unfinished jobs resume at the next start with the same data folder. */
   @Override
   public void close() {
     context.close();

@@ -51,7 +51,7 @@ import network.assay.contracts.protocol.admission.Resources;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The agent at work: onboarding first, then the loop. */
+/** The agent's main service. It stakes and registers the device, then runs the job loop. */
 final class AgentService implements AgentControl, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AgentService.class);
   private static final int RECENT_JOBS = 20;
@@ -92,11 +92,11 @@ final class AgentService implements AgentControl, AutoCloseable {
   }
 
   /**
-   * Starts working.
+   * Stakes, registers the device and starts the job loop.
    *
-   * @param wrap the caller's hand on the ports
-   * @param bucketS from the market's parameters
-   * @param challenge what the last GPU challenge came to
+   * @param wrap lets the caller wrap or replace the ports
+   * @param bucketS the length of a bucket, from the market's parameters
+   * @param challenge describes the result of the last GPU challenge
    */
   static AgentService start(
       LoadedAgent config,
@@ -202,8 +202,8 @@ final class AgentService implements AgentControl, AutoCloseable {
   }
 
   /**
-   * One that takes a job at a time gives it the whole node, and containers are given whole cards;
-   * else nobody has one.
+   * Describes the hardware for offers. GPUs count as shared unless the agent runs one job at a
+   * time, or assigns whole GPUs to containers.
    */
   private static NodeHardware hardware(LoadedAgent config, Ports ports) {
     int tee = config.settings().tee().map(choice -> choice.gpus() ? 2 : 1).orElse(0);
@@ -238,14 +238,16 @@ final class AgentService implements AgentControl, AutoCloseable {
     return ports.gpu().cards().stream().filter(card -> offered.contains(card.uuid())).toList();
   }
 
-  /** As {@code podman/4.3.1}. */
+  /** Returns the container engine's name and version, such as {@code podman/4.3.1}. */
   private static String engine(Containers here) {
     String[] words = here.sandbox().describe().split("[ ,]+", -1);
     String name = words.length > 1 ? words[0] + "/" + words[1] : words[0];
     return name.length() <= ENGINE_CHARS_MAX ? name : name.substring(0, ENGINE_CHARS_MAX);
   }
 
-  /** An earlier offer with the grade stays valid until it expires. */
+  /**
+   * Declines attested jobs while the oracles would reject the TEE. Earlier offers still allow them.
+   */
   static Ports attestedOnlyIfAccepted(Ports ports) {
     return ports.withAcceptance(ticket ->
         ports
@@ -317,7 +319,7 @@ final class AgentService implements AgentControl, AutoCloseable {
         : gate.obstacle().orElseGet(loop::trouble);
   }
 
-  /** A failed self-test or GPU leaves the other offers working. */
+  /** Lists all problems, including failed self-tests and GPUs that block only some offers. */
   private String troubleAndFailures() {
     return Stream.concat(
             Stream.of(trouble(), driverProblem.get().orElse(""), gpus.faults().summary()),
@@ -349,9 +351,9 @@ final class AgentService implements AgentControl, AutoCloseable {
   }
 
   /**
-   * An agent that works and sells nothing is not well: nobody would look for the reason.
+   * Reports an agent without offers as degraded, so that the provider notices.
    *
-   * @param sellsAsWanted an offer stands, or none is wanted
+   * @param sellsAsWanted whether the offers are active, or none is expected
    */
   static HealthReading health(
       String trouble, boolean sellsAsWanted, String offerTrouble, int unfinished) {

@@ -31,7 +31,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The configuration file {@code agent.json}, with its paths resolved against the file's folder.
  * docs/reference/configuration.md explains each key. Amounts are token base units.
  *
- * @param network where the description is, which supplies every address that is not set here
+ * @param network the URL of the network description, which supplies any address not set here
  * @param deviceClass a name; its keccak256 is the class on chain
  * @param healthPort on loopback; 0 picks a free port
  * @param managementListen a separate {@code host:port} for probes and metrics
@@ -69,7 +69,7 @@ public record AgentSettings(
     Optional<BigInteger> appealBudget) {
   private static final long DAY_S = 86_400;
 
-  /** Which matrix engine and card answer the oracles' GPU challenges. */
+  /** The matrix engine and the GPU that answer the oracles' GPU challenges. */
   public record ChallengeSettings(
       @DefaultValue("auto") String engine, @DefaultValue("0") int card) {}
 
@@ -88,13 +88,13 @@ public record AgentSettings(
   }
 
   /**
-   * What is offered.
+   * The prices and limits of the agent's offers.
    *
-   * @param price of a job
-   * @param pricePerSecond of a container that is paid by the second; absent: none are
+   * @param price the price of one job
+   * @param pricePerSecond the price of a metered container; absent to sell none
    * @param priceMaxPercent how far load may raise {@code pricePerSecond}; 100 keeps it fixed
-   * @param pricePerRequest of a session, which is paid by vouchers; absent: none are served
-   * @param exactWork whether integer matrices are multiplied and small networks trained, too
+   * @param pricePerRequest the price of a request in a session; absent to serve no sessions
+   * @param exactWork whether to sell integer matrix products and the training of small networks
    * @param trustConsumers true if absent, as in the first release; {@code agent init} writes false
    */
   public record OfferSettings(

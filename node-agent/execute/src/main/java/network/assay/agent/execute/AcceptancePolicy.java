@@ -3,13 +3,13 @@ package network.assay.agent.execute;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The operator's last word on a job that is otherwise fine. */
+/** The provider's own rules for declining a job that has passed all other checks. */
 @FunctionalInterface
 public interface AcceptancePolicy {
 
   /**
-   * Empty to take the job; otherwise why it is left alone. Nothing is sent to the chain then, and
-   * acceptUntil passes.
+   * Returns the reason to decline the job, or empty to accept it. For a declined job the agent
+   * sends no transaction, and lets {@code acceptUntil} pass.
    */
   Optional<String> decline(Ticket ticket);
 
@@ -18,7 +18,7 @@ public interface AcceptancePolicy {
     return Optional.empty();
   }
 
-  /** Present while this interruptible rental must make room: how long it may still run. */
+  /** Returns how long an interruptible rental may still run, if it is being preempted. */
   default Optional<Duration> notice(long jobId) {
     return Optional.empty();
   }
@@ -28,7 +28,7 @@ public interface AcceptancePolicy {
     return false;
   }
 
-  /** Takes whatever was offered and is paid. */
+  /** Returns a policy that declines no job. */
   static AcceptancePolicy takeAll() {
     return ticket -> Optional.empty();
   }

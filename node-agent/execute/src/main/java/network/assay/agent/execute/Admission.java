@@ -17,23 +17,23 @@ import network.assay.contracts.protocol.admission.AdmissionRules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether an assignment is really ours and worth working for. The coordinator that sent it is
- * trusted for nothing: what it says must hash to what the chain holds, and the offer must carry our
- * own signature.
+ * Checks that an assignment is for this device and has acceptable terms. The coordinator is not
+ * trusted: the assignment must match the hashes on chain, and its offer must carry this device's
+ * signature.
  */
 public final class Admission {
   private static final int GRADE_MAX = Grade.ACCEPTED.code();
 
   private Admission() {}
 
-  /** What came of it. */
+  /** The outcome of an admission check. */
   @CheckReturnValue
   public sealed interface Result {}
 
-  /** Ours. */
+  /** The assignment passed the check. */
   public record Admitted(Ticket ticket) implements Result {}
 
-  /** Not to be worked on, ever: a name for machines, what came and what was wanted. */
+  /** A permanent refusal, with a machine-readable reason and the actual and expected values. */
   public record Refused(String reason, String got, String want) implements Result {
     @Override
     public String toString() {
@@ -41,7 +41,7 @@ public final class Admission {
     }
   }
 
-  /** The bytes alone: all that can be known without the chain. */
+  /** Runs the first half of admission: the checks that do not need the chain. */
   public static Result examine(
       Assignment assignment, DeviceProfile self, Predicate<JobSpec> runnable) {
     Order order = assignment.order();
@@ -105,7 +105,7 @@ public final class Admission {
     return null;
   }
 
-  /** By the second it is what the Order pays for; top-ups may add to it. */
+  /** Returns the run window or, for a per-second job, the time paid for before any top-up. */
   private static long durationS(Order order, Offer offer) {
     return offer.unit() == Offer.RATE
         ? order.amount().divide(offer.price()).min(BigInteger.valueOf(Long.MAX_VALUE)).longValue()
@@ -149,7 +149,7 @@ public final class Admission {
     return new Admitted(new Ticket(assignment, spec, orderHash, offerHash, attempt));
   }
 
-  /** A grade that nobody could settle, and a container that could not end in its run window. */
+  /** Refuses a grade that the work does not support, or a time limit above the run window. */
   private static @Nullable Refused unfitting(Order order, JobSpec spec) {
     if (!spec.fits(Grade.of(order.grade()))) {
       return refused(
@@ -163,7 +163,7 @@ public final class Admission {
         : null;
   }
 
-  /** What the chain says about it: the second half of admission. */
+  /** Runs the second half of admission: checks the ticket against the job's state on chain. */
   public static Result confirm(
       Ticket ticket, ChainFacts facts, DeviceProfile self, Moment now, Policy policy) {
     if (facts.state() == JobState.NONE) {

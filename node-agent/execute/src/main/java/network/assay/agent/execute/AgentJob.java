@@ -14,15 +14,15 @@ import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.TelemetryNonce;
 
 /**
- * One job as the agent sees it. Immutable; changed only by {@link JobMachine}.
+ * The agent's immutable state of one job. Only {@link JobMachine} derives new states.
  *
- * <p>Durable are {@code phase} and {@code note}; what peers answered is asked for again after a
- * restart, for oracles answer the same question twice in the same way.
+ * <p>{@code phase} and {@code note} are persisted. The oracles' responses are requested again after
+ * a restart, because an oracle gives the same response to a repeated request.
  *
- * @param note why it fails, or how it was closed; empty otherwise
+ * @param note why the job is failing, or how it was closed; otherwise empty
  * @param bundleHash set from COMMITTED on
- * @param sinceMs monotonic time at which what we now wait for began (a phase, or the first reveal)
- * @param opened how many reveals the opening covered that an oracle took
+ * @param sinceMs the monotonic time at which the phase began or the first reveal arrived
+ * @param opened for each oracle, the number of reveals covered by the opening that it accepted
  * @param requests the samples that each oracle asked for
  */
 public record AgentJob(
@@ -52,12 +52,12 @@ public record AgentJob(
     requests = Collections.unmodifiableSortedMap(new TreeMap<>(requests));
   }
 
-  /** A job just admitted. */
+  /** Returns the initial state of a newly admitted job. */
   public static AgentJob admitted(Ticket ticket, Moment now) {
     return restored(ticket, Phase.ASSIGNED, "", Optional.empty(), now);
   }
 
-  /** A job as the journal has it. */
+  /** Returns the state of a job that is restored from the journal. */
   public static AgentJob restored(
       Ticket ticket, Phase phase, String note, Optional<Bytes32> bundleHash, Moment now) {
     return new AgentJob(

@@ -10,8 +10,7 @@ import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.Signature;
 
 /**
- * What somebody says is our job. Nothing in it is believed before {@link Admission} compared it
- * with the chain.
+ * A job assignment, untrusted until {@link Admission} has compared it with the chain.
  *
  * @param jobId 64 unsigned bits
  * @param spec exact bytes of the job specification, at most {@link EvidenceBundle#SPEC_BYTES_MAX}
@@ -35,7 +34,7 @@ public record Assignment(long jobId, Order order, Signed<Offer> offer, byte[] sp
     return spec.clone();
   }
 
-  /** For the journal; {@link #decode} reads it. */
+  /** Serializes the assignment for the journal. {@link #decode} is the inverse. */
   public byte[] encode() {
     return Bytes.start()
         .u64(jobId)

@@ -13,11 +13,11 @@ import network.assay.contracts.protocol.matrix.EntryOpening;
 import network.assay.contracts.protocol.payment.Voucher;
 
 /**
- * The contracts, for one job. Sending methods return when the transaction was mined with success;
- * sending again what was mined already is an error of the contract and harmless.
+ * The contract calls that a job needs. A method that sends a transaction returns once it is mined
+ * successfully. Repeating a mined transaction reverts and is harmless.
  *
- * <p>Assumptions. Safety: the endpoint tells the truth about a job's state. Liveness: transactions
- * are mined before a deadline's margin.
+ * <p>Safety assumes that the RPC endpoint reports a job's state truthfully. Liveness assumes that
+ * transactions are mined within the margin before a deadline.
  */
 public interface Chain {
 
@@ -29,29 +29,29 @@ public interface Chain {
     return BlockPace.UNKNOWN;
   }
 
-  /** Says that a job needs the chain at its normal pace. This makes no request. */
+  /** Signals that a job needs the chain polled at the normal rate. This makes no request. */
   default void keepAwake() {}
 
   /**
-   * The chain time between two readings of a job that only waits for a window to end. It is 0 if
-   * such a job needs the normal pace too.
+   * Returns the polling interval, in chain seconds, for a job that only waits for a window to end.
+   * It is 0 if such a job is polled at the normal rate too.
    */
   default long waitingPauseS() {
     return 0;
   }
 
-  /** The job as it stands at the latest block. */
+  /** Reads the job's state at the latest block. */
   ChainFacts facts(Ticket ticket) throws PortException;
 
   Committee committee(long epoch) throws PortException;
 
   /**
-   * Sum of the prices that the device's offers were joined for, token base units; it never falls.
-   * An offer's volumeMax is a ceiling on it.
+   * Returns the device's volume: the sum of the prices of all its jobs, in base units. It never
+   * decreases, and an offer's {@code volumeMax} limits it.
    */
   BigInteger volumeOf(Address device) throws PortException;
 
-  /** The same in the market of this unit; of a chain with one market there is one number. */
+  /** Returns the device's volume in this unit's market. The default assumes a single market. */
   default BigInteger volumeOf(Address device, int unit) throws PortException {
     return volumeOf(device);
   }
@@ -92,37 +92,37 @@ public interface Chain {
   /** Whether the committee's verdict on a reported job pays anything. */
   boolean isPaid(Ticket ticket) throws PortException;
 
-  /** Moves what the provider can claim to his credit; nothing to claim is no error. */
+  /** Moves the provider's claimable pay to its credit. Does nothing if there is none. */
   void claim() throws PortException, InterruptedException;
 
   /**
-   * The demands for entries of this job's matrix work that wait for an answer. Silence loses the
-   * job and stake.
+   * Returns the unanswered demands for entries of this job's matrix product. A provider that does
+   * not answer loses the job's pay and stake.
    */
   default List<Demand> demands(Ticket ticket) throws PortException {
     return List.of();
   }
 
-  /** Answers a demand; anybody's answer ends it. */
+  /** Answers a demand with an opening. An answer from any account closes the demand. */
   default void answer(Ticket ticket, Demand demand, Signed<WorkCommit> commit, EntryOpening opening)
       throws PortException, InterruptedException {
     throw new PortException("this chain has no court");
   }
 
-  /** An entry that somebody doubts: row i, column j. */
+  /** A demand to open the matrix entry in row i and column j. */
   record Demand(int number, int round, int i, int j) {}
 
-  /** What this provider earned; empty where this chain does not tell. */
+  /** Returns the provider's earnings, or empty if this implementation cannot read them. */
   default Optional<Earnings> earnings() throws PortException {
     return Optional.empty();
   }
 
   /**
-   * A provider's money, token base units.
+   * A provider's earnings, in base units.
    *
-   * @param credit in the vault, to be withdrawn at any time
-   * @param claimable settled, its challenge windows over, not yet moved to the credit
-   * @param pending settled, waiting for its challenge windows
+   * @param credit the balance in the vault, which can be withdrawn at any time
+   * @param claimable settled pay that is past its challenge window, but not yet moved to the credit
+   * @param pending settled pay that is still in its challenge window
    */
   record Earnings(BigInteger credit, BigInteger claimable, BigInteger pending) {}
 }

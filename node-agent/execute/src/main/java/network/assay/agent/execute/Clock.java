@@ -1,11 +1,11 @@
 package network.assay.agent.execute;
 
-/** The host's clocks; the evidence module has the real ones. */
+/** The host's clocks. The evidence module has the production implementation. */
 public interface Clock {
 
   /** Nanoseconds since an arbitrary start of this process; never runs backwards. */
   long monotonicNs();
 
-  /** Unix milliseconds by the host, which may be wrong or jump. */
+  /** The host's time in Unix milliseconds, which may be wrong or jump. */
   long wallMs();
 }

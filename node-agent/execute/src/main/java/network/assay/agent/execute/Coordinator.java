@@ -13,66 +13,65 @@ import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.WorkCommit;
 import network.assay.contracts.protocol.content.InputKey;
 
-/** The matchmaker: it may be slow, refuse or lie, and is believed in nothing. */
+/** The agent's client for the coordinator, which is untrusted: it may be slow, refuse or lie. */
 public interface Coordinator {
 
-  /** Publishes or renews an offer, with what the node says that it has. */
+  /** Publishes or renews an offer, with the device's self-reported models and hardware. */
   void publish(Signed<Offer> offer, List<Bytes32> models, NodeHardware hardware)
       throws PortException;
 
   /**
    * Publishes the key to which inputs for this device may be sealed.
    *
-   * @param evidence of the hardware that holds the secret; family 0 where there is none
+   * @param evidence the attestation of the TEE that holds the private key; family 0 without a TEE
    */
   default void publish(Signed<InputKey> key, Tee.Attestation evidence) throws PortException {}
 
   /**
-   * Hands every assignment to the sink until the stream breaks, then throws.
+   * Passes every assignment to the sink until the stream breaks, then throws.
    *
-   * @param asked gets what is not on chain yet, and waits for {@link #accept} for a moment
+   * @param asked receives assignments not yet on chain, which wait briefly for {@link #accept}
    */
   void watch(Consumer<Assignment> sink, Consumer<Assignment> asked)
       throws PortException, InterruptedException;
 
   /**
-   * The same.
+   * Watches for assignments, and for jobs that the coordinator has lost.
    *
-   * @param forgotten gets ids of our jobs of which the coordinator knows no more; {@link #remind}
-   *     tells it
+   * @param forgotten receives the ids of lost jobs, which {@link #remind} restores
    */
   default void watch(Consumer<Assignment> sink, Consumer<Assignment> asked, LongConsumer forgotten)
       throws PortException, InterruptedException {
     watch(sink, asked);
   }
 
-  /** Tells a coordinator that lost its database what a job of ours is about. */
+  /** Sends a job's assignment and input to a coordinator that has lost its database. */
   default void remind(Assignment known, byte[] input) throws PortException {}
 
-  /** Takes a job that is not on chain yet, so that one transaction opens and accepts it. */
+  /** Accepts a job that is not on chain yet, so that one transaction opens and accepts it. */
   void accept(Signed<Accept> accept) throws PortException;
 
-  /** The job's input; the answer is cut off above {@code bytesMax}. */
+  /** Downloads the job's input, reading at most {@code bytesMax} bytes. */
   byte[] input(long jobId, int bytesMax) throws PortException;
 
   /**
-   * A large file that the order was made with, sealed, from its beginning; goes on by itself where
-   * the transfer breaks. Unchecked.
+   * Streams one of the order's large sealed files, and resumes if the transfer breaks. The caller
+   * must verify the content.
    *
-   * @param root content root of the sealed file
-   * @param bytes of the sealed file; no more arrive
+   * @param root the content root of the sealed file
+   * @param bytes the size of the sealed file, which limits the stream
    */
   default InputStream object(long jobId, Bytes32 root, long bytes) throws PortException {
     throw new PortException("this coordinator keeps no large files");
   }
 
-  /** Hands in a large file of the result, sealed; goes on where an earlier call broke off. */
+  /** Uploads a large sealed result file, resuming an earlier upload that was interrupted. */
   default void putObject(long jobId, Bytes32 root, long bytes, ObjectSource source)
       throws PortException {
     throw new PortException("this coordinator keeps no large files");
   }
 
-  /** Gives the same bytes again, from any offset on. */
+  /** A source that can reread the same bytes from any offset. */
   @FunctionalInterface
   interface ObjectSource {
     InputStream from(long offset) throws IOException;
@@ -81,10 +80,7 @@ public interface Coordinator {
   /** Returns false if the result is refused because the verdict names none, or another one. */
   boolean deliver(long jobId, Signed<WorkCommit> commit, byte[] ciphertext) throws PortException;
 
-  /**
-   * The consumer's acceptance of the job's result, as it came; empty before there is one.
-   * Unchecked.
-   */
+  /** Returns the consumer's unverified Acceptance of the result, or empty if there is none yet. */
   default Optional<byte[]> acceptance(long jobId) throws PortException {
     return Optional.empty();
   }
@@ -107,12 +103,12 @@ public interface Coordinator {
     throw new PortException("this coordinator has no rentals");
   }
 
-  /** Hints for the consumer: at most {@link LogLine#AT_ONCE_MAX} lines at once. */
+  /** Sends unverified log lines to the consumer, at most {@link LogLine#AT_ONCE_MAX} a call. */
   default void log(long jobId, List<LogLine> lines) throws PortException {}
 
-  /** A hint for the consumer: what the job used so far. */
+  /** Reports the job's resource usage so far, for the consumer's information only. */
   default void uses(long jobId, Counters counters) throws PortException {}
 
-  /** A hint for the consumer's time line. */
+  /** Reports the job's progress, for the consumer's information only. */
   void progress(long jobId, String phase, String message) throws PortException;
 }

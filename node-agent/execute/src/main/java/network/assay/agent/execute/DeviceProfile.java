@@ -5,13 +5,13 @@ import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Markets;
 
 /**
- * Who this agent is.
+ * The agent's identity and its signing domains.
  *
  * @param device the key that signs offers and work
  * @param provider the account that holds the stake and is paid
- * @param market EIP-712 domain of the JobMarket: chain and contract that our signatures are for
- * @param committee EIP-712 domain of the OracleCommittee: what oracles sign for
- * @param markets where orders, offers and accepts are signed, by the market that holds the job
+ * @param market the EIP-712 domain of the JobMarket, for the device's signatures
+ * @param committee the EIP-712 domain of the OracleCommittee, for the oracles' signatures
+ * @param markets each market's domain for orders, offers and Accepts
  */
 public record DeviceProfile(
     Address device,
@@ -20,13 +20,13 @@ public record DeviceProfile(
     Eip712Domain committee,
     Markets markets) {
 
-  /** In a deployment that knows fixed prices only. */
+  /** Creates a profile for a deployment that has only the fixed-price market. */
   public DeviceProfile(
       Address device, Address provider, Eip712Domain market, Eip712Domain committee) {
     this(device, provider, market, committee, Markets.onlyFixed(market));
   }
 
-  /** In a deployment with both markets, or the first alone. */
+  /** Creates a profile for a deployment with the fixed-price and, optionally, the rate market. */
   public static DeviceProfile in(
       Markets markets, Eip712Domain committee, Address device, Address provider) {
     return new DeviceProfile(device, provider, markets.fixed(), committee, markets);

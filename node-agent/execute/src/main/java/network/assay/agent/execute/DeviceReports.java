@@ -3,40 +3,40 @@ package network.assay.agent.execute;
 import java.util.List;
 import network.assay.contracts.protocol.Bytes32;
 
-/** Cards that sign what they run, beside the host's own trusted hardware. */
+/** The source of GPU attestation reports, which supplement the evidence of the host's TEE. */
 public interface DeviceReports {
 
-  /** A host with eight GPUs, and room; what a host's evidence takes beside its own quote. */
+  /** The most reports attached to a host's quote: enough for eight GPUs, with headroom. */
   int DEVICES_MAX = 15;
 
   /**
-   * One card's word.
+   * One GPU's attestation report.
    *
-   * @param report the SPDM request as it was sent and the card's signed response
-   * @param chain the card's certificates, PEM, leaf first
+   * @param report the SPDM request as it was sent, and the GPU's signed response
+   * @param chain the GPU's certificates in PEM, leaf first
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+  @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
   record Report(byte[] report, byte[] chain) {}
 
   /**
-   * A report of every card, in a fixed order, each asked with the nonce.
+   * Requests a report with this nonce from every GPU, in a fixed order.
    *
-   * @throws PortException where one card gives none: a machine is attested with all its cards, or
-   *     not at all
+   * @throws PortException if any GPU gives no report, because a machine is attested only with all
+   *     its GPUs
    */
   List<Report> reports(Bytes32 nonce) throws PortException;
 
   /**
-   * A report of every NVSwitch, if the cards are in Hopper's protected PCIe mode, and otherwise
-   * none.
+   * Returns a report of every NVSwitch if the GPUs are in Hopper's protected PCIe mode, and
+   * otherwise none.
    *
-   * @throws PortException if that mode finds no switch, or one that is not locked
+   * @throws PortException if in that mode there is no switch, or one is not locked
    */
   default List<Report> switchReports(Bytes32 nonce) throws PortException {
     return List.of();
   }
 
-  /** Fails unless the host cannot read the cards' memory. A card in DevTools mode reports too. */
+  /** Fails if the host can read GPU memory, as in DevTools mode, which still gives reports. */
   default void requireProtectedMemory() throws PortException {
     throw new PortException("The GPU's driver does not state its confidential mode.");
   }

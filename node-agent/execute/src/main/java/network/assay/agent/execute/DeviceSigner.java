@@ -21,15 +21,15 @@ import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.protocol.payment.Sessions;
 
 /**
- * The device key, behind the only methods that may use it. What must be said once per job is noted
- * durably before it is signed; a restart thus signs the same message again or nothing.
+ * Holds the device key and signs with it. A message that may be signed only once per job is
+ * recorded durably first, so after a restart the agent signs the same message or none.
  */
 public final class DeviceSigner {
   private final Secp256k1.PrivateKey key;
   private final Markets markets;
   private final SignOnce memory;
 
-  /** In a deployment that knows fixed prices only. */
+  /** Creates a signer for a deployment that has only the fixed-price market. */
   public DeviceSigner(Secp256k1.PrivateKey key, Eip712Domain market, SignOnce memory) {
     this(key, Markets.onlyFixed(market), memory);
   }
@@ -44,7 +44,7 @@ public final class DeviceSigner {
     return key.address();
   }
 
-  /** Of everything but the terms of metered jobs. */
+  /** Returns the signing domain of all messages except the terms of metered jobs. */
   public Eip712Domain market() {
     return markets.fixed();
   }
@@ -69,7 +69,7 @@ public final class DeviceSigner {
     return once("TelemetryBatch/" + JobIds.text(message.jobId()) + "/" + message.seq(), message);
   }
 
-  /** Openings may grow as more draws are revealed, so there may be several. */
+  /** Signs an opening. A job may have several, because each new reveal adds to the sample. */
   public Signed<Opening> opening(Opening message) {
     return sign(message);
   }
@@ -83,7 +83,7 @@ public final class DeviceSigner {
     return sign(message, markets.ofUnit(message.unit()));
   }
 
-  /** An offer by the request. */
+  /** Signs an offer that is priced per request. */
   public Signed<Offer> sessionOffer(Offer message) {
     return sign(message, Sessions.domain(markets));
   }
@@ -92,7 +92,7 @@ public final class DeviceSigner {
     return sign(new AgentHello(device(), timestampMs, nonce));
   }
 
-  /** A slot has one seed, so there is one commitment to sign; two would only spoil the answer. */
+  /** Signs a GPU challenge's commitment. A second one for a slot would only void the answer. */
   public Signed<ChallengeCommit> challenge(ChallengeCommit message) {
     return sign(message);
   }

@@ -5,24 +5,23 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * What a job wants done now. Wants are levels, not edges: the machine repeats one until an event
- * shows that it is satisfied, and the driver runs at most one effect of a {@link #key} at a time.
- * So a lost answer or a restart needs no special case.
+ * An action that a job needs. Effects are level-triggered: the state machine repeats one until an
+ * event shows that it is done, and the driver runs at most one effect per {@link #key} at a time. A
+ * lost response or a restart therefore needs no special handling.
  */
 public sealed interface Effect {
 
-  /** Two effects with one key are the same want. */
+  /** Identifies the action: effects with equal keys are duplicates. */
   default String key() {
     return getClass().getSimpleName();
   }
 
   /**
-   * Fetch the input, check length and content root, ask the runtime whether it can be worked on,
-   * keep it.
+   * Fetch the input, check its length and content root, have the runtime validate it, and store it.
    */
   record FetchInput() implements Effect {}
 
-  /** Sign Accept and see it mined. */
+  /** Sign the Accept, submit it and wait until it is mined. */
   record SubmitAccept() implements Effect {}
 
   /** Read the committee of this epoch. */
@@ -36,13 +35,13 @@ public sealed interface Effect {
     }
   }
 
-  /** Write the nonces into the journal: from now on they are section 11. */
+  /** Write the nonces to the journal, which fixes section 11 of the bundle. */
   record FixNonces() implements Effect {}
 
-  /** Work with telemetry running, commit, sign, assemble the bundle. */
+  /** Run the job while recording telemetry, sign the WorkCommit and assemble the bundle. */
   record Execute() implements Effect {}
 
-  /** The job's time is over: end its container; what it left by now is its result. */
+  /** Stop a container whose time is up. Its output so far becomes the result. */
   record EndRun() implements Effect {}
 
   /** Fetch the consumer's newest voucher, and end the container if it is overdue. */
@@ -54,7 +53,7 @@ public sealed interface Effect {
   /** Redeem the newest voucher if it adds more than this many seconds. */
   record RedeemVoucher(long aboveS) implements Effect {}
 
-  /** Hand the bundle to one oracle. */
+  /** Upload the bundle to one oracle. */
   record UploadBundle(Address oracle) implements Effect {
     @Override
     public String key() {
@@ -62,7 +61,7 @@ public sealed interface Effect {
     }
   }
 
-  /** Show 2f+1 Acks to one oracle. */
+  /** Send the certificate (2f+1 Acks) to one oracle. */
   record ShowCertificate(Address oracle) implements Effect {
     @Override
     public String key() {
@@ -70,7 +69,7 @@ public sealed interface Effect {
     }
   }
 
-  /** Open every row drawn so far to one oracle. */
+  /** Send one oracle the opening of every row sampled so far. */
   record SendOpening(Address oracle) implements Effect {
     @Override
     public String key() {
@@ -94,13 +93,13 @@ public sealed interface Effect {
     }
   }
 
-  /** Hand the ciphertext to the coordinator, for the consumer's convenience. */
+  /** Upload the encrypted result to the coordinator, for the consumer's convenience. */
   record DeliverResult() implements Effect {}
 
   /** Post the WorkCommit on chain. */
   record PostCommit() implements Effect {}
 
-  /** Sign Fail and see it mined. */
+  /** Sign the Fail message, submit it and wait until it is mined. */
   record SubmitFail(String reason) implements Effect {
     @Override
     public String key() {
@@ -108,10 +107,10 @@ public sealed interface Effect {
     }
   }
 
-  /** Look which entries of our work are doubted on chain, and show them. */
+  /** Read the on-chain demands for entries of the job's matrix product, and answer them. */
   record AnswerDemands() implements Effect {}
 
-  /** Move what is claimable to the provider's credit. */
+  /** Move the provider's claimable pay to its credit. */
   record ClaimPay() implements Effect {}
 
   /** End a job that nobody else has ended, long after its deadline. */

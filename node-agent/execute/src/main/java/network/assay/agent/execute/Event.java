@@ -8,7 +8,7 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.DrawReveal;
 import network.assay.contracts.protocol.TelemetryNonce;
 
-/** What can happen to a job. Everything that comes from a peer is unchecked. */
+/** An input to a job's state machine. Data from peers in an event is not yet verified. */
 public sealed interface Event {
 
   /** Time passed and the chain was read. */
@@ -17,10 +17,10 @@ public sealed interface Event {
   /** The committee of the job's epoch was read from the chain. */
   record CommitteeSeen(Committee committee) implements Event {}
 
-  /** The input is in the journal, has its root, and can be worked on. */
+  /** The input is in the journal, matches its content root, and is valid for the runtime. */
   record InputVerified() implements Event {}
 
-  /** There is no such input, or none that can be worked on. */
+  /** The input is missing or invalid. */
   record InputBad(String reason) implements Event {}
 
   /** An oracle answered with a nonce. */
@@ -32,7 +32,7 @@ public sealed interface Event {
   /** The WorkCommit, the result and the bundle are in the journal. */
   record WorkCommitted(Bytes32 bundleHash) implements Event {}
 
-  /** We could not do the work. */
+  /** The agent could not complete the work. */
   record WorkFailed(String reason) implements Event {}
 
   /** An oracle acknowledged the bundle. */
@@ -41,21 +41,21 @@ public sealed interface Event {
   /** An oracle revealed its draw. */
   record RevealCame(Address oracle, Signed<DrawReveal> reveal) implements Event {}
 
-  /** An oracle took an opening that covers the draws of {@code reveals} oracles. */
+  /** An oracle accepted an opening that covers the draws of {@code reveals} oracles. */
   record OpeningTaken(Address oracle, int reveals) implements Event {}
 
   /** An oracle listed the reveals for which it has no opening. */
   record UnopenedCame(Address oracle, List<Signed<DrawReveal>> reveals) implements Event {}
 
-  /** An oracle took the openings of these seeds. */
+  /** An oracle accepted the openings of these seeds. */
   record SamplesOpened(Address oracle, List<Bytes32> seeds) implements Event {}
 
   /** The job's container was removed. */
   record ContainerRemoved() implements Event {}
 
-  /** The coordinator took the result's ciphertext. */
+  /** The coordinator accepted the encrypted result. */
   record ResultTaken() implements Event {}
 
-  /** Nothing but time. */
+  /** Time passed, and nothing else happened. */
   record Tick() implements Event {}
 }

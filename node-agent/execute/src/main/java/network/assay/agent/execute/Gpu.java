@@ -3,46 +3,46 @@ package network.assay.agent.execute;
 import java.util.List;
 import network.assay.contracts.protocol.TelemetrySample;
 
-/** The cards of this machine, as far as they say something. */
+/** The machine's GPUs, as their driver reports them. */
 public interface Gpu {
 
   /**
-   * One reading of every card, in a fixed order; empty where there is none. What a card does not
-   * tell is {@link TelemetrySample#UNKNOWN_U32} or {@link TelemetrySample#UNKNOWN_U64}, never 0. At
-   * most {@link TelemetrySample#GPUS_MAX} cards.
+   * Returns one reading per GPU in a fixed order, for at most {@link TelemetrySample#GPUS_MAX}
+   * GPUs. A value that a GPU does not report is {@link TelemetrySample#UNKNOWN_U32} or {@link
+   * TelemetrySample#UNKNOWN_U64}, never 0.
    */
   List<TelemetrySample.Gpu> read();
 
-  /** The cards by the driver's identifier, in the order of {@link #read}; empty where none is. */
+  /** Returns the GPUs' identities in the order of {@link #read}, or none without a GPU. */
   default List<Card> cards() {
     return List.of();
   }
 
   /**
-   * A card.
+   * One GPU's identity.
    *
-   * @param uuid the driver's, such as {@code GPU-…}; empty where it does not tell
-   * @param memoryBytes of its own; {@link TelemetrySample#UNKNOWN_U64} where it does not tell
-   * @param computeCapability major · 10 + minor; 0 where it does not tell
+   * @param uuid the driver's identifier, such as {@code GPU-…}; empty if unknown
+   * @param memoryBytes the dedicated memory; {@link TelemetrySample#UNKNOWN_U64} if unknown
+   * @param computeCapability major · 10 + minor; 0 if unknown
    */
   record Card(String uuid, String name, long memoryBytes, int computeCapability) {
-    /** A card whose compute capability is unknown. */
+    /** Describes a GPU whose compute capability is unknown. */
     public Card(String uuid, String name, long memoryBytes) {
       this(uuid, name, memoryBytes, 0);
     }
   }
 
-  /** The driver's version; empty where there is none or it does not tell. */
+  /** Returns the driver's version, or an empty string if it is unknown. */
   default String driverVersion() {
     return "";
   }
 
-  /** The error state of each card, in the order of {@link #read}; empty if the driver has none. */
+  /** Returns each GPU's error state in the order of {@link #read}, or none if unsupported. */
   default List<GpuErrors> errors() {
     return List.of();
   }
 
-  /** One line for people: which cards, or why there are none. */
+  /** Returns one readable line that lists the GPUs, or explains why there are none. */
   String describe();
 
   /** The identifiers of {@link #cards}, in the driver's order. */

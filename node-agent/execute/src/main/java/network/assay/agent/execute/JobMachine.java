@@ -8,27 +8,27 @@ import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
 
 /**
- * The agent's rules for one job: {@code step(state, event, now) → state, wants}. Decides everything
- * and does nothing.
+ * The agent's state machine for one job: {@code step(state, event, now) → state, effects}. It makes
+ * every decision and performs no I/O.
  *
- * <p>The chain decides over any message: whatever the phase, what the chain shows is what happened.
- * {@link EvidenceExchange} judges the oracles' messages. Evidence is dropped only when the chain
- * shows that nobody can ask for it any more.
+ * <p>The state on chain overrides any message, in every phase. {@link EvidenceExchange} validates
+ * the oracles' messages. Evidence is deleted only when the chain shows that it can no longer be
+ * requested.
  */
 public final class JobMachine {
-  /** How long after finality a result is still offered to a coordinator that does not answer. */
+  /** How long after finality the agent keeps retrying to deliver a result to the coordinator. */
   private static final long RESULT_PATIENCE_S = 86_400;
 
   /**
-   * A metered job's container is ended so long before its paid time is: what runs over is not paid.
-   * Nothing else has to fit in, for verdicts are taken for a while after that time.
+   * A metered container is stopped this long before its paid time ends, because any overrun is
+   * unpaid. The margin can be small, since verdicts are still accepted for a while afterwards.
    */
   private static final long METERED_MARGIN_S = 2;
 
   /** The coordinator normally expires a job. After this long the agent does, to free its stake. */
   private static final long EXPIRE_AFTER_S = 600;
 
-  /** A machine that is lost takes at most this much unredeemed run time with it. */
+  /** The most unredeemed run time that the provider loses if the machine is lost. */
   private static final long REDEEM_EVERY_S = 900;
 
   private static final String FRAUD = "FRAUD";
@@ -43,7 +43,7 @@ public final class JobMachine {
     this.policy = policy;
   }
 
-  /** The state after the event, and all that it wants done now. */
+  /** The job's state after an event, and the effects to run now. */
   public record Step(AgentJob job, List<Effect> effects) {
     public Step {
       effects = List.copyOf(effects);
@@ -86,7 +86,7 @@ public final class JobMachine {
     };
   }
 
-  /** Before Accept nobody is harmed if we do nothing; after it we owe the consumer a Fail. */
+  /** Closes a job with bad input. After an Accept, the consumer is owed a Fail instead. */
   private static AgentJob inputBad(AgentJob job, String reason, Moment now) {
     return switch (job.phase()) {
       case ASSIGNED, ACCEPTING ->
@@ -96,7 +96,7 @@ public final class JobMachine {
     };
   }
 
-  /** Whether our Accept is on chain, as it is from the beginning where we gave it before. */
+  /** Whether our Accept is on chain. A job that was accepted in advance starts that way. */
   private static boolean isAccepted(AgentJob job) {
     return job.chain()
         .filter(facts -> facts.state() == JobState.RUNNING && facts.bound())
@@ -109,8 +109,8 @@ public final class JobMachine {
       case REFUNDED, CANCELLED, EXPIRED -> refunded(job, facts, now);
       case RUNNING, CHECKPOINTED, COMMITTED -> running(job, facts, now);
       case ASSIGNED -> assigned(job, facts, now);
-      // A node that lags behind, or a short reorganisation, shows an earlier state: wait, unless
-      // nothing is at stake yet.
+      // A lagging RPC node or a short reorg can show an earlier state. Wait for it to catch up,
+      // unless the agent has not yet tried to accept the job.
       case NONE, FUNDED ->
           job.phase() == Phase.ASSIGNED
               ? job.at(Phase.CLOSED, "NOT_ASSIGNED: " + facts.state(), now)
@@ -135,8 +135,8 @@ public final class JobMachine {
             instanceof Admission.Admitted) {
       return job;
     }
-    // An Accept already sent may still be mined up to the deadline, so only the deadline itself
-    // ends that wait.
+    // An Accept that was already sent can be mined until the deadline, so keep waiting until the
+    // deadline itself.
     boolean waiting =
         job.phase() == Phase.ACCEPTING && facts.bound() && now.chainTimeS() <= facts.deadlineS();
     return waiting
@@ -154,8 +154,8 @@ public final class JobMachine {
     }
     return switch (job.phase()) {
       case ACCEPTING -> job.at(Phase.ACCEPTED, "", now);
-      // ASSIGNED with an accepted job: we gave our Accept before the job was opened, or died before
-      // we could note that we had sent it. The input comes first, then ACCEPTED.
+      // A running job is in phase ASSIGNED if it was accepted in advance, or if the agent crashed
+      // before recording its Accept. It becomes ACCEPTED once the input is verified.
       default -> job;
     };
   }
@@ -175,7 +175,7 @@ public final class JobMachine {
     return over ? next.at(Phase.CLOSED, facts.fraud() ? FRAUD : "SETTLED", now) : next;
   }
 
-  /** A coordinator that was away when the job was reported still gets the consumer's result. */
+  /** Whether the result is still undelivered, for example after a coordinator outage. */
   private static boolean owesResult(AgentJob job) {
     return job.bundleHash().isPresent() && !job.resultTaken() && !isFraud(job);
   }
@@ -189,7 +189,7 @@ public final class JobMachine {
     return right ? job.with(committee) : job;
   }
 
-  /** Work that cannot end in time is given up while a Fail still costs nothing. */
+  /** Fails a job that cannot finish in time, while a Fail still carries no penalty. */
   private AgentJob hurry(AgentJob job, Moment now) {
     boolean working =
         job.phase() == Phase.ASSIGNED
@@ -222,12 +222,12 @@ public final class JobMachine {
         .isPresent();
   }
 
-  /** Paid by the second: what was delivered when its time ends counts. */
+  /** Whether the job is paid by the second. Its output at the deadline is then its result. */
   private static boolean isMetered(AgentJob job) {
     return JobIds.isMetered(job.jobId());
   }
 
-  /** Everything that this state wants, most urgent first. */
+  /** Returns all effects that this state needs, most urgent first. */
   private List<Effect> wants(AgentJob job, Moment now) {
     List<Effect> wants = new ArrayList<>(phaseWants(job, now));
     if (job.ticket().spec().has(ContainerFeature.VOUCHERS) && job.chain().isPresent()) {
@@ -287,7 +287,7 @@ public final class JobMachine {
     };
   }
 
-  /** After a restart the chain is looked at before anything is sent. */
+  /** Whether the chain allows an Accept. After a restart, false until the chain has been read. */
   private boolean acceptable(AgentJob job, Moment now) {
     return job.chain()
         .filter(facts ->

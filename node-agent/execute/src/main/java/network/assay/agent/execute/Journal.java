@@ -5,26 +5,26 @@ import java.util.Optional;
 import network.assay.contracts.protocol.TelemetryBatch;
 
 /**
- * What survives a power cut. Every method that writes has written durably when it returns, and each
- * is one transaction: a crash leaves a prefix of the writes. Finished jobs keep their outcome and
- * what was signed; their data go.
+ * The agent's crash-safe store of jobs. Each write is one transaction and is durable when the
+ * method returns, so a crash leaves a prefix of the writes. A finished job keeps its outcome and
+ * the record of what was signed, and its other data is deleted.
  */
 public interface Journal extends SignOnce {
 
-  /** What is kept of a job until it is over; each is written once. */
+  /** The kinds of data that are stored until a job ends. Each is written once. */
   enum Artifact {
     INPUT,
-    /** Section 11's bytes. */
+    /** The oracles' nonces, encoded as section 11 of the bundle. */
     NONCES,
     CIPHERTEXT,
-    /** WorkCommit words. */
+    /** The WorkCommit, encoded as 32-byte words. */
     WORK_COMMIT,
     BUNDLE,
-    /** The consumer's signed acceptance, of grade ACCEPTED. */
+    /** The consumer's signed Acceptance, for a job of grade ACCEPTED. */
     ACCEPTANCE,
-    /** The cards that a container has, a line each: identifier, space, CDI name. */
+    /** The container's GPUs, one per line: the UUID, a space and the CDI name. */
     CARDS,
-    /** The ports outside that lead to what a container serves, a line each. */
+    /** The host ports that are forwarded to the container's served ports, one per line. */
     PORTS,
     /** The 2f+1 Acks of the bundle, each as its words and its signature. */
     CERTIFICATE,
@@ -42,35 +42,35 @@ public interface Journal extends SignOnce {
     KEPT_UNTIL
   }
 
-  /** A job as it was last noted. */
+  /** A job's last recorded state. */
   record Entry(Assignment assignment, Phase phase, String note) {}
 
-  /** Notes a job; one that is known stays as it is. */
+  /** Records a new job. Does nothing if the job is already recorded. */
   void open(Assignment assignment);
 
-  /** A job that our key accepted before it was on chain, with its input. */
-  @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
+  /** A job that this device accepted before it was on chain, with its input. */
+  @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
   record Promise(Assignment assignment, byte[] input) {}
 
   /**
-   * Keeps a promise, before it is given: whoever has our Accept may open the job and die, and then
-   * nobody else tells us of it. One that is known stays as it is.
+   * Stores a new promise. Call it before sending the Accept, because the coordinator may open the
+   * job and crash before it notifies the agent. A known promise is left unchanged.
    */
   void promise(Promise promise);
 
   List<Promise> promises();
 
-  /** The promise's job is on chain: {@link #open}, with its input, and the promise is gone. */
+  /** Replaces a promise whose job is on chain with that job and its input. See {@link #open}. */
   void openPromised(Promise promise);
 
-  /** The promise's order can come on chain no more, or is somebody else's. */
+  /** Deletes a promise whose order can no longer be opened, or went to another device. */
   void dropPromise(long jobId);
 
   void phase(long jobId, Phase phase, String note);
 
   Optional<Entry> find(long jobId);
 
-  /** Every job, the newest first, at most {@code limit}. */
+  /** Returns at most {@code limit} jobs, newest first. */
   List<Entry> recent(int limit);
 
   /** Jobs that are not CLOSED. */
@@ -78,38 +78,38 @@ public interface Journal extends SignOnce {
 
   Optional<byte[]> artifact(long jobId, Artifact artifact);
 
-  /** Writes it unless it is there; answers with what is there now. */
+  /** Stores the artifact unless it exists, and returns the stored bytes. */
   byte[] putOnce(long jobId, Artifact artifact, byte[] bytes);
 
   void putVoucher(long jobId, byte[] voucher);
 
-  /** How many units are kept; they are 0 to that number − 1. */
+  /** Returns the number of stored units, which are numbered from 0 without gaps. */
   int unitCount(long jobId);
 
   /**
-   * Keeps a finished unit; units come in order.
+   * Stores a finished unit. Units must be stored in order.
    *
-   * @param rows the work leaves of the unit, one after the other
+   * @param rows the unit's work leaves, concatenated
    * @param result the unit's result leaf
    */
   void putUnit(long jobId, int unit, byte[] rows, byte[] result);
 
   StoredUnit unit(long jobId, int unit);
 
-  /** What {@link #putUnit} kept. */
+  /** A unit as stored by {@link #putUnit}. */
   @SuppressWarnings("ArrayRecordComponent") // large buffers, read once and never compared
   record StoredUnit(byte[] rows, byte[] result) {}
 
-  /** Keeps a telemetry batch before it is signed; a sequence number is taken once. */
+  /** Stores a telemetry batch before it is signed. Each sequence number can be used once. */
   void putBatch(TelemetryBatch batch, byte[] samples);
 
   /** All batches of a job in order. */
   List<StoredBatch> batches(long jobId);
 
-  /** What {@link #putBatch} kept. Its signature is deterministic, so that it need not be kept. */
-  @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
+  /** A batch stored by {@link #putBatch}. Signing is deterministic, so no signature is stored. */
+  @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
   record StoredBatch(TelemetryBatch batch, byte[] samples) {}
 
-  /** Drops artifacts, units and batches; outcome and signatures stay. */
+  /** Deletes a job's artifacts, units and batches, but keeps its outcome and signatures. */
   void forget(long jobId);
 }

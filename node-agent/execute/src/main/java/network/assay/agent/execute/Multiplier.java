@@ -7,8 +7,8 @@ import network.assay.contracts.protocol.matrix.Operands;
 public interface Multiplier {
 
   /**
-   * Products of two operands a second that this machine surely does: work that would take longer
-   * than its run window is not taken.
+   * Returns a lower bound on this machine's scalar multiplications per second. The agent declines
+   * work that would exceed its run window at this rate.
    */
   long productsPerS();
 
@@ -17,13 +17,13 @@ public interface Multiplier {
   }
 
   /**
-   * Computes rows of C = A·B and hands each on, ascending. Interrupting the thread stops it soon.
+   * Computes rows of C = A·B and passes them to the sink in ascending order. Interruptible.
    *
-   * @param rows wanted, from 0 to n − 1
+   * @param rows the indexes of the rows to compute, from 0 to n − 1
    */
   void rows(Operands operands, SortedSet<Integer> rows, RowSink sink) throws InterruptedException;
 
-  /** Takes finished rows. */
+  /** Receives each computed row. */
   @FunctionalInterface
   interface RowSink {
     void accept(int row, int[] entries);

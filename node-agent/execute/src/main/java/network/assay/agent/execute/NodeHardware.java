@@ -5,15 +5,15 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.admission.Resources;
 
 /**
- * What this node says that it has, for consumers' hard conditions.
+ * The hardware that this device reports, which is matched against consumers' requirements.
  *
- * @param cards as the driver tells them; at most {@link #CARDS_MAX}
- * @param shared whether several jobs run at once, so that none has a whole card
- * @param tee 0 none, 1 the processor's memory is attested, 2 the GPUs', too
- * @param driverVersion empty for none
- * @param engines what runs containers here, as {@code podman/4.3.1}
- * @param cpuModels the offered models and workloads that run on the CPU, whatever cards there are
- * @param limits the most that one job gets
+ * @param cards the GPUs as the driver reports them; at most {@link #CARDS_MAX}
+ * @param shared whether several jobs run at once, so that none has a whole GPU
+ * @param tee 0 for no TEE, 1 if the CPU's memory is attested, 2 if GPU memory is too
+ * @param driverVersion empty if there is no driver
+ * @param engines the container engines, such as {@code podman/4.3.1}
+ * @param cpuModels the offered models and workloads that run on the CPU even if there are GPUs
+ * @param limits the most resources that one job gets
  */
 public record NodeHardware(
     List<Gpu.Card> cards,
@@ -25,7 +25,7 @@ public record NodeHardware(
     Resources limits) {
   public static final int CARDS_MAX = 62;
 
-  /** A node that says nothing of itself. */
+  /** The value for a device that reports no hardware. */
   public static final NodeHardware UNKNOWN =
       new NodeHardware(List.of(), true, 0, "", List.of(), List.of(), Resources.NONE);
 

@@ -11,8 +11,8 @@ import network.assay.contracts.protocol.Opening;
 import network.assay.contracts.protocol.TelemetryNonce;
 
 /**
- * The verifiers, one call to one of them at a time. Answers are unchecked: {@link JobMachine}
- * judges them.
+ * The agent's client for the oracles. Each call goes to one oracle and returns its response
+ * unverified, for {@link JobMachine} to validate.
  */
 public interface Oracles {
 

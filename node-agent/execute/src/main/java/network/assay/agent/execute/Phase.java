@@ -1,20 +1,20 @@
 package network.assay.agent.execute;
 
-/** Where a job stands with the agent. The order is the order of a good job's life. */
+/** A job's phase in the agent. A successful job passes through its phases in this order. */
 public enum Phase {
-  /** Joined to our offer on chain; the input is fetched and verified. */
+  /** The job is assigned to our offer on chain. The agent fetches and verifies the input. */
   ASSIGNED,
-  /** The input is good; our Accept is on its way to the chain. */
+  /** The input is valid, and the agent is submitting its Accept. */
   ACCEPTING,
-  /** RUNNING on chain; nonces are collected. */
+  /** The job is RUNNING on chain. The agent collects the oracles' nonces. */
   ACCEPTED,
-  /** The work runs, telemetry with it. */
+  /** The work is running, and telemetry is being recorded. */
   EXECUTING,
-  /** WorkCommit signed; evidence, draws and openings. */
+  /** The WorkCommit is signed. The agent uploads evidence and opens the oracles' samples. */
   COMMITTED,
   /** A verdict is on chain. Evidence is kept until it is final, and pay waits for its bucket. */
   REPORTED,
-  /** We say that we could not do it. */
+  /** The agent cannot complete the job, and is submitting a Fail. */
   FAILING,
   /** Refunded, but still open to a FRAUD verdict: evidence is kept and the stake stays locked. */
   LIABLE,

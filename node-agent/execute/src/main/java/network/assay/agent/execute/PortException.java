@@ -3,8 +3,8 @@ package network.assay.agent.execute;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody outside did not answer, or refused; the message is a sentence for people. The want stays
- * and is tried again.
+ * An external service did not respond, or refused a request. The message is a readable sentence.
+ * The effect that failed stays pending and is retried.
  */
 public final class PortException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -24,7 +24,7 @@ public final class PortException extends Exception {
     this.isUnreachable = isUnreachable;
   }
 
-  /** The peer did not answer at all, or could not work. A refusal is an answer. */
+  /** Creates the exception for a peer that is down or unavailable, as opposed to refusing. */
   public static PortException unreachable(String message, Throwable cause) {
     return new PortException(message, cause, true);
   }

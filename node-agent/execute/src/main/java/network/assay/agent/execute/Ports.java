@@ -5,9 +5,9 @@ import network.assay.agent.execute.container.Containers;
 import network.assay.contracts.protocol.JobSpec;
 
 /**
- * Everything outside that a job needs. Whoever starts an agent may wrap any of them.
+ * The external dependencies of a job. The code that starts an agent may wrap any of them.
  *
- * @param containers where containers of strangers run; empty where none are taken
+ * @param containers runs consumers' containers; empty if the agent accepts none
  */
 public record Ports(
     WorkloadRuntime runtime,
@@ -21,7 +21,7 @@ public record Ports(
     Coordinator coordinator,
     Optional<Containers> containers) {
 
-  /** Whether a job of this specification could be taken. */
+  /** Whether the agent can run a job with this specification. */
   public boolean supports(JobSpec spec) {
     return capabilities().refusal(spec).isEmpty();
   }

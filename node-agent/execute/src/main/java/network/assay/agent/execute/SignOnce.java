@@ -2,20 +2,20 @@ package network.assay.agent.execute;
 
 import network.assay.contracts.protocol.Bytes32;
 
-/** The durable memory of what the device key signed. */
+/** A durable record of what the device key has signed, which prevents equivocation. */
 @FunctionalInterface
 public interface SignOnce {
 
   /**
-   * Effects: notes, durably and before it returns, that {@code digest} is what this slot signs. The
-   * same digest again is fine.
+   * Durably records that {@code digest} is the message signed for this slot. Repeating the call
+   * with the same digest is allowed.
    *
-   * @param slot what there may be one signature of, such as {@code WorkCommit/17}
-   * @throws AlreadySignedException where the slot holds another digest
+   * @param slot the name of a message that may be signed only once, such as {@code WorkCommit/17}
+   * @throws AlreadySignedException if the slot holds another digest
    */
   void reserve(String slot, Bytes32 digest);
 
-  /** A second, different message for a slot; signing it would be provable equivocation. */
+  /** Thrown for a second, different message in a slot, which would be provable equivocation. */
   final class AlreadySignedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

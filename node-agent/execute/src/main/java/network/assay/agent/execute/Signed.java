@@ -7,15 +7,15 @@ import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TypedStruct;
 
-/** A message and a signature that nobody has checked yet. */
+/** A message with a signature that has not necessarily been verified. */
 public record Signed<T extends TypedStruct>(T message, Signature signature) {
 
-  /** Who signed it under this domain; empty where the signature is none. */
+  /** Recovers the signer under this domain, or returns empty if the signature is malformed. */
   public Optional<Address> signer(Eip712Domain domain) {
     return Secp256k1.recover(message.digest(domain), signature);
   }
 
-  /** Whether {@code key} signed it under this domain. */
+  /** Whether {@code key} signed the message under this domain. */
   public boolean signedBy(Address key, Eip712Domain domain) {
     return signer(domain).filter(key::equals).isPresent();
   }

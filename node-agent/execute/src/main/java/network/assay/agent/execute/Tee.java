@@ -3,35 +3,36 @@ package network.assay.agent.execute;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 
-/** A trusted execution environment, where the machine has one. */
+/** The machine's trusted execution environment (TEE), if it has one. */
 public interface Tee {
 
-  /** Family 0: there is none, and the evidence says so. */
+  /** The evidence family that means "no TEE". */
   int FAMILY_NONE = 0;
 
   /**
-   * Section 12 of the bundle.
+   * TEE evidence, as stored in section 12 of the bundle.
    *
-   * @param family the evidence format; {@link #FAMILY_NONE} with no bytes
+   * @param family the evidence format; {@link #FAMILY_NONE} if the evidence is empty
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+  @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
   record Attestation(int family, byte[] evidence) {}
 
   /**
-   * Evidence whose report data is {@code reportData}, with everything that verifying it needs.
+   * Returns evidence for {@code reportData}, with everything that is needed to verify it.
    *
-   * @param notBeforeS chain time, Unix seconds; the evidence must not say that it is older
-   * @throws PortException where the hardware gives none; the job is then not attested, and not paid
-   *     where that was ordered
+   * @param notBeforeS the earliest timestamp that the evidence may carry, in Unix seconds of chain
+   *     time
+   * @throws PortException if the hardware produces no evidence, so that a job that requires
+   *     attestation is not paid
    */
   Attestation attest(Bytes32 reportData, long notBeforeS) throws PortException;
 
-  /** Whether an offer may say ATTESTED. */
+  /** Whether offers may include the grade ATTESTED. */
   boolean attests();
 
   /**
-   * Why the oracles would not accept this machine's evidence now; empty if nothing is known against
-   * it.
+   * Returns why the oracles would reject this machine's evidence now, or empty if no reason is
+   * known.
    */
   default Optional<String> obstacle() {
     return Optional.empty();
@@ -43,30 +44,30 @@ public interface Tee {
   }
 
   /**
-   * The same hardware as it attests containers: it takes a run's digest as the report data, and its
-   * obstacle comes from the oracles' policy for containers. Empty if it attests none.
+   * Returns this TEE's view for attesting containers, or empty if it attests none. The view takes a
+   * run's digest as report data, and its obstacle follows the oracles' container policy.
    */
   default Optional<Tee> containers() {
     return Optional.empty();
   }
 
   /**
-   * The same hardware as it attests a model's enclave. Its obstacle ignores whether the oracles'
-   * policies are equal, because a window names no policy.
+   * Returns this TEE's view for attesting a model's enclave. Its obstacle ignores whether the
+   * oracles' policies are equal, because a window names no policy.
    */
   default Tee inference() {
     return this;
   }
 
-  /** What stands in the bundle where there is no evidence, or none was ordered. */
+  /** Returns the bundle's placeholder for a job without TEE evidence. */
   static Attestation nothing() {
     return new Attestation(FAMILY_NONE, new byte[0]);
   }
 
-  /** One line for people. */
+  /** Returns a one-line description for status output. */
   String describe();
 
-  /** A machine that attests nothing. Its jobs keep the grade that was ordered, never ATTESTED. */
+  /** Returns the implementation for a machine without a TEE, which never offers ATTESTED. */
   static Tee none() {
     return new Tee() {
       @Override

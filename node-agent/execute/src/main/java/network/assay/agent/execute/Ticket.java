@@ -7,9 +7,9 @@ import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 
 /**
- * An assignment whose bytes were found to belong together; made by {@link Admission#examine}.
+ * An assignment that has passed the off-chain checks of {@link Admission#examine}.
  *
- * @param attempt counted from 1; with orderHash it gives the job id
+ * @param attempt the attempt number, from 1; the job id is derived from it and the order's hash
  */
 public record Ticket(
     Assignment assignment, JobSpec spec, Bytes32 orderHash, Bytes32 offerHash, int attempt) {
@@ -26,7 +26,7 @@ public record Ticket(
     return assignment.offer().message();
   }
 
-  /** What the device signs when it takes the job. */
+  /** Returns the message that the device signs to accept the job. */
   public Accept accept() {
     return new Accept(jobId(), orderHash, offerHash, spec.inputRoot());
   }

@@ -7,52 +7,52 @@ import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.work.ChatAnswer;
 import network.assay.contracts.protocol.work.Conversation;
 
-/** Where work runs. */
+/** Runs the built-in workloads, such as embeddings and matrix products. */
 public interface WorkloadRuntime {
 
   /** Registered hashes of the models that are ready. */
   List<Bytes32> models();
 
-  /** Those of {@link #models} that no GPU computes. */
+  /** Returns the subset of {@link #models} that runs on the CPU. */
   default List<Bytes32> cpuModels() {
     return models();
   }
 
-  /** Whether a job of this specification could be taken. */
+  /** Whether this runtime can run a job with this specification. */
   boolean supports(JobSpec spec);
 
   /**
-   * What this input will amount to.
+   * Returns the size of the work for this input, without running it.
    *
-   * @throws WorkRefusedException where the input is no input of this workload
+   * @throws WorkRefusedException if the input is invalid for this workload
    */
   WorkPlan plan(JobSpec spec, byte[] input) throws WorkRefusedException;
 
   /**
-   * Works through the input's units in order, from {@code firstUnit} on, and hands each to the sink
-   * before it begins the next. Interrupting the thread stops it at the next unit.
+   * Runs the input's units in order from {@code firstUnit}, and passes each to the sink before
+   * starting the next. An interrupt takes effect at the next unit.
    *
-   * @throws WorkRefusedException where the work cannot be done
-   * @throws InterruptedException when stopped
+   * @throws WorkRefusedException if the work cannot be done
+   * @throws InterruptedException if the thread is interrupted
    */
   void run(JobSpec spec, byte[] input, int firstUnit, UnitSink sink)
       throws WorkRefusedException, InterruptedException;
 
-  /** Who multiplies matrices here; empty where nobody does. */
+  /** Returns the matrix multiplier, or empty if this runtime has none. */
   default Optional<Multiplier> multiplier() {
     return Optional.empty();
   }
 
   /**
-   * Answers a conversation, always in the same words.
+   * Generates a deterministic answer to a conversation.
    *
-   * @throws WorkRefusedException where this model does not answer here
+   * @throws WorkRefusedException if this runtime does not serve the model for chat
    */
   default ChatAnswer answer(Bytes32 model, Conversation asked) throws WorkRefusedException {
     throw new WorkRefusedException(model + " is not a chat model.");
   }
 
-  /** Takes finished units. */
+  /** Receives each finished unit. */
   @FunctionalInterface
   interface UnitSink {
     void accept(UnitWork unit);
@@ -61,9 +61,9 @@ public interface WorkloadRuntime {
   /**
    * One finished unit.
    *
-   * @param rows as many as tokens, each as long as the embedding
+   * @param rows one row per token, each as long as the embedding
    */
-  @SuppressWarnings("ArrayRecordComponent") // a large buffer that is handed on once
+  @SuppressWarnings("ArrayRecordComponent") // a large buffer that is only passed on
   record UnitWork(int unit, float[][] rows, float[] embedding) {
     public UnitWork {
       if (unit < 0 || rows.length == 0 || embedding.length == 0) {
@@ -84,19 +84,19 @@ public interface WorkloadRuntime {
   }
 
   /**
-   * What an input amounts to.
+   * The size of the work for one input.
    *
-   * @param units how many units it has
-   * @param dim numbers in a row and in an embedding
+   * @param units the number of units
+   * @param dim the length of a row and of an embedding
    */
   record WorkPlan(int units, int dim) {
-    /** Bytes of the sealed result: header, vectors, the encapsulated key and the tag of HPKE. */
+    /** Returns the sealed result's size: header, vectors, and HPKE's encapsulated key and tag. */
     public long sealedBytes() {
       return 8 + 4L * units * dim + 32 + 16;
     }
   }
 
-  /** The input or the job cannot be worked on; the message says what came and what was wanted. */
+  /** Thrown for an invalid input or job. The message gives the actual and expected values. */
   final class WorkRefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,6 @@
 /**
- * What an agent does with one job, and what it needs from outside to do it. Pure: time is an
- * argument, everything else a port.
+ * The agent's logic for one job, and the interfaces (ports) through which it reaches other systems.
+ * The logic does no I/O, and takes the time as an argument.
  *
  * <p>Read in this order: {@link network.assay.agent.execute.Assignment}, {@link
  * network.assay.agent.execute.Admission}, {@link network.assay.agent.execute.AgentJob}, {@link

@@ -1,4 +1,4 @@
-/** {@code assay verify}: a receipt checked alone, and with an RPC against the chain. */
+/** {@code assay verify}: checks a receipt offline or, given an RPC endpoint, against the chain. */
 @NullMarked
 package network.assay.oracle.tools;
 

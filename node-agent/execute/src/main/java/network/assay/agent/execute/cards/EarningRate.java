@@ -1,12 +1,12 @@
 package network.assay.agent.execute.cards;
 
-/** What a model earns in an hour on its cards. Only the time in which it is awake counts. */
+/** A model's hourly earnings on its GPUs, as a moving average over the time that it is loaded. */
 final class EarningRate {
   private static final double HOUR_MS = 3_600_000;
   private static final double HALF_LIFE_MS = HOUR_MS / 3;
   private static final double PEAK_HALF_LIFE_MS = 24 * HOUR_MS;
 
-  /** A sale in a model's first seconds says little about an hour. */
+  /** The shortest averaging period, so that an early sale does not inflate the hourly rate. */
   private static final double AWAKE_MIN_MS = 60_000;
 
   private double earned;
@@ -34,24 +34,24 @@ final class EarningRate {
     awakeMs *= kept;
   }
 
-  /** Lowers the rate to this share of itself. */
+  /** Multiplies the rate by {@code share}. */
   void discount(double share) {
     earned *= share;
   }
 
-  /** Keeps the rate, but lets the next minutes outweigh all that it rests on. */
+  /** Keeps the rate but shrinks its history, so that the next minutes of sales dominate it. */
   void retest() {
     double kept = AWAKE_MIN_MS / Math.max(AWAKE_MIN_MS, awakeMs);
     earned *= kept;
     awakeMs *= kept;
   }
 
-  /** In token base units. */
+  /** Returns the earnings per hour, in base units. */
   double perHour() {
     return earned / Math.max(AWAKE_MIN_MS, awakeMs) * HOUR_MS;
   }
 
-  /** Whether demand has moved away, perhaps to a model that sleeps. */
+  /** Whether the rate is below half its peak, so demand may have moved to a sleeping model. */
   boolean hasFallen() {
     return perHour() < peak / 2;
   }

@@ -4,13 +4,13 @@ import java.util.Optional;
 import network.assay.contracts.protocol.FileNames;
 import network.assay.contracts.support.PrintableText;
 
-/** What a stranger's words must look like before they become part of a command or a path. */
+/** Validates untrusted text before it becomes part of a command or a path. */
 final class ArgumentRules {
   private static final int SHOWN_MAX = 80;
 
   private ArgumentRules() {}
 
-  /** A stranger's text, short enough for a message, control characters made visible. */
+  /** Truncates untrusted text for an error message, and replaces its control characters. */
   static String cut(String text) {
     String shown = text.length() > SHOWN_MAX ? text.substring(0, SHOWN_MAX) + "…" : text;
     return PrintableText.of(shown, "�");

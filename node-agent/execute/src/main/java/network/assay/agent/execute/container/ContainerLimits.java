@@ -1,16 +1,16 @@
 package network.assay.agent.execute.container;
 
 /**
- * What a container may use at most. Every one is enforced by the kernel or by the sandbox, and the
- * outcome names the one that was hit.
+ * A container's resource limits. The kernel or the sandbox enforces each one, and the outcome names
+ * the limit that was hit.
  *
  * @param cpuMillis thousandths of a core
- * @param memoryBytes of memory; there is no swap
- * @param pidsMax processes and threads at a time; the few that an engine starts it with count
- * @param diskBytes of everything that it writes; its own image is read-only
- * @param filesMax files and folders that it makes
- * @param timeMs from start to end, by the clock on the wall
- * @param logBytesMax of what it writes to stdout and stderr
+ * @param memoryBytes the memory limit; there is no swap
+ * @param pidsMax concurrent processes and threads, including the few that the engine starts
+ * @param diskBytes the total size of the files that it writes; its image is read-only
+ * @param filesMax the number of files and folders that it may create
+ * @param timeMs the wall-clock time from start to end
+ * @param logBytesMax the total size of its stdout and stderr
  */
 public record ContainerLimits(
     int cpuMillis,
@@ -55,7 +55,6 @@ public record ContainerLimits(
         cpuMillis, memoryBytes, pids, diskBytes, filesMax, timeMs, logBytesMax);
   }
 
-  /** With this much disk, in bytes and in files. */
   public ContainerLimits withDisk(long bytes, int files) {
     return new ContainerLimits(cpuMillis, memoryBytes, pidsMax, bytes, files, timeMs, logBytesMax);
   }

@@ -6,14 +6,15 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContentRoot;
 
 /**
- * What came of a container.
+ * The result of running a container.
  *
- * @param exitCode of its first process; 128 + n where signal n ended it; empty where nothing ran
- * @param detail a sentence for people
- * @param outputs by path, ascending; empty unless it {@linkplain #delivered() delivered}, or its
+ * @param exitCode the exit code of its first process: 128 + n after signal n, or empty if nothing
+ *     ran
+ * @param detail a readable explanation
+ * @param outputs sorted by path; empty unless it {@linkplain #delivered() delivered}, or its
  *     consumer pays for a failure
  * @param assignedGpus the identifiers of its GPUs if a cluster chose them; otherwise empty
- * @param limitsHit a sentence for each limit that it met, whether or not that ended it
+ * @param limitsHit a sentence for each limit that it reached, whether or not that ended it
  */
 public record ContainerOutcome(
     EndReason reason,
@@ -27,14 +28,13 @@ public record ContainerOutcome(
     List<String> limitsHit) {
 
   /**
-   * What it wrote to stdout and stderr, as it came.
+   * Describes the container's captured stdout and stderr.
    *
-   * @param bytes how much is kept: at most the limit
-   * @param cut whether there was more
-   * @param root content root of what is kept
+   * @param bytes the size of the stored log, at most the limit
+   * @param cut whether the log was truncated
+   * @param root the content root of the stored log
    */
   public record Log(long bytes, boolean cut, Bytes32 root) {
-    /** Nothing was written. */
     public static Log empty() {
       return new Log(0, false, ContentRoot.of(new byte[0]));
     }
@@ -46,7 +46,7 @@ public record ContainerOutcome(
     limitsHit = List.copyOf(limitsHit);
   }
 
-  /** Of a container that had exactly the devices of its specification. */
+  /** Creates the outcome of a container that had exactly the devices of its specification. */
   public ContainerOutcome(
       EndReason reason,
       OptionalInt exitCode,
@@ -58,7 +58,7 @@ public record ContainerOutcome(
     this(reason, exitCode, detail, counters, outputs, log, wallMs, List.of(), List.of());
   }
 
-  /** Nothing ran, for this reason. */
+  /** Returns the outcome of a container that never started. */
   public static ContainerOutcome notRun(EndReason reason, String detail) {
     return new ContainerOutcome(
         reason, OptionalInt.empty(), detail, Counters.unknown(), List.of(), Log.empty(), 0);
@@ -68,7 +68,7 @@ public record ContainerOutcome(
     return reason == EndReason.EXITED && exitCode.orElse(-1) == 0;
   }
 
-  /** Whether what it left is a result: it succeeded, or its paid time was over. */
+  /** Whether the outputs count as a result: the container succeeded, or its paid time ended. */
   public boolean delivered() {
     return succeeded() || reason == EndReason.ENDED;
   }

@@ -16,20 +16,20 @@ import network.assay.contracts.protocol.image.ImageReference;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 
 /**
- * A container to run. Its files are: the image, read-only; {@code /assay/in}, read-only; {@code
- * /assay/out} and {@code /tmp}, which share the disk limit. It has no capabilities, gains no
- * privileges, and its root is nobody on the host. With {@link ContainerFeature#WRITABLE_ROOT} it
- * can also write to its image, within the disk limit, and has Docker's usual capabilities.
+ * A container to run. Its image and {@code /assay/in} are read-only, and {@code /assay/out} and
+ * {@code /tmp} share the disk limit. It has no capabilities, cannot gain privileges, and its root
+ * user is unprivileged on the host. With {@link ContainerFeature#WRITABLE_ROOT} it can also write
+ * to its image, within the disk limit, and has Docker's usual capabilities.
  *
- * @param image what must run, by what it is
- * @param imageName where a registry has it, such as {@code docker.io/library/busybox}; empty where
- *     the image must be here already
- * @param argv the command; empty for the image's own
- * @param env added to the image's own
- * @param devices CDI names, such as {@code nvidia.com/gpu=0}; each must be there before the work
- *     counts
- * @param workingDirectory where the command starts; empty for the image's own
- * @param serve ports that it serves on its own loopback, and the port outside that leads to each
+ * @param image the digest of the image to run
+ * @param imageName the image's name in a registry, such as {@code docker.io/library/busybox}; empty
+ *     if the image must already be on this machine
+ * @param argv the command; empty for the image's default
+ * @param env variables added to the image's environment
+ * @param devices CDI names, such as {@code nvidia.com/gpu=0}; the run counts only if each is
+ *     present in the container
+ * @param workingDirectory where the command starts; empty for the image's default
+ * @param serve maps each port on the container's loopback to the host port forwarded to it
  */
 public record ContainerSpec(
     RunId run,
@@ -84,7 +84,7 @@ public record ContainerSpec(
     apart(outputs.stream().map(OutputRule::path).toList(), "outputs");
   }
 
-  /** One that starts where its image says. */
+  /** Creates a specification with the image's working directory, and no ports or options. */
   public ContainerSpec(
       RunId run,
       ImageDigest image,
@@ -112,7 +112,7 @@ public record ContainerSpec(
         RunOptions.NONE);
   }
 
-  /** A container of this image and command, with nothing else. */
+  /** Returns a specification without files, network or devices. */
   public static ContainerSpec of(
       RunId run, ImageDigest image, ContainerLimits limits, String... argv) {
     return new ContainerSpec(
@@ -203,7 +203,7 @@ public record ContainerSpec(
         : Optional.empty();
   }
 
-  /** Whether something must be done between its making and its first instruction. */
+  /** Whether the sandbox has setup to do between creating the container and starting it. */
   public boolean waitsForUs() {
     return !devices.isEmpty()
         || !serve.isEmpty()
@@ -230,9 +230,9 @@ public record ContainerSpec(
   }
 
   /**
-   * The same beginning in another folder.
+   * Returns a copy with another working directory.
    *
-   * @param folder absolute, inside; the container does not start where there is none
+   * @param folder an absolute path in the container, which fails to start if it does not exist
    */
   public ContainerSpec startedIn(String folder) {
     return new ContainerSpec(
@@ -240,7 +240,7 @@ public record ContainerSpec(
         options);
   }
 
-  /** One of its further services, with the same limits and devices. */
+  /** Returns the specification of one of the job's services, with the same limits and devices. */
   public ContainerSpec of(ContainerSetup.Service service) {
     int at = service.image().lastIndexOf('@');
     Set<ContainerFeature> features = new HashSet<>(options.features());
@@ -287,8 +287,8 @@ public record ContainerSpec(
   }
 
   /**
-   * Text that is equal only for the same run. Without options it is what earlier versions stored,
-   * so an upgraded agent resumes their containers.
+   * Returns a string that identifies this run. Empty options are omitted to match what older agents
+   * stored, so that an upgraded agent resumes their containers.
    */
   public String identity() {
     String suffix = ", options=" + RunOptions.NONE + "]";
@@ -310,7 +310,7 @@ public record ContainerSpec(
     }
   }
 
-  /** No path twice, and none below another. */
+  /** Rejects duplicate paths, and paths nested in one another. */
   private static void apart(List<String> paths, String what) {
     Set<String> seen = new HashSet<>(paths);
     boolean nested =

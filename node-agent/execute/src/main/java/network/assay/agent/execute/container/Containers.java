@@ -13,13 +13,13 @@ import network.assay.contracts.protocol.ContainerNeeds;
 import network.assay.contracts.protocol.JobSpec;
 
 /**
- * What this operator runs for strangers.
+ * The sandbox, limits and resources with which this provider runs consumers' containers.
  *
- * @param sandbox fit, and swept of what an earlier life left
- * @param most no container may ask for more than this of anything
- * @param keys open what is sealed to this device
- * @param cards that containers may have
- * @param ports by which consumers reach what containers serve; empty for none
+ * @param sandbox a working sandbox, already cleared of leftovers from an earlier process
+ * @param most the highest limits that a container may request
+ * @param keys the keys that decrypt inputs sealed to this device
+ * @param cards the GPUs that containers may use
+ * @param ports the host ports through which consumers reach containers; empty for none
  */
 public record Containers(
     Sandbox sandbox,
@@ -33,7 +33,7 @@ public record Containers(
     SharedCards shared) {
   private static final RunId ASKED = new RunId("asked");
 
-  /** Of an agent that opens no sealed inputs, and has neither cards nor served ports. */
+  /** Creates a setup without sealed inputs, GPUs or served ports. */
   public Containers(Sandbox sandbox, ContainerLimits most) {
     this(
         sandbox,
@@ -101,24 +101,22 @@ public record Containers(
     return sandbox.optIns().stream().filter(availability::offers).collect(Collectors.toSet());
   }
 
-  /** The same with these cards. */
   public Containers withCards(GpuPool pool) {
     return new Containers(
         sandbox, most, keys, pool, ports, payment, programs, availability, shared);
   }
 
-  /** The same with ports that lead to what containers serve. */
   public Containers withPorts(Optional<PublicPorts> range) {
     return new Containers(
         sandbox, most, keys, cards, range, payment, programs, availability, shared);
   }
 
-  /** The run of a job; the same after a restart. */
+  /** Returns the id of a job's run, which is stable across restarts. */
   public static RunId runId(long jobId) {
     return new RunId("job-" + Long.toHexString(jobId));
   }
 
-  /** What its containers can do, as offers say it. */
+  /** Returns the container capabilities that this device's offers advertise. */
   public ContainerNeeds abilities() {
     ContainerSpec reaching =
         ContainerSpec.of(ASKED, new ImageDigest("sha256:" + "0".repeat(64)), most)
@@ -126,7 +124,7 @@ public record Containers(
     return new ContainerNeeds(true, sandbox.refusal(reaching).isEmpty(), ports.isPresent(), true);
   }
 
-  /** Why a job of this specification is not taken here; empty where it is. */
+  /** Returns why this device cannot run the job, or empty if it can. */
   public Optional<String> refusal(JobSpec spec) {
     if (spec.container().isEmpty()) {
       return Optional.of("The workload " + spec.workload() + " is not a container.");
@@ -176,9 +174,9 @@ public record Containers(
   }
 
   /**
-   * The container of a job, without its inputs.
+   * Converts a job to a container specification, without its inputs.
    *
-   * @throws IllegalArgumentException where no sandbox could run it
+   * @throws IllegalArgumentException if the job is not valid for any sandbox
    */
   public static ContainerSpec of(RunId run, ContainerJob job) {
     ContainerJob.Limits limits = job.limits();

@@ -3,15 +3,15 @@ package network.assay.agent.execute.container;
 import java.util.OptionalLong;
 
 /**
- * What the kernel counted for a container's control group, read before it is removed. What is not
- * known is empty, never 0.
+ * The kernel's counters for a container's cgroup, read before the cgroup is removed. An unknown
+ * value is empty, never 0.
  *
- * @param cpuNs processor time, nanoseconds
- * @param memoryPeakBytes most memory at a time, page cache included
- * @param pidsPeak most processes at a time; older kernels do not tell
+ * @param cpuNs CPU time in nanoseconds
+ * @param memoryPeakBytes peak memory use, including the page cache
+ * @param pidsPeak the peak number of processes, which older kernels do not report
  * @param pidsRefused how often a new process was refused
  * @param oomKills how many processes were killed for lack of memory
- * @param ioBytes read and written on block devices
+ * @param ioBytes bytes read and written on block devices
  */
 public record Counters(
     OptionalLong cpuNs,
@@ -21,7 +21,6 @@ public record Counters(
     OptionalLong oomKills,
     OptionalLong ioBytes) {
 
-  /** Nothing is known. */
   public static Counters unknown() {
     OptionalLong none = OptionalLong.empty();
     return new Counters(none, none, none, none, none, none);

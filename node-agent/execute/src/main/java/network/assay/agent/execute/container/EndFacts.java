@@ -3,14 +3,13 @@ package network.assay.agent.execute.container;
 import java.util.Optional;
 
 /**
- * What was seen when a container ended; {@link #reason} is the one place that says what it means.
+ * The facts observed when a container ended. Only {@link #reason} interprets them.
  *
- * @param exitCode of its first process
+ * @param exitCode the exit code of its first process
  * @param stoppedFor why we killed it, if we did: TIMED_OUT, LOG_FLOOD, DEVICE_MISSING, ENDED or
  *     KILLED
- * @param logCut whether it wrote more than it may
- * @param diskFull whether its disk had no room left, in bytes or files, at the end or shortly
- *     before
+ * @param logCut whether its log exceeded the limit
+ * @param diskFull whether its disk ran out of bytes or files, at the end or shortly before
  */
 public record EndFacts(
     int exitCode,
@@ -21,12 +20,12 @@ public record EndFacts(
   private static final int SIGKILL = 128 + 9;
 
   /**
-   * The limit that was hit names the end; a container that met a limit, coped and ended well has
-   * EXITED. An outside stop comes first, for the container did not choose it.
+   * Returns why the container ended. An external stop takes precedence over a limit. A container
+   * that reached a memory, process or disk limit but exited with code 0 has EXITED.
    */
   public EndReason reason() {
     if (exitCode != SIGKILL && stoppedFor.filter(EndReason.ENDED::equals).isPresent()) {
-      // It was faster, for better or worse.
+      // The container exited by itself before the stop took effect.
       return new EndFacts(exitCode, Optional.empty(), counters, logCut, diskFull).reason();
     }
     if (stoppedFor.isPresent()

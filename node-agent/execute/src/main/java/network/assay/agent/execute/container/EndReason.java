@@ -1,35 +1,35 @@
 package network.assay.agent.execute.container;
 
-/** Why a container is no longer there. Only {@link #EXITED} with code 0 is a success. */
+/** Why a container ended or never started. Only {@link #EXITED} with code 0 is a success. */
 public enum EndReason {
-  /** It ended by itself; the exit code says how. */
+  /** The container exited by itself, with any exit code. */
   EXITED,
-  /** The kernel killed some of it for lack of memory. */
+  /** The kernel killed one of the container's processes for lack of memory. */
   OUT_OF_MEMORY,
-  /** It ran longer than it may and was killed. */
+  /** The container exceeded its time limit and was killed. */
   TIMED_OUT,
-  /** It was refused more processes, and did not end well. */
+  /** The container reached its process limit and then failed. */
   TOO_MANY_PROCESSES,
-  /** It was refused more disk, in bytes or files, and did not end well. */
+  /** The container reached its disk limit, in bytes or files, and then failed. */
   DISK_FULL,
-  /** It wrote more to its log than it may and was killed. */
+  /** The container exceeded its log limit and was killed. */
   LOG_FLOOD,
-  /** The image is not what its digest says; nothing ran. */
+  /** The image does not match its digest, so nothing ran. */
   IMAGE_MISMATCH,
-  /** The image is nowhere to be had; nothing ran. */
+  /** The image could not be found or pulled, so nothing ran. */
   IMAGE_MISSING,
-  /** An input is not what its content root says; nothing ran. */
+  /** An input does not match its content root, so nothing ran. */
   INPUT_MISMATCH,
-  /** It ended well, but what it left is not what was declared. */
+  /** The container succeeded, but its files do not match the declared outputs. */
   OUTPUT_REFUSED,
-  /** A device that was asked for is not inside. */
+  /** A requested device is missing in the container. */
   DEVICE_MISSING,
-  /** This sandbox cannot keep what the specification asks for; nothing ran. */
+  /** This sandbox cannot enforce the specification, so nothing ran. */
   UNSUPPORTED,
-  /** The command could not be started: not there, not executable. */
+  /** The command could not be started, because it is missing or not executable. */
   NOT_STARTED,
-  /** Its paid time was over; what it had left of its outputs by then is kept. */
+  /** The container's paid time ended. The outputs that it had written are kept. */
   ENDED,
-  /** It was stopped from outside: by the operator, a cancellation or a stranger. */
+  /** The container was stopped by the provider, a cancellation or another process. */
   KILLED
 }

@@ -10,17 +10,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The cards of this machine that containers may have, each for one job at a time.
+ * The GPUs of this machine that containers may use. Each serves one job at a time.
  *
- * @param cards ascending by the driver's identifier
+ * @param cards the GPUs, sorted by UUID
  */
 public record GpuPool(List<Card> cards) {
   private static final String NVIDIA = "nvidia.com/gpu";
 
   /**
-   * A card that a container can be given.
+   * A GPU that can be assigned to a container.
    *
-   * @param uuid the driver's identifier, as evidence names it
+   * @param uuid the driver's identifier, which also appears in evidence
    * @param device its CDI name, such as {@code nvidia.com/gpu=0}
    */
   public record Card(String uuid, String device) {}
@@ -29,20 +29,19 @@ public record GpuPool(List<Card> cards) {
     cards = cards.stream().sorted(Comparator.comparing(Card::uuid)).toList();
   }
 
-  /** For machines without cards. */
   public static GpuPool none() {
     return new GpuPool(List.of());
   }
 
-  /** The cards that both the driver and a CDI file know; others no container could be given. */
+  /** Returns the pool of NVIDIA GPUs that have a CDI name, which a container needs to use one. */
   public static GpuPool of(List<String> uuids, Set<String> cdiNames) {
     return of(uuids, cdiNames, NVIDIA);
   }
 
   /**
-   * Those of one vendor and class.
+   * Returns the pool of GPUs that have a CDI name of the given kind.
    *
-   * @param kind the part of a CDI name before the equals sign
+   * @param kind the vendor and class: the part of a CDI name before the equals sign
    */
   public static GpuPool of(List<String> uuids, Set<String> cdiNames, String kind) {
     List<Card> known = new ArrayList<>();
@@ -55,7 +54,7 @@ public record GpuPool(List<Card> cards) {
     return new GpuPool(known);
   }
 
-  /** The driver's tools name a card by its identifier, by its number, or both. */
+  /** Finds a GPU's CDI name, which the driver's tools derive from its UUID, its index or both. */
   public static Optional<String> device(String uuid, int index, Set<String> cdiNames, String kind) {
     // The Kubernetes device plug-in writes its own kind.
     return Stream.of(kind, "k8s.device-plugin." + kind)
@@ -82,16 +81,16 @@ public record GpuPool(List<Card> cards) {
   }
 
   /**
-   * So many cards that nobody has.
+   * Chooses {@code count} free GPUs.
    *
-   * @param taken identifiers
-   * @return empty where fewer are free
+   * @param taken the UUIDs of the GPUs in use
+   * @return empty if too few are free
    */
   public Optional<List<Card>> choose(int count, Set<String> taken) {
     return choose(count, taken, SharedCards.NONE);
   }
 
-  /** The same, with the cards first on which models earn least. */
+  /** Chooses free GPUs, preferring those on which models earn least. */
   public Optional<List<Card>> choose(int count, Set<String> taken, SharedCards shared) {
     Map<String, Double> earnings = new HashMap<>();
     cards.forEach(card -> earnings.put(card.uuid(), shared.earningsPerHour(card.uuid())));

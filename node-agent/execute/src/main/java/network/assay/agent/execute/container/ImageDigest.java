@@ -3,7 +3,7 @@ package network.assay.agent.execute.container;
 import java.util.regex.Pattern;
 
 /**
- * Names an image by what it is: the SHA-256 of its OCI manifest, or of its configuration.
+ * Identifies an image by the SHA-256 of its OCI manifest or of its configuration.
  *
  * @param text {@code sha256:} and 64 hexadecimal digits in lower case
  */
@@ -18,7 +18,7 @@ public record ImageDigest(String text) {
     }
   }
 
-  /** The 64 digits. */
+  /** Returns the digest without its {@code sha256:} prefix. */
   public String hex() {
     return text.substring("sha256:".length());
   }

@@ -4,24 +4,25 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.content.InputSealing;
 
-/** The secrets of the keys to which consumers seal inputs for this device. */
+/** The private keys that decrypt inputs which consumers have sealed to this device. */
 public interface InputKeys {
 
   /**
-   * Whether the secret is here.
+   * Whether this agent holds the private key.
    *
-   * @param digest of the published {@link network.assay.contracts.protocol.content.InputKey}
+   * @param digest the digest of the published {@link
+   *     network.assay.contracts.protocol.content.InputKey}
    */
   boolean holds(Bytes32 digest);
 
   /**
-   * Opens a hostile blob.
+   * Decrypts an untrusted blob.
    *
-   * @throws ProtocolException by name, where the secret is not here or the blob is not for it
+   * @throws ProtocolException if the private key is missing, or the blob was not sealed to it
    */
   byte[] open(Bytes32 digest, InputSealing.Purpose purpose, byte[] blob);
 
-  /** Of an agent that publishes none. */
+  /** Returns the empty key set, for an agent that publishes no input key. */
   static InputKeys none() {
     return new InputKeys() {
       @Override

@@ -3,13 +3,13 @@ package network.assay.agent.execute.container;
 import java.util.List;
 import network.assay.contracts.protocol.admission.ContainerRules;
 
-/** Whom a container may talk to. */
+/** The outgoing network access of a container. */
 public sealed interface NetworkRule {
 
-  /** Nobody: no interface but its own loopback. The default. */
+  /** No network except the container's own loopback. This is the default. */
   record None() implements NetworkRule {}
 
-  /** Only these, each as {@code host:port}; nothing else, by no way. */
+  /** Allows connections only to the listed {@code host:port} targets. */
   record Egress(List<String> targets) implements NetworkRule {
     private static final int TARGETS_MAX = 32;
 

@@ -3,9 +3,9 @@ package network.assay.agent.execute.container;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * A file that a container left.
+ * An output file of a container.
  *
- * @param path below {@code /assay/out}
- * @param root content root
+ * @param path the path relative to {@code /assay/out}
+ * @param root the file's content root
  */
 public record OutputFile(String path, long bytes, Bytes32 root) {}

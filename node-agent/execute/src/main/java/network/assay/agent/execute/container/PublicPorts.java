@@ -7,11 +7,11 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Where consumers reach what their containers serve.
+ * The host and port range at which consumers reach their containers' served ports.
  *
- * @param host name or address of this machine as they see it
- * @param first port that may be used
- * @param last port that may be used
+ * @param host this machine's public name or address
+ * @param first the lowest port that may be used
+ * @param last the highest port that may be used
  */
 public record PublicPorts(String host, int first, int last) {
   private static final Pattern HOST =
@@ -35,7 +35,7 @@ public record PublicPorts(String host, int first, int last) {
     return last - first + 1;
   }
 
-  /** So many ports that no other job has; empty where fewer are free. */
+  /** Chooses {@code count} ports that no other job uses, or returns empty if too few are free. */
   public Optional<List<Integer>> choose(int count, Set<Integer> taken) {
     List<Integer> free =
         IntStream.rangeClosed(first, last)

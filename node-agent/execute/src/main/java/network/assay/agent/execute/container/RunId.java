@@ -3,8 +3,8 @@ package network.assay.agent.execute.container;
 import java.util.regex.Pattern;
 
 /**
- * Names one run of a container within one agent. Running the same id again takes up what is there:
- * so a run survives the agent's death.
+ * Identifies one run of a container within an agent. Running the same id again reattaches to the
+ * existing container, so a run survives a crash of the agent.
  *
  * @param text at most 64 of a–z, 0–9 and -, beginning with a letter or digit
  */

@@ -9,47 +9,47 @@ import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.cluster.internal.RelayRoute;
 
 /**
- * Where containers of strangers run. Assumed: the kernel and the engine keep their promises. What
- * runs inside is hostile, and so is its image.
+ * Runs untrusted containers. The kernel and the engine are trusted to isolate them, while the image
+ * and its processes are treated as hostile.
  *
- * <p>Touches nothing that it did not start itself: what it starts bears its label and the id of its
+ * <p>A sandbox touches only the containers that it started, which carry its label and the id of its
  * journal.
  */
 public interface Sandbox {
 
-  /** One line for people: which engine, which version. */
+  /** Returns the engine's name and version in one line. */
   String describe();
 
-  /** Why nothing may be sold here, in a sentence; empty where it is fit. */
+  /** Returns why this machine cannot run containers safely, or empty if it can. */
   Optional<String> unfit();
 
-  /** The features that a provider must opt in to, as far as they work here. */
+  /** Returns the opt-in features that the provider has enabled and that work in this sandbox. */
   default Set<ContainerFeature> optIns() {
     return Set.of();
   }
 
-  /** Why this container cannot be kept within what it asks for; empty where it can. */
+  /** Returns why this sandbox cannot enforce the specification, or empty if it can. */
   Optional<String> refusal(ContainerSpec spec);
 
   /**
-   * Runs a container and waits for its end. Where a run of this id is there already, from before a
-   * crash, it is taken up. Interrupting stops waiting and leaves the container as it is.
+   * Runs a container and waits for it to end. If a run with this id survived a crash, reattaches to
+   * it. An interrupt ends the wait and leaves the container running.
    *
-   * @throws SandboxException where the machine or the engine failed: nobody knows what came of it
+   * @throws SandboxException if the machine or the engine failed, so that the outcome is unknown
    */
   ContainerOutcome run(ContainerSpec spec, InputSource inputs)
       throws SandboxException, InterruptedException;
 
-  /** Stops a run, if it is there; its outcome will be KILLED. */
+  /** Kills a run if it exists. Its outcome will be KILLED. */
   void stop(RunId run) throws SandboxException;
 
   /**
-   * Ends a run whose paid time is over, if it is there; its outcome will be ENDED, with those of
-   * its declared outputs that are there.
+   * Stops a run whose paid time is over, if it exists. Its outcome will be ENDED, with the declared
+   * outputs that it has written so far.
    */
   void end(RunId run) throws SandboxException;
 
-  /** What the kernel counted so far for a run that is under way; unknown for any other. */
+  /** Returns the kernel's counters for an active run, and unknown values for any other run. */
   Counters counters(RunId run);
 
   /** How long a container has been running; 0 before its start and after its end. */
@@ -62,7 +62,7 @@ public interface Sandbox {
     return Optional.empty();
   }
 
-  /** Opens a file that a successful run left; it stays until {@link #forget}. */
+  /** Opens an output file of a successful run. The file is kept until {@link #forget}. */
   InputStream output(RunId run, OutputFile file) throws IOException;
 
   /** Opens what a run wrote to stdout and stderr so far. */
@@ -104,7 +104,7 @@ public interface Sandbox {
     throw new IOException("This sandbox runs no clusters.");
   }
 
-  /** The two ends of a server's connection, and what ends the server. */
+  /** The two streams of a connection to a server, and an action that stops the server. */
   record Connection(InputStream fromServer, OutputStream toServer, Runnable stop) {}
 
   /** The SSH server of a rental. */
@@ -115,7 +115,7 @@ public interface Sandbox {
     /** Starts a server for one connection. */
     Connection connect() throws IOException;
 
-    /** What became of the volume's last snapshot, in a sentence; empty before the first. */
+    /** Describes the status of the volume's last snapshot. Empty before the first snapshot. */
     String snapshots() throws IOException;
 
     /** The size of the volume's files, as it was a few seconds ago. */
@@ -127,17 +127,17 @@ public interface Sandbox {
     void setNotice(String text) throws IOException;
   }
 
-  /** Drops all that is kept of a finished run. */
+  /** Deletes all stored data of a finished run. */
   void forget(RunId run) throws SandboxException;
 
   /**
-   * Removes every run of ours that nobody wants, with its container; to be called once at start.
+   * Removes this sandbox's runs and containers that are not in {@code wanted}. Call once at start.
    *
-   * @return what was removed
+   * @return the removed runs
    */
   Set<RunId> sweep(Set<RunId> wanted) throws SandboxException;
 
-  /** Where the bytes of inputs come from. */
+  /** Supplies the contents of a container's input files. */
   @FunctionalInterface
   interface InputSource {
     InputStream open(InputFile input) throws IOException;

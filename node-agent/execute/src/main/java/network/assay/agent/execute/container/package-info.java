@@ -1,6 +1,6 @@
 /**
- * Containers as the agent sees them: what may be asked of a sandbox, and what came of it. Pure; the
- * sandboxes themselves (podman, Docker, bubblewrap) are in {@code runtime}.
+ * The agent's model of containers: specifications, outcomes and the sandbox interface. It does no
+ * I/O. The sandboxes themselves (podman, Docker, bubblewrap) are in {@code runtime}.
  */
 @NullMarked
 package network.assay.agent.execute.container;

@@ -9,9 +9,9 @@ import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.x509.Pem;
 
 /**
- * What runtimes put evidence into: Open Enclave's header before a quote (EGo, MarbleRun), and
- * certificates for TLS with the evidence in an extension (Gramine, dstack, and TCG's tagged
- * evidence). Nothing here is believed: what is found is evidence like any other.
+ * Extracts evidence from the containers that runtimes use: Open Enclave's header before a quote
+ * (EGo, MarbleRun), and TLS certificates with the evidence in an extension (Gramine, dstack, and
+ * TCG's tagged evidence). The extracted evidence is untrusted and must still be verified.
  */
 final class Containers {
   private static final int OE_HEADER_BYTES = 16;
@@ -26,7 +26,7 @@ final class Containers {
 
   private Containers() {}
 
-  /** The contents of one container; empty where it is none. */
+  /** Returns the container's contents, or an empty list if the bytes are not a container. */
   static List<byte[]> contents(byte[] raw) {
     if (openEnclave(raw)) {
       return List.of(Arrays.copyOfRange(raw, OE_HEADER_BYTES, raw.length));
@@ -47,7 +47,9 @@ final class Containers {
     return found;
   }
 
-  /** Version 1, type 2 (a quote), and the length of the rest: 4, 4 and 8 bytes, little-endian. */
+  /**
+   * Checks for version 1, type 2 (quote) and the body's length: 4, 4 and 8 bytes, little-endian.
+   */
   private static boolean openEnclave(byte[] raw) {
     if (raw.length < OE_HEADER_BYTES + EVIDENCE_BYTES_MIN) {
       return false;
@@ -58,7 +60,7 @@ final class Containers {
         && header.getLong() == raw.length - OE_HEADER_BYTES;
   }
 
-  /** Octet strings that are long enough for evidence; one may lie within another. */
+  /** Collects the DER octet strings that are long enough to be evidence, including nested ones. */
   private static void extensions(byte[] der, List<byte[]> into) {
     for (int at = 0; at + 4 < der.length && into.size() < FOUND_MAX; at++) {
       if (der[at] != OCTET_STRING || (der[at + 1] & 0xff) != 0x82) {

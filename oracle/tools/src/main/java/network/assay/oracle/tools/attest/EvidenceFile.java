@@ -18,23 +18,23 @@ import network.assay.oracle.verify.attest.snp.SnpReport;
 import network.assay.oracle.verify.attest.wire.SavedFile;
 
 /**
- * Evidence as people have it: raw, or wrapped in hex, base64 or JSON, up to four layers deep. What
- * lies beside it in the same JSON comes along as attachments.
+ * Evidence found in a user's file: raw, or wrapped in up to four layers of hex, base64 or JSON. The
+ * other values of the same JSON document become attachments.
  *
  * @param raw the evidence itself
- * @param beside what came in the same wrapping
+ * @param beside the other values found in the same wrapping
  */
 record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
   static final int LAYERS_MAX = 4;
 
-  /** Of what lies beside evidence, short texts matter least: labels, digests of a log. */
+  /** The most attachments kept. With more, short ones such as labels and digests are dropped. */
   private static final int BESIDE_MAX = 256;
 
   private static final int SHORT_BYTES = 64;
 
   private static final Pattern JSON_START = Pattern.compile("\\s*(\\{|\\[|//)");
 
-  /** What is taken where several families are found in one wrapping: what says most first. */
+  /** The order of preference when a file holds several families: the most informative first. */
   private static final List<Family> ORDER =
       List.of(
           Family.TPM,
@@ -87,7 +87,7 @@ record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
     if (JSON_START
         .matcher(new String(bytes, 0, Math.min(bytes.length, SHORT_BYTES), ISO_8859_1))
         .lookingAt()) {
-      // A syntax error says more than the refusal below.
+      // Throws on a JSON syntax error, which is more helpful than the general error below.
       var _ = StrictJson.parse(bytes, 2 * Evidence.RAW_BYTES_MAX, "UNKNOWN_EVIDENCE");
     }
     throw new AttestException(
@@ -110,7 +110,7 @@ record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
     return (compact & 3) == 1 && compact >> 2 > SHORT_BYTES && compact >> 2 < bytes.length;
   }
 
-  /** Signed objects of the same JSON, which are no leaves of it. */
+  /** Returns a copy with more attachments, such as signed objects embedded in the JSON. */
   private EvidenceFile with(List<byte[]> more) {
     List<byte[]> all = new ArrayList<>(beside);
     all.addAll(more);
@@ -145,7 +145,7 @@ record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
   }
 
   /**
-   * The evidence without what a user's cut left after an SNP report: a line ending, or the runtime
+   * Returns the evidence without bytes left over after an SNP report: a line ending, or the runtime
    * data of Azure's HCL structure (size, version and report type 2, as 32-bit words).
    */
   byte[] trimmed() {

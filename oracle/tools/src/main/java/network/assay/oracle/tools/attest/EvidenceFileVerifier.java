@@ -21,16 +21,14 @@ import network.assay.oracle.verify.attest.policy.PolicyDocument;
 import network.assay.oracle.verify.attest.policy.PolicyJudge;
 
 /**
- * The way of {@code assay attest verify} for other commands: files in, an appraisal under the
- * default policy out.
+ * Lets other commands verify evidence files as {@code assay attest verify} does, under the default
+ * policy.
  */
 public final class EvidenceFileVerifier {
   private final Attestation attestation = Verifiers.all();
   private final Map<List<Path>, SuppliedFiles> piles = new ConcurrentHashMap<>();
 
-  /**
-   * The family of the evidence in these bytes, however it is wrapped; empty where there is none.
-   */
+  /** Detects the family of raw or wrapped evidence. Returns empty if there is no evidence. */
   public Optional<Family> family(byte[] bytes) {
     try {
       return Optional.of(EvidenceFile.find(bytes, attestation).family());
@@ -40,7 +38,7 @@ public final class EvidenceFileVerifier {
   }
 
   /**
-   * The evidence in a file, however it is wrapped, with what lies beside it in the wrapping.
+   * Reads the raw or wrapped evidence in a file, with the wrapping's other values as attachments.
    *
    * @param chains files with certificates to attach
    * @throws AttestException UNREADABLE, TOO_LONG or UNKNOWN_EVIDENCE
@@ -69,12 +67,12 @@ public final class EvidenceFileVerifier {
         .toList();
   }
 
-  /** Appraises under the vendors' pinned roots. */
+  /** Appraises the evidence, trusting only the vendors' pinned root certificates. */
   public Appraisal appraise(Path evidence, List<Path> collateral, Instant at) throws IOException {
     return appraise(evidence, collateral, TrustAnchors.production(), at);
   }
 
-  /** Appraises under these anchors. */
+  /** Appraises the evidence under the given trust anchors and the default policy. */
   public Appraisal appraise(Path evidence, List<Path> collateral, TrustAnchors anchors, Instant at)
       throws IOException {
     EvidenceFile found = EvidenceFile.find(Files.readAllBytes(evidence), attestation);
@@ -91,7 +89,7 @@ public final class EvidenceFileVerifier {
     return PolicyJudge.judge(appraisal, policy, Expectations.none(), at);
   }
 
-  /** A time at which as much of the collateral as possible holds, where it names any. */
+  /** Returns the time at which the most Intel collateral is valid, or empty if there is none. */
   public Optional<Instant> commonTime(List<Path> collateral) {
     SuppliedFiles pile = pile(collateral, Instant.EPOCH);
     List<CollateralItem> bounded =

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The layouts in which services and libraries keep DCAP collateral: one JSON for one quote ({@code
- * tcb_info} or {@code tcbInfo}, with its signature inside or beside it, {@code pck_crl}, issuers'
- * chains, as C strings or as bytes), a service's answer with its headers, issuers' chains
- * percent-encoded, and signed objects anywhere within JSON. Signed bytes stay as they are.
+ * Extracts DCAP collateral from the layouts that services and libraries use, without changing
+ * signed bytes. The layouts are one JSON document per quote ({@code tcb_info} or {@code tcbInfo}
+ * with an inner or separate signature, {@code pck_crl} and issuer chains, as C strings or bytes),
+ * an HTTP response with headers, percent-encoded chains, and signed objects nested in JSON.
  */
 final class QuoteCollateral {
   private static final int BYTES_MAX = 8 << 20;
@@ -31,7 +31,7 @@ final class QuoteCollateral {
   private static final String REASON = "MALFORMED_JSON";
   private static final String ENCODED_PEM = "-----BEGIN%20CERTIFICATE";
 
-  /** Names without case and underscores. */
+  /** The JSON keys of CRLs and certificate chains, in lower case and without separators. */
   private static final Set<String> PLAIN =
       Set.of(
           "pckcrl",
@@ -46,7 +46,7 @@ final class QuoteCollateral {
 
   private QuoteCollateral() {}
 
-  /** The parts as their vendors send them; empty where it is no such layout. */
+  /** Returns each part in its vendor's format, or an empty list if the layout is unknown. */
   static List<byte[]> parts(byte[] raw) {
     int first = 0;
     while (first < raw.length && raw[first] <= ' ' && raw[first] >= 0) {
@@ -101,7 +101,7 @@ final class QuoteCollateral {
     }
   }
 
-  /** Either the whole signed object as text, or its body and the signature beside it. */
+  /** Adds a signed object that is stored either whole, or as a body and a separate signature. */
   private static void signed(
       Map<String, JsonNode> members, String key, String member, List<byte[]> parts) {
     JsonNode body = members.get(key);
@@ -119,7 +119,7 @@ final class QuoteCollateral {
     parts.add(whole.getBytes(UTF_8));
   }
 
-  /** C strings carry their NUL along. */
+  /** Removes the trailing NUL characters of a C string. */
   private static String terminated(String text) {
     int end = text.length();
     while (end > 0 && text.charAt(end - 1) == 0) {
@@ -158,7 +158,7 @@ final class QuoteCollateral {
     }
   }
 
-  /** Signed objects as they stand in the text, byte for byte. */
+  /** Copies the signed objects embedded in the JSON text, byte for byte. */
   private static void embedded(byte[] raw, List<byte[]> parts) {
     String text = new String(raw, ISO_8859_1);
     for (String name : List.of("\"tcbInfo\"", "\"enclaveIdentity\"")) {
@@ -174,7 +174,7 @@ final class QuoteCollateral {
     }
   }
 
-  /** The brace right before a member, or -1. */
+  /** Returns the index of the opening brace directly before a member, or -1. */
   private static int before(String text, int at) {
     int open = at - 1;
     while (open >= 0 && text.charAt(open) <= ' ') {
@@ -183,7 +183,7 @@ final class QuoteCollateral {
     return open >= 0 && text.charAt(open) == '{' ? open : -1;
   }
 
-  /** Behind the brace that closes the one at {@code open}, or -1; strings may hold braces. */
+  /** Returns the index after the brace that closes {@code open}, or -1. Skips braces in strings. */
   private static int closing(String text, int open) {
     int depth = 0;
     boolean quoted = false;
@@ -206,9 +206,9 @@ final class QuoteCollateral {
     return -1;
   }
 
-  // --- Answers of services ---
+  // --- HTTP responses ---
 
-  /** Status line, headers, body: the issuers' chain is in a header. */
+  /** Extracts the body of a saved HTTP response, and the issuer chains in its headers. */
   private static List<byte[]> answer(byte[] raw) {
     String text = new String(raw, ISO_8859_1);
     if (!text.startsWith("HTTP/")) {
@@ -234,7 +234,7 @@ final class QuoteCollateral {
     return parts;
   }
 
-  /** A percent-encoded chain, as a header has it. */
+  /** Decodes a percent-encoded certificate chain, as sent in an HTTP header. */
   private static List<byte[]> encoded(byte[] raw) {
     String text = new String(raw, ISO_8859_1).strip();
     if (!text.startsWith(ENCODED_PEM)) {

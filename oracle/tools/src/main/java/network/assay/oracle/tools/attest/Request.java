@@ -14,9 +14,9 @@ import network.assay.oracle.verify.attest.json.StrictJson;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One thing to verify, as the command line or one line of a batch asks for it.
+ * One verification request, from the command line or from one line of a batch.
  *
- * @param roots files with certificates or JWKs that are trusted beside the pinned roots
+ * @param roots files with certificates or JWKs that are trusted in addition to the pinned roots
  * @param ear a private JWK that signs the result as an EAR
  * @param all whether anything unchecked makes the result inconclusive
  */
@@ -37,9 +37,9 @@ record Request(
           "evidence", "collateral", "at", "policy", "nonce", "reportData", "roots", "ear", "all");
 
   /**
-   * Reads one line of a batch: the same fields as the options.
+   * Parses one line of a batch, whose fields match the command's options.
    *
-   * @param now for lines that say no time
+   * @param now the verification time if the line specifies none
    */
   static Request ofLine(String line, Instant now) {
     JsonNode node = StrictJson.parse(line.getBytes(StandardCharsets.UTF_8), LINE_BYTES_MAX, REASON);
@@ -83,7 +83,7 @@ record Request(
     }
   }
 
-  /** Unix seconds, or ISO 8601. */
+  /** Parses a time given in Unix seconds or ISO 8601. */
   static Instant time(String text) {
     try {
       return text.indexOf('T') > 0
@@ -94,7 +94,7 @@ record Request(
     }
   }
 
-  /** Hex of any case, with or without 0x. */
+  /** Parses hex in upper or lower case, with or without 0x. */
   static byte[] hex(String name, String text) {
     String digits = text.strip();
     if (digits.startsWith("0x") || digits.startsWith("0X")) {
@@ -105,7 +105,7 @@ record Request(
         return HexFormat.of().parseHex(digits);
       }
     } catch (IllegalArgumentException e) {
-      // Falls through to the one refusal.
+      // Reported by the exception below.
     }
     throw new AttestException(
         "MALFORMED_HEX", name + " \"" + text + "\"", "1 to 2048 bytes in hex");

@@ -14,8 +14,8 @@ import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.Claim;
 
 /**
- * What a verification came to: {@code {family, verdict, reason, tcbStatus, advisories, claims}} and
- * the exit code that goes with it.
+ * The result of a verification: {@code {family, verdict, reason, tcbStatus, advisories, claims}}
+ * and the corresponding exit code.
  */
 record Result(
     Optional<String> family,
@@ -73,7 +73,7 @@ record Result(
         Optional.empty());
   }
 
-  /** Input that cannot be used: no verdict about the evidence. */
+  /** Returns the result for unusable input, which gives no verdict on the evidence. */
   static Result unusable(Optional<String> family, AttestException refusal) {
     return new Result(
         family,
@@ -88,7 +88,7 @@ record Result(
         Optional.empty());
   }
 
-  /** The same with its EAR, a JWT. */
+  /** Returns a copy that includes the signed attestation result (EAR), a JWT. */
   Result signed(String jwt) {
     return new Result(
         family,
@@ -103,7 +103,7 @@ record Result(
         Optional.of(jwt));
   }
 
-  /** The same with each piece's result, and the collateral files that no check used. */
+  /** Returns a copy with each piece's result and the collateral files that no check used. */
   Result with(List<Piece> checked, List<String> files) {
     return new Result(
         family, verdict, reason, detail, appraisal, notRead, files, checked, code, ear);
@@ -121,7 +121,6 @@ record Result(
     return appraisal.map(Appraisal::claims).orElse(List.of());
   }
 
-  /** The object that is printed. */
   Map<String, Object> toJson() {
     Map<String, Object> out = new LinkedHashMap<>();
     out.put("family", family.orElse(null));
@@ -151,7 +150,7 @@ record Result(
     return out;
   }
 
-  /** For people: a line a claim, and the verdict last. */
+  /** Prints the result as text: one line for each claim, then the verdict. */
   void print(PrintWriter out) {
     Consumer<String> line = text -> out.println(PrintableText.of(text, " "));
     family.ifPresent(name -> line.accept("family " + name));

@@ -29,11 +29,11 @@ import network.assay.oracle.verify.attest.wire.SavedFile;
 import network.assay.oracle.verify.attest.x509.Cert;
 
 /**
- * A pile of files, each recognised by what is in it. What is recognised becomes collateral; the
- * rest (certificates of devices, event logs) may belong to evidence, and is offered to it.
+ * The files that the user supplied, classified by content. Recognised files become collateral. The
+ * rest, such as device certificates and event logs, are attached to the evidence.
  *
- * @param items recognised ones
- * @param others files that are no collateral of a known kind, and files of certificates
+ * @param items the recognised collateral
+ * @param others files that are not collateral of a known kind, and certificate files
  * @param files the hashes of the collateral in each file that has some, by file name
  * @param loose the files that are not plain collateral
  */
@@ -56,15 +56,14 @@ record SuppliedFiles(
   private static final int CERTIFICATES_MAX = 32;
   private static final long BYTES_MAX = 512L << 20;
 
-  /** Nothing. */
   static SuppliedFiles none() {
     return new SuppliedFiles(List.of(), List.of(), Map.of(), List.of());
   }
 
   /**
-   * Reads files and folders.
+   * Reads and classifies files and folders.
    *
-   * @param now for items that name no time of their own
+   * @param now the time to use for items without a timestamp of their own
    * @throws AttestException UNREADABLE, TOO_MANY_FILES
    */
   static SuppliedFiles read(List<Path> paths, Instant now) {
@@ -104,7 +103,7 @@ record SuppliedFiles(
   private static long sort(
       Path file, Instant now, List<CollateralItem> items, List<byte[]> others, List<Loose> loose) {
     byte[] content = content(file);
-    // YAML is looked at first, because PEM may stand inside it.
+    // Check for YAML first, because a YAML file may contain PEM.
     List<CollateralItem> plain = Yaml.looksLike(content) ? List.of() : collateral(file, now);
     items.addAll(plain);
     plain.forEach(item -> addIfCertificates(item.raw(), others));
@@ -134,7 +133,7 @@ record SuppliedFiles(
     }
   }
 
-  /** Bytes that lay in a wrapping of evidence: sorted like a file's. */
+  /** Returns a copy that also has the values wrapped with the evidence, classified like files. */
   SuppliedFiles with(List<byte[]> beside, Instant now) {
     if (beside.isEmpty()) {
       return this;
@@ -171,17 +170,17 @@ record SuppliedFiles(
     }
   }
 
-  /** YAML as JSON, and anything else as it is. */
+  /** Converts YAML to JSON, and returns any other input unchanged. */
   static byte[] json(byte[] yaml) {
     try {
       return Yaml.looksLike(yaml) ? Yaml.toJson(yaml) : yaml;
     } catch (AttestException e) {
-      // Another text that begins so.
+      // The text only starts like YAML.
       return yaml;
     }
   }
 
-  /** A part as it is, or what its hex or base64 holds. */
+  /** Adds a part that is collateral, raw or in hex or base64. Returns false if it is not. */
   private static boolean inspected(
       byte[] bytes, String name, Instant now, List<CollateralItem> items, List<byte[]> others) {
     for (byte[] form : forms(bytes)) {
@@ -190,7 +189,7 @@ record SuppliedFiles(
         addIfCertificates(form, others);
         return true;
       } catch (CollateralException e) {
-        // Not this; the file as a whole may still belong to evidence.
+        // This form is not collateral. The whole file may still be an attachment.
       }
     }
     return false;
@@ -200,18 +199,18 @@ record SuppliedFiles(
     return Stream.concat(Stream.of(bytes), SavedFile.decode(bytes).stream()).toList();
   }
 
-  /** Device chains are not collateral: they come with evidence. */
+  /** Keeps certificates as attachments, where verifiers look for a device's chain. */
   private static void addIfCertificates(byte[] raw, List<byte[]> others) {
     try {
       if (!Cert.parseAll(raw, CERTIFICATES_MAX).isEmpty()) {
         others.add(raw);
       }
     } catch (AttestException e) {
-      // Collateral of another kind.
+      // The bytes are collateral, but not certificates.
     }
   }
 
-  /** As verifiers ask for it: what holds at that time first, the newest of it first. */
+  /** Returns the collateral in lookup order: items valid at that time first, newest first. */
   Collateral at(Instant at) {
     Comparator<CollateralItem> order =
         Comparator.comparing((CollateralItem item) -> !item.validity().covers(at))
@@ -219,12 +218,12 @@ record SuppliedFiles(
     List<CollateralItem> ordered = items.stream().sorted(order).toList();
     List<Item> sorted = new ArrayList<>();
     ordered.forEach(item -> sorted.add(item.forVerifier()));
-    // Behind all that its own name places there.
+    // Alias keys go last, so that an item stored under its own key takes precedence.
     ordered.forEach(item -> also(item, sorted));
     return Collateral.of(sorted);
   }
 
-  /** Keys under which verifiers ask for loose files, beside those of a store. */
+  /** Adds the item under the alias keys by which verifiers look up user-supplied files. */
   private static void also(CollateralItem item, List<Item> into) {
     byte[] raw = item.raw();
     if (item.kind() == Kind.NVIDIA_RIM) {
@@ -232,12 +231,12 @@ record SuppliedFiles(
         String version = Rim.parse(raw).version().toLowerCase(Locale.ROOT);
         into.add(Item.of(Kind.NVIDIA_RIM, Rim.BY_VERSION + version, raw));
       } catch (AttestException e) {
-        // No manifest that a verifier could read: it is missing, then.
+        // The manifest is unreadable, so verifiers treat it as missing.
       }
     } else if (item.kind() == Kind.AMD_VCEK && !item.key().equals("vcek")) {
       into.add(Item.of(Kind.AMD_VCEK, "vcek", raw, item.issuerChain()));
     } else if (item.kind() == Kind.TPM_AK_CHAIN) {
-      // The first certificate of the file was none that says what the file is.
+      // The first certificate did not identify the chain's kind, so check all the names.
       if (names(raw, "SGX TCB Signing")) {
         into.add(Item.of(Kind.INTEL_TCB_SIGNING_CHAIN, "tcb-signing", raw, item.issuerChain()));
       } else if (names(raw, "Intel SGX")) {
@@ -263,7 +262,7 @@ record SuppliedFiles(
         .anyMatch(item -> Arrays.equals(item.raw(), raw));
   }
 
-  /** Attachments for evidence: its own first, then the pile's, as many as are taken. */
+  /** Returns the evidence's own attachments, then the supplied ones, up to the limit. */
   List<byte[]> attachments(List<byte[]> own) {
     Set<String> seen = new LinkedHashSet<>();
     List<byte[]> all = new ArrayList<>();

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Takes bytes out of what they came wrapped in: gzip, hex, base64, base64url, PEM, containers of
- * runtimes, and JSON members that are one of these or a list of byte values.
+ * Removes the encodings around evidence: gzip, hex, base64, base64url, PEM, runtime containers, and
+ * JSON members that hold one of these or a list of byte values.
  */
 final class Unwrap {
   private static final int SHORTEST = 16;
@@ -34,7 +34,7 @@ final class Unwrap {
 
   private Unwrap() {}
 
-  /** What one layer of wrapping held; empty where there is none that is understood. */
+  /** Removes one layer of wrapping. Returns an empty list if no wrapping is recognised. */
   static List<byte[]> once(byte[] bytes) {
     if (startsLikeJson(bytes)) {
       return leaves(bytes);
@@ -53,7 +53,7 @@ final class Unwrap {
         .orElse(List.of());
   }
 
-  /** The next layer. What has no wrapping stays, so that it is still beside what lies deeper. */
+  /** Unwraps each value once. Unwrapped values stay, as attachments for deeper evidence. */
   static List<byte[]> each(List<byte[]> layer) {
     List<byte[]> next = new ArrayList<>();
     long bytes = 0;
@@ -93,7 +93,7 @@ final class Unwrap {
     }
   }
 
-  /** Why text that starts like JSON does not parse. */
+  /** Returns the syntax error of text that starts like JSON but does not parse. */
   static Optional<String> jsonError(byte[] bytes) {
     try {
       if (JSON_TEXT.matcher(new String(bytes, ISO_8859_1)).lookingAt()) {
@@ -109,7 +109,7 @@ final class Unwrap {
     return "{[\"".indexOf(firstVisible(bytes)) >= 0;
   }
 
-  /** JSON's depth is bounded by its parser. */
+  /** Collects the bytes encoded in a JSON tree. The parser's depth limit bounds the recursion. */
   static void collect(JsonNode node, List<byte[]> into) {
     if (into.size() >= LEAVES_MAX) {
       return;
@@ -126,7 +126,7 @@ final class Unwrap {
     if (node.isString()) {
       String text = node.stringValue();
       Charset charset = JSON_TEXT.matcher(text).lookingAt() ? UTF_8 : ISO_8859_1;
-      // C strings carry their NUL along.
+      // A C string may include its terminating NUL.
       byte[] plain =
           (text.endsWith("\0") ? text.substring(0, text.indexOf('\0')) : text).getBytes(charset);
       return plain.length < SHORTEST

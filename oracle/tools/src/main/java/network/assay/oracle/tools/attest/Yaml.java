@@ -29,7 +29,7 @@ final class Yaml {
 
   private Yaml() {}
 
-  /** Whether bytes begin like a map in YAML, and not like anything else that is read here. */
+  /** Returns whether the first line with content is a top-level key of a YAML map. */
   static boolean looksLike(byte[] bytes) {
     if (bytes.length < 16 || bytes.length > BYTES_MAX) {
       return false;
@@ -47,7 +47,7 @@ final class Yaml {
     return false;
   }
 
-  /** Where a key ends, at its colon; -1 where there is none. */
+  /** Returns the index of the colon that ends the line's key, or -1 if there is no key. */
   private static int key(String text) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
@@ -64,7 +64,7 @@ final class Yaml {
   }
 
   /**
-   * The same as JSON.
+   * Converts one YAML document to JSON.
    *
    * @throws AttestException MALFORMED_YAML
    */

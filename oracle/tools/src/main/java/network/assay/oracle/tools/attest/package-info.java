@@ -1,4 +1,4 @@
-/** {@code assay attest}: evidence and collateral as people have them, and what they come to. */
+/** {@code assay attest}: reads evidence and collateral from users' files, and verifies them. */
 @NullMarked
 package network.assay.oracle.tools.attest;
 

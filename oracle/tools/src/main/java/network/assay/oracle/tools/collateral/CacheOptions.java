@@ -56,7 +56,7 @@ final class CacheOptions {
     return Path.of(System.getProperty("assay.state", ".assay"), "collateral");
   }
 
-  /** One line an item for people, or one object. */
+  /** Prints the entries, either as one line of text each or as one JSON object. */
   void print(List<CollateralCache.Entry> entries, List<String> notes, Instant at) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {

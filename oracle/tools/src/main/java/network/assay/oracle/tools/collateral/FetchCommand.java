@@ -32,7 +32,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Asks the vendors' services; the only command that uses a network, and only when called. */
+/** Downloads collateral from the vendors. No other collateral command uses the network. */
 @Command(
     name = "fetch",
     description = "Download collateral from the vendors' services into the cache.",

@@ -1,6 +1,6 @@
 /**
- * {@code assay attest collateral}: what a verifier without a network will need, fetched and
- * carried.
+ * {@code assay attest collateral}: downloads, imports and exports the collateral that offline
+ * verification needs.
  */
 @NullMarked
 package network.assay.oracle.tools.collateral;

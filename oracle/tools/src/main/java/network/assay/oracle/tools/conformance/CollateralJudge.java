@@ -30,7 +30,7 @@ import network.assay.oracle.verify.attest.x509.EcKey;
 import network.assay.oracle.verify.attest.x509.LinkCache;
 import org.jspecify.annotations.Nullable;
 
-/** Judges rows of what vendors sign beside evidence: manifests, lists, TCB info, certificates. */
+/** Checks the rows that describe collateral: RIMs, CRLs, TCB info and certificates. */
 final class CollateralJudge {
   private static final Instant USUAL = Instant.parse("2025-03-01T00:00:00Z");
 
@@ -74,7 +74,7 @@ final class CollateralJudge {
     return finding.holds() == wanted ? null : finding.toString();
   }
 
-  /** The body as it stands, and its signature by one of Intel's signers. */
+  /** Checks whether one of Intel's TCB signing keys signed the body's exact bytes. */
   private @Nullable String signedJson(Row row, byte[] raw, String name) throws IOException {
     String text = new String(raw, ISO_8859_1);
     int from = text.indexOf(':', text.indexOf("\"" + name + "\"")) + 1;
@@ -165,7 +165,7 @@ final class CollateralJudge {
         : "issuer " + leaf.issuerCommonName();
   }
 
-  /** Another project's reading of a log, specifications, source text: it must at least be such. */
+  /** Checks that any other file, such as a parsed log or source code, is JSON, text or tiny. */
   private static @Nullable String other(Row row, byte[] raw, String start) {
     String first = start.strip();
     if (first.startsWith("{") || first.startsWith("[")) {
@@ -184,7 +184,7 @@ final class CollateralJudge {
             .toList());
   }
 
-  /** Vendors' intermediates, of every family's folder of roots. */
+  /** Returns the vendors' CA certificates from every family's {@code _roots} folder. */
   private List<Cert> allRoots() throws IOException {
     List<Cert> found = new ArrayList<>();
     try (Stream<Path> families = Files.list(folder)) {

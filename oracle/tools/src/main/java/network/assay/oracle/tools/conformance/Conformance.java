@@ -15,7 +15,7 @@ import tools.jackson.dataformat.csv.CsvMapper;
 import tools.jackson.dataformat.csv.CsvReadFeature;
 import tools.jackson.dataformat.csv.CsvSchema;
 
-/** Reads a folder's manifest and scenarios, and judges each line. */
+/** Reads a folder's manifest and scenarios, and checks each line against its expected outcome. */
 final class Conformance {
   private static final ObjectReader CSV =
       CsvMapper.builder()

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code assay attest conformance FOLDER}: every row of its manifest, every DCAP scenario. */
+/** {@code assay attest conformance FOLDER}: checks every manifest row and DCAP scenario. */
 @Command(
     name = "conformance",
     description = "Verify a folder of evidence and compare each outcome with the expected one.",

@@ -2,7 +2,7 @@ package network.assay.oracle.tools.conformance;
 
 import java.util.Set;
 
-/** Which claims are a relying party's choice, and not part of whether evidence is genuine. */
+/** Separates the claims that depend on a relying party's policy from those on authenticity. */
 final class Expected {
   private static final Set<String> CHOICES =
       Set.of("debug", "vmpl", "tcb.status", "measurements", "policy.debug", "policy.grade");

@@ -15,14 +15,14 @@ import java.util.regex.Pattern;
 /**
  * One line of a manifest.
  *
- * @param expected what is expected, in words
- * @param time a time, or from..until, with or without words behind; may be empty
+ * @param expected the expected outcome, as free text
+ * @param time a time or a range (from..until), optionally followed by text; may be empty
  */
 record Row(String file, String family, String what, String expected, String time, String sha256) {
   private static final Pattern MOMENT =
       Pattern.compile("(\\d{4}-\\d{2}-\\d{2})[ T](\\d{2}:\\d{2}:\\d{2})");
 
-  /** Unix seconds of our years. */
+  /** Matches a Unix timestamp in seconds between 2014 and 2033. */
   private static final Pattern SECONDS = Pattern.compile("\\b1[4-9]\\d{8}\\b");
 
   static Row of(Map<String, String> record) {
@@ -35,7 +35,7 @@ record Row(String file, String family, String what, String expected, String time
         record.getOrDefault("sha256", ""));
   }
 
-  /** Its folder, relative to the manifest's. */
+  /** Returns the file's folder, relative to the manifest's folder. */
   String folder() {
     int slash = file.lastIndexOf('/');
     return slash < 0 ? "" : file.substring(0, slash);
@@ -55,7 +55,7 @@ record Row(String file, String family, String what, String expected, String time
     return false;
   }
 
-  /** Half way between the two moments that the row names, or the one; empty where it names none. */
+  /** Returns the row's time, or the midpoint of its range, or empty if it has no time. */
   Optional<Instant> at() {
     List<Instant> moments = new ArrayList<>();
     Matcher matcher = MOMENT.matcher(time);

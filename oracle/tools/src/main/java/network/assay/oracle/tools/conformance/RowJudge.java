@@ -22,11 +22,12 @@ import network.assay.oracle.verify.attest.x509.Cert;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges one row by what its words say. What lies beside a file with the same start of its name (to
- * the last "__") belongs to it; so do the folders of roots.
+ * Checks one manifest row against the outcome that its text describes. A file is verified together
+ * with its family's root certificates and the files of its group: those in the same folder whose
+ * names match up to the last "__".
  */
 final class RowJudge {
-  /** Within the validity of what rows without a time speak of. */
+  /** The default verification time, at which the files of rows without a time are valid. */
   private static final Instant USUAL = Instant.parse("2025-03-01T00:00:00Z");
 
   private final Path folder;
@@ -54,7 +55,7 @@ final class RowJudge {
         row.file(), row.family(), wrong == null, row.expected(), wrong == null ? "ok" : wrong);
   }
 
-  /** What is not as expected, or null. */
+  /** Describes how the outcome differs from the expected one, or returns null if it matches. */
   private @Nullable String problem(Row row, byte[] raw) throws IOException {
     if (row.expected().startsWith("data")) {
       return null;
@@ -73,7 +74,7 @@ final class RowJudge {
       return evidence(row, family.get());
     }
     if (row.name().endsWith(".sig") && otherKey(row)) {
-      return null; // The bare signature of the message beside it, which is judged with it.
+      return null; // A detached signature is checked together with its message.
     }
     if (row.says("reject: vcek")) {
       return wrongKey(row);
@@ -81,7 +82,7 @@ final class RowJudge {
     return collateral.problem(row, raw, beside(row));
   }
 
-  /** A vendor's root must be the pinned one; source text beside it says nothing. */
+  /** Checks that a vendor's root is a pinned one. A file without certificates passes. */
   private static @Nullable String anchor(byte[] raw) {
     List<Cert> certs;
     try {
@@ -119,7 +120,7 @@ final class RowJudge {
     return genuine(row, family, found);
   }
 
-  /** Everything but a relying party's choices must hold; debug must be seen where it is said. */
+  /** Checks that only policy claims fail, and that debug mode is detected if the row expects it. */
   private static @Nullable String genuine(Row row, Family family, Appraisal found) {
     List<String> wrong = new ArrayList<>();
     boolean external = row.says("needs external PCK chain");
@@ -153,7 +154,7 @@ final class RowJudge {
         .anyMatch(claim -> claim.name().endsWith(end) && claim.outcome() == Outcome.HOLDS);
   }
 
-  /** A row of the same folder may say that this quote was made with another key. */
+  /** Returns whether a row of the same group states that another key signed this quote. */
   private boolean otherKey(Row row) {
     String name = row.name().substring(row.name().lastIndexOf("__") + 2);
     String stem = name.replaceAll("\\.(msg|sig)$", "");
@@ -165,7 +166,7 @@ final class RowJudge {
             .anyMatch(other -> other.expected().contains(stem + ".msg/.sig do NOT"));
   }
 
-  /** A key that does not belong to the report beside it, alone: nothing may be accepted by it. */
+  /** Checks that a mismatched key verifies no report of its group, and that one is rejected. */
   private @Nullable String wrongKey(Row row) throws IOException {
     boolean rejected = false;
     for (Path other : beside(row)) {
@@ -230,14 +231,14 @@ final class RowJudge {
     return good ? null : "status " + found.tcbStatus() + " " + found.finding();
   }
 
-  // --- What belongs together ---
+  // --- Related files ---
 
   private static String group(String name) {
     int end = name.lastIndexOf("__");
     return end < 0 ? "" : name.substring(0, end + 2);
   }
 
-  /** Files beside, of the same group, and the roots of the family. */
+  /** Returns the other files of the row's group, and its family's root certificates. */
   private List<Path> beside(Row row) throws IOException {
     List<Path> found = new ArrayList<>();
     String group = group(row.name());
@@ -249,7 +250,7 @@ final class RowJudge {
     return found;
   }
 
-  /** "… of REPO FILE" and "of that quote": the quote that logs of this manifest replay to. */
+  /** Returns the quote that an event log's row refers to with "replays to" or "of that quote". */
   private Optional<Path> quoteOf(Row row) {
     if (!row.says("of that quote", "replays to")) {
       return Optional.empty();

@@ -15,7 +15,9 @@ import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.Claim;
 import network.assay.oracle.verify.attest.Claim.Outcome;
 
-/** One DCAP quote with chosen collateral at one time: the TCB status that Intel's rules lead to. */
+/**
+ * Checks that a DCAP quote, with given collateral and time, gets the TCB status of Intel's rules.
+ */
 final class ScenarioJudge {
   private static final List<String> COLLATERAL =
       List.of("tcb_info", "qe_identity", "pck_crl", "root_crl", "tcb_signer");
@@ -47,7 +49,7 @@ final class ScenarioJudge {
     }
   }
 
-  /** Besides the status only what a policy decides may fail: the status itself and debug. */
+  /** Compares the appraisal with the scenario. Only policy claims, such as debug, may fail. */
   private static Verdict judged(
       String id, String want, Map<String, String> record, Appraisal found) {
     String status = found.tcbStatus().orElse("none");

@@ -1,9 +1,9 @@
 package network.assay.oracle.tools.conformance;
 
 /**
- * Whether one row came out as expected.
+ * Whether one row had the expected outcome.
  *
  * @param id the file, or the scenario's number and quote
- * @param why what was seen
+ * @param why the observed outcome
  */
 record Verdict(String id, String family, boolean pass, String expected, String why) {}

@@ -1,4 +1,6 @@
-/** {@code assay attest conformance}: real evidence against what its manifest says of it. */
+/**
+ * {@code assay attest conformance}: checks real evidence against a manifest of expected outcomes.
+ */
 @NullMarked
 package network.assay.oracle.tools.conformance;
 

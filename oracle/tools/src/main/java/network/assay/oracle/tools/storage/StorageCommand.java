@@ -19,7 +19,7 @@ public final class StorageCommand {
   private static final long POLL_MS = 20_000;
   private static final long POLL_MIN_MS = 500;
 
-  /** Oldest first. */
+  /** Returns the files that the sponsor pays for, oldest first. */
   static List<SponsoredFile> filesOf(Chain chain, Address sponsor) {
     SponsoredFiles files = new SponsoredFiles(RewardsCommand.calls(chain));
     files.refresh();
@@ -28,7 +28,7 @@ public final class StorageCommand {
         .toList();
   }
 
-  /** Waits before the next look at the oracles or the chain. Returns false if interrupted. */
+  /** Waits before the next poll of the oracles or the chain. Returns false if interrupted. */
   public static boolean pause(Schedule schedule) {
     try {
       Thread.sleep(Math.max(POLL_MIN_MS, schedule.scaleMs(POLL_MS)));
