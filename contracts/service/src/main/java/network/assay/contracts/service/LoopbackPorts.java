@@ -12,28 +12,28 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ports of the loopback interface for servers that are told theirs: a database, a chain, the roles
- * of a development network.
+ * Reserves loopback ports for servers that must be given a port in advance, such as a database, a
+ * chain node or the roles of a devnet.
  *
- * <p>Between choosing a port and listening there pass seconds, and a system that is started again
- * must find its port free. So a port is this process's until it ends: no other process of this user
- * that asks here gets it. They are below those that systems give to outgoing connections (32,768
- * and up on Linux, 49,152 elsewhere), one of which could take it in between.
+ * <p>Seconds pass between choosing a port and binding it, and a restarted server needs its port
+ * again. So a file lock reserves the port against this user's other Assay processes until this
+ * process exits. The ports are below the ephemeral range (from 32,768 on Linux, 49,152 elsewhere),
+ * so that no outgoing connection takes one.
  */
 public final class LoopbackPorts {
   private static final int FIRST = 20_000;
   private static final int END = 32_000;
   private static final int TRIES = 200;
 
-  /** Byte n of one file is locked for port n; never closed, since that would free them all. */
+  /** The lock file, in which byte n reserves port n. Closing it would release all ports. */
   private static @Nullable FileChannel reserved;
 
   private LoopbackPorts() {}
 
   /**
-   * A port on which nobody listens, kept for this process.
+   * Reserves a free port for the lifetime of this process.
    *
-   * @throws ConfigProblem if none is found: something took them all
+   * @throws ConfigProblem if no free port is found
    */
   public static int reserve() {
     return reserveRange(1);
@@ -73,7 +73,7 @@ public final class LoopbackPorts {
     } catch (OverlappingFileLockException already) {
       return false;
     } catch (IOException e) {
-      return true; // Without a file that all see, what is free now must do.
+      return true; // Without a lock file, rely only on the check that the port is free.
     }
   }
 }

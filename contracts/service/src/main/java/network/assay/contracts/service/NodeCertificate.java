@@ -37,14 +37,14 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * A node's TLS identity: a P-256 key in a self-signed certificate. What others know of it is the
- * {@link #pin()}, which is published on chain (docs/PROTOCOL.md, section 2); names, dates and
- * issuer in the certificate mean nothing.
+ * A node's TLS identity: a P-256 key in a self-signed certificate. Peers identify it only by its
+ * {@link #pin()}, which is published on chain (docs/PROTOCOL.md, section 2). They ignore the
+ * certificate's names, dates and issuer.
  */
 public final class NodeCertificate {
   private static final Provider BC = new BouncyCastleProvider();
 
-  /** Dates are not examined by our own trust manager; this is for tools that do. */
+  /** Our trust manager ignores dates. The validity period only matters to other tools. */
   private static final Duration VALIDITY = Duration.ofDays(3_650);
 
   private final X509Certificate certificate;
@@ -55,7 +55,7 @@ public final class NodeCertificate {
     this.key = key;
   }
 
-  /** A new key and certificate, in memory. */
+  /** Generates a key and certificate in memory. */
   public static NodeCertificate generate() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC", BC);
@@ -83,7 +83,7 @@ public final class NodeCertificate {
     }
   }
 
-  /** Loads the PEM file (key and certificate), or makes it at the first start. */
+  /** Loads the PEM file with the key and certificate, or generates it if it does not exist. */
   public static NodeCertificate loadOrGenerate(Path file) {
     if (Files.exists(file)) {
       return load(file);
@@ -96,7 +96,7 @@ public final class NodeCertificate {
   /**
    * Loads a PEM file that holds one EC key and its certificate.
    *
-   * @throws ConfigProblem where it holds anything else, or others can read it
+   * @throws ConfigProblem if it holds anything else, or other users can read it
    */
   public static NodeCertificate load(Path file) {
     List<Object> parts = parts(file);

@@ -13,13 +13,13 @@ import javax.net.ssl.SSLSession;
 import network.assay.contracts.protocol.Bytes32;
 import org.jspecify.annotations.Nullable;
 
-/** Which pinned key the caller of a gRPC method has shown in its TLS handshake. */
+/** Gives a gRPC method the pin of the key that its caller presented in the TLS handshake. */
 public final class PeerPin {
   private static final Context.Key<Bytes32> KEY = Context.key("assay-peer-pin");
 
   private PeerPin() {}
 
-  /** Add it to every server that asks {@link #current()}. */
+  /** Returns the interceptor that every server needs in order to use {@link #current()}. */
   public static ServerInterceptor interceptor() {
     return new ServerInterceptor() {
       @Override
@@ -35,7 +35,7 @@ public final class PeerPin {
     };
   }
 
-  /** The caller's pin, within a gRPC method; empty where it showed no key. */
+  /** The caller's pin within a gRPC method, or empty if it presented no certificate. */
   public static Optional<Bytes32> current() {
     return Optional.ofNullable(KEY.get());
   }

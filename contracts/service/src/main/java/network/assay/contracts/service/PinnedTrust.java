@@ -9,17 +9,15 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * Trusts keys, not certificates: the peer's one certificate must carry a public key whose pin is
- * known, and TLS itself proves that the peer has the key. Names, issuers and dates are ignored on
- * purpose: a wrong clock must not split a committee, and who is no longer trusted is taken off the
- * chain. No certificate authority can add anybody.
+ * A trust manager that accepts a single certificate whose public key has a trusted pin. TLS itself
+ * proves that the peer holds the private key. Names, issuers and dates are ignored on purpose: a
+ * wrong clock must not split a committee, and a key is revoked by removing its pin from the chain.
+ * No certificate authority can add a peer.
  */
 final class PinnedTrust extends X509ExtendedTrustManager {
   private final Predicate<Bytes32> isTrusted;
 
-  /**
-   * @param isTrusted asked at every handshake, so that a committee's rotation needs no restart
-   */
+  /** Calls {@code isTrusted} at every handshake, so a committee rotation needs no restart. */
   PinnedTrust(Predicate<Bytes32> isTrusted) {
     this.isTrusted = isTrusted;
   }

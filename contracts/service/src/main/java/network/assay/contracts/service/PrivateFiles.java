@@ -10,10 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import network.assay.contracts.protocol.text.SavedText;
 
-/**
- * Files with secrets: mode 600 from their first byte, never overwritten, refused where others can
- * read them.
- */
+/** Creates secret files with mode 600, never overwrites them, and rejects looser permissions. */
 final class PrivateFiles {
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
@@ -23,18 +20,12 @@ final class PrivateFiles {
 
   private PrivateFiles() {}
 
-  /**
-   * Effects: the text, durable, in a new file of mode 600. Throws {@link ConfigProblem} where the
-   * file exists.
-   */
+  /** Durably creates a file of mode 600. Throws {@link ConfigProblem} if it exists. */
   static void create(Path file, String text) {
     NewFiles.create(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /**
-   * The file's text. Throws {@link ConfigProblem} where it is missing, too long, or readable by
-   * others.
-   */
+  /** Reads the file. Throws {@link ConfigProblem} if it is missing, too large or not private. */
   static String read(Path file) {
     if (KeyFiles.isKeyInsteadOfPath(file)) {
       throw new ConfigProblem(KeyFiles.KEY_INSTEAD_OF_PATH);

@@ -9,9 +9,9 @@ import network.assay.contracts.client.sign.KeySigner;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Keccak;
 
-/** The key that a file holds, or that hardware or a signer holds which the file names. */
+/** Opens a signing key from a file that contains it, or that refers to an HSM or a Web3Signer. */
 public final class SigningKeys {
-  /** A key at a Web3Signer, as an operator writes it in place of a key file. */
+  /** The location of a Web3Signer key, as an operator writes it in a key file. */
   record Far(URI web3signer, Address address) {}
 
   private SigningKeys() {}
@@ -19,10 +19,10 @@ public final class SigningKeys {
   /**
    * Opens the key.
    *
-   * @param file a key as {@link KeyFiles} reads it, or an object that names one elsewhere: {@link
+   * @param file a key that {@link KeyFiles} can read, or a JSON reference to a remote key: {@link
    *     HsmKey.Place}, or {@code {"web3signer": URL, "address": 0x…}}
-   * @param password of an encrypted file, or the hardware's PIN
-   * @throws ConfigProblem where it cannot be had, with what is wanted
+   * @param password the password of an encrypted file, or the HSM's PIN
+   * @throws ConfigProblem if the key cannot be opened
    */
   public static EcdsaSigner open(Path file, Optional<String> password) {
     String text = PrivateFiles.read(file).trim();
@@ -42,12 +42,12 @@ public final class SigningKeys {
     return KeySigner.of(KeyFiles.load(file, password));
   }
 
-  /** Whether this content of a key file names a key that hardware or a signer holds. */
+  /** Whether this key file's content refers to a key in an HSM or a Web3Signer. */
   public static boolean namesRemoteKey(String text) {
     return text.contains("\"web3signer\"") || text.contains("\"pkcs11\"");
   }
 
-  /** Opens the key, or makes one in a new file. */
+  /** Opens the key, or generates one if the file does not exist. */
   public static EcdsaSigner openOrGenerate(Path file, Optional<String> password) {
     return Files.exists(file)
         ? open(file, password)

@@ -27,14 +27,14 @@ public final class Tls {
 
   private Tls() {}
 
-  /** A server that talks only to clients with a trusted key: between oracles. */
+  /** A server that accepts only clients with a trusted key, for connections between oracles. */
   public static SslContext serverForPeers(NodeCertificate own, Predicate<Bytes32> isTrusted) {
     return server(own, isTrusted, ClientAuth.REQUIRE);
   }
 
   /**
-   * A server for anybody: agents identify themselves by their device's signature inside. A client
-   * that does present a certificate must have a trusted key; {@link PeerPin} tells the two apart.
+   * A server that also accepts clients without a certificate, such as agents, which sign their
+   * messages instead. A presented certificate must be trusted. {@link PeerPin} tells the two apart.
    */
   public static SslContext serverForAll(NodeCertificate own, Predicate<Bytes32> isTrusted) {
     return server(own, isTrusted, ClientAuth.OPTIONAL);
@@ -48,14 +48,14 @@ public final class Tls {
             .trustManager(new PinnedTrust(isTrusted)));
   }
 
-  /** A client that shows its own key and talks only to the server with this pin. */
+  /** A client that presents its own key and accepts only the server with this pin. */
   public static SslContext clientTo(Bytes32 serverPin, NodeCertificate own) {
     return clientTo(serverPin::equals, own);
   }
 
   /**
-   * A client that shows its own key and talks to servers whose pin passes at that moment: a
-   * committee may rotate while the connection is being kept.
+   * A client that presents its own key and tests the server's pin at each handshake, because the
+   * committee may rotate while the channel is in use.
    */
   public static SslContext clientTo(Predicate<Bytes32> isTrusted, NodeCertificate own) {
     return build(
@@ -64,12 +64,12 @@ public final class Tls {
             .trustManager(new PinnedTrust(isTrusted)));
   }
 
-  /** A client without a key of its own that talks only to the server with this pin. */
+  /** A client without a certificate that accepts only the server with this pin. */
   public static SslContext anonymousClientTo(Bytes32 serverPin) {
     return anonymousClientTo(serverPin::equals);
   }
 
-  /** A client without a key of its own that talks to servers whose pin passes. */
+  /** A client without a certificate that accepts any server with a trusted pin. */
   public static SslContext anonymousClientTo(Predicate<Bytes32> isTrusted) {
     return build(
         GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)

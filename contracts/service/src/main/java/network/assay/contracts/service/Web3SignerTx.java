@@ -25,17 +25,17 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Signs with a key that a Web3Signer holds, by its eth1 REST interface: {@code GET
- * /api/v1/eth1/publicKeys}, {@code POST /api/v1/eth1/sign/KEY} with the bytes to hash and sign, or,
- * since version 1.2.0 of that interface, with a digest and {@code applyHash} false.
+ * Signs with a key in a Web3Signer, through its eth1 REST API: {@code GET /api/v1/eth1/publicKeys}
+ * and {@code POST /api/v1/eth1/sign/KEY}. The latter takes the bytes to hash and sign, or, from API
+ * version 1.2.0, a digest with {@code applyHash} set to false.
  *
- * <p>Assumptions. Breaks safety: none; a signature that is not the account's over this transaction
- * is refused here. Breaks liveness: the signer does not answer, or holds no such key.
+ * <p>Every returned signature is verified against the account's address and the digest. Liveness
+ * requires that the signer responds and holds the key.
  */
 public final class Web3SignerTx implements TxSigner, EcdsaSigner {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** Ten thousand public keys. */
+  /** Enough for a list of ten thousand public keys. */
   private static final int ANSWER_BYTES_MAX = 2 << 20;
 
   private static final int PUBLIC_KEY_BYTES = 64;
@@ -52,10 +52,10 @@ public final class Web3SignerTx implements TxSigner, EcdsaSigner {
   }
 
   /**
-   * Finds the account's key at the signer.
+   * Looks up the account's key at the signer.
    *
-   * @param base such as http://127.0.0.1:9000
-   * @throws ConfigProblem where it does not answer or has no key of this account
+   * @param base the signer's URL, such as http://127.0.0.1:9000
+   * @throws ConfigProblem if the signer does not respond or has no key for this account
    */
   public static Web3SignerTx open(URI base, Address address) {
     JsonNode keys;
@@ -112,7 +112,7 @@ public final class Web3SignerTx implements TxSigner, EcdsaSigner {
     return new SignedTx(Hex.encode(signed), Keccak.hash(signed).hex());
   }
 
-  /** Needs a signer that knows {@code applyHash}; older ones hash the digest, and are refused. */
+  /** Requires support for {@code applyHash}. Older signers hash the digest again, and fail. */
   @Override
   public Signature sign(Bytes32 digest) {
     return sign(Map.of("data", digest.hex(), "applyHash", false), digest);

@@ -5,13 +5,13 @@ import java.util.Optional;
 import network.assay.contracts.protocol.EvidenceLeaf;
 import network.assay.contracts.protocol.PackedVerdict;
 
-/** What an oracle makes of one job's evidence. */
+/** The result of an oracle's verification of one job's evidence. */
 public sealed interface Assessment {
 
   /** Every check that was made, in order. */
   List<Checked> findings();
 
-  /** What a check found, or nothing where it was not made. */
+  /** Returns the last finding of this check, or empty if the check did not run. */
   default Optional<Finding> finding(Check check) {
     return findings().stream()
         .filter(made -> made.check() == check)
@@ -19,17 +19,13 @@ public sealed interface Assessment {
         .reduce((first, last) -> last);
   }
 
-  /**
-   * The bundle does not bind anybody: no honest oracle acknowledges it, and nothing follows from
-   * it.
-   */
+  /** The bundle failed intake. No honest oracle acknowledges it, and it leads to no verdict. */
   record Unusable(List<Checked> findings) implements Assessment {}
 
   /**
-   * A verdict with the leaf that binds the evidence behind it.
+   * A verdict, with the leaf that commits to its evidence.
    *
-   * @param verdict INCONCLUSIVE while something is missing: whoever waits may assess again with
-   *     more
+   * @param verdict INCONCLUSIVE while evidence is missing; the caller may assess the job again
    */
   record Judged(List<Checked> findings, PackedVerdict verdict, EvidenceLeaf leaf)
       implements Assessment {}

@@ -26,17 +26,14 @@ import network.assay.oracle.verify.attest.job.AttestedJobs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an oracle checks before it acknowledges a bundle. A bundle that fails is refused and binds
- * nobody: the provider may mend it and come again. So everything that can be seen here without
- * running the model is, and only what is left can cost stake. Cheap checks come first, signatures
- * after everything that the bytes alone show.
+ * The checks that an oracle runs before it acknowledges a bundle. A bundle that fails is refused
+ * without a penalty, and the provider may fix it and upload it again. Intake therefore includes
+ * every check that needs no model, so that only the remaining checks can cost stake. Cheap checks
+ * run before signature checks.
  */
 public final class BundleIntake {
 
-  /**
-   * Most rows that an input of full length can have: a token for each byte, and two more for each
-   * passage.
-   */
+  /** The most rows of a maximum-length input: one token per byte, plus two per passage. */
   public static final long ROWS_MAX = Passages.INPUT_BYTES_MAX + 2L * Passages.PASSAGES_MAX;
 
   private final ChainJob job;
@@ -47,9 +44,10 @@ public final class BundleIntake {
   private final List<Checked> findings = new ArrayList<>();
 
   /**
-   * @param markets of whose domains the job's own is that of its order, offer and accept
-   * @param nowS chain time while it may still be refused; empty for a verdict, which must not
-   *     depend on when it is made
+   * Prepares the intake of one bundle.
+   *
+   * @param markets provides the EIP-712 domain of the job's Order, Offer and Accept
+   * @param nowS the chain time for an Ack, or empty for a verdict, which must not depend on time
    */
   private BundleIntake(
       ChainJob job, Markets markets, @Nullable AttestedJobs hardware, OptionalLong nowS) {
@@ -61,14 +59,14 @@ public final class BundleIntake {
   }
 
   /**
-   * What intake found.
+   * The result of intake.
    *
-   * @param findings in order, up to the first that does not hold
-   * @param accepted the parsed bundle; null unless every finding holds
+   * @param findings the findings in order, up to the first that did not pass
+   * @param accepted the parsed bundle, or null if any check did not pass
    */
   public record Result(List<Checked> findings, @Nullable Usable accepted) {
 
-    /** The first finding that does not hold, if any: why the bundle was refused. */
+    /** The first finding that did not pass, which explains why the bundle was refused. */
     public Optional<Checked> refusal() {
       return findings.stream().filter(checked -> !checked.finding().holds()).findFirst();
     }
@@ -77,36 +75,32 @@ public final class BundleIntake {
   /**
    * A bundle that may be acknowledged, and its specification.
    *
-   * @param attestation what its hardware evidence came to, where the order asks for it and this
-   *     oracle has rules for it
+   * @param attestation the result of checking its TEE evidence, if the Order requires attestation
+   *     and this oracle has a policy for it
    */
   public record Usable(
       EvidenceBundle bundle, JobSpec spec, Optional<AttestationSlot> attestation) {}
 
   /**
-   * Checks the bundle of a job that still waits for its report.
+   * Checks the bundle of a job that has not been reported yet.
    *
-   * @param bytes hostile
+   * @param bytes the untrusted bundle
    */
   public static Result forAck(byte[] bytes, ChainJob job, Eip712Domain market) {
     return forAck(bytes, job, Markets.onlyFixed(market), null, job.acceptedAt());
   }
 
   /**
-   * The same for an oracle with rules for hardware: it acknowledges no order for ATTESTED whose
-   * evidence it does not accept.
+   * Checks a bundle for an Ack, including the TEE evidence of an ATTESTED Order.
    *
-   * @param nowS chain time: a metered job cannot have run longer than since its Accept
+   * @param nowS the chain time, which limits how long a metered job can have run since its Accept
    */
   public static Result forAck(
       byte[] bytes, ChainJob job, Markets markets, @Nullable AttestedJobs hardware, long nowS) {
     return new BundleIntake(job, markets, hardware, OptionalLong.of(nowS)).run(bytes, true);
   }
 
-  /**
-   * Checks the bundle of a job in any state: what the report says does not change when the job
-   * moves on.
-   */
+  /** Checks a bundle regardless of the job's state, which must not affect the verdict. */
   public static Result forVerdict(
       byte[] bytes, ChainJob job, Markets markets, @Nullable AttestedJobs hardware) {
     return new BundleIntake(job, markets, hardware, OptionalLong.empty()).run(bytes, false);
@@ -139,7 +133,7 @@ public final class BundleIntake {
     return spec != null && holds ? attested(bundle, spec) : null;
   }
 
-  /** Last, since it costs most. */
+  /** Checks the TEE evidence. This runs last, because it is the most expensive check. */
   private @Nullable Usable attested(EvidenceBundle bundle, JobSpec spec) {
     @Nullable AttestedJobs rules = hardware;
     if (rules == null || !rules.judges(spec) || bundle.order().grade() != Grade.ATTESTED.code()) {
@@ -156,7 +150,7 @@ public final class BundleIntake {
     return finding.holds();
   }
 
-  /** Parses hostile bytes: a refusal by name becomes the finding. */
+  /** Runs a parser on untrusted bytes and records the finding. Returns null if they are invalid. */
   private <T> @Nullable T read(Check check, Supplier<T> parse) {
     try {
       T value = parse.get();

@@ -8,16 +8,16 @@ import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
 
 /**
- * A job as the chain has it: the trust anchor that everything in the evidence is held against.
+ * A job's on-chain state, which is the trust anchor for checking its evidence.
  *
- * @param jobId 64 unsigned bits
- * @param orderHash digest of the order that the job was opened with
- * @param offerHash digest of the offer that was joined to it
- * @param device the key that accepted
- * @param price what an OK pays, token base units; of a metered job what a second costs
- * @param epoch of the committee at Accept: only that committee reports the job
- * @param acceptedAt chain time of the Accept, seconds
- * @param metering of a metered job, and of no other
+ * @param jobId an unsigned 64-bit id
+ * @param orderHash the digest of the job's Order
+ * @param offerHash the digest of the matched Offer
+ * @param device the device that accepted the job
+ * @param price the pay for an OK verdict, or per second for a metered job, in base units
+ * @param epoch the epoch at the time of the Accept; only its committee reports the job
+ * @param acceptedAt the chain time of the Accept, in seconds
+ * @param metering present for metered jobs only
  */
 public record ChainJob(
     long jobId,
@@ -43,7 +43,7 @@ public record ChainJob(
     this(jobId, state, orderHash, offerHash, device, price, epoch, acceptedAt, Optional.empty());
   }
 
-  /** Refuses what no contract of ours can hold. */
+  /** Rejects values that the contracts cannot store. */
   public ChainJob {
     if (metering.isPresent() != JobIds.isMetered(jobId)) {
       throw new IllegalArgumentException(

@@ -15,7 +15,7 @@ import network.assay.oracle.verify.work.Band;
 import network.assay.oracle.verify.work.ChatReplay;
 import network.assay.oracle.verify.work.ModelRunner;
 
-/** A chat: each oracle is shown the whole answer, and reads it again in one run of the model. */
+/** The rules for chat jobs. Each oracle receives the whole answer and checks it in one pass. */
 final class ChatRules implements WorkRules {
 
   @Override

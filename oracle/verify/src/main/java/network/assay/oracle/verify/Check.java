@@ -2,13 +2,13 @@ package network.assay.oracle.verify;
 
 /** The checks of a job's evidence. */
 public enum Check {
-  /** The bundle is canonical bytes within its bounds. */
+  /** The bundle is canonically encoded and within its size limits. */
   BUNDLE(Kind.INTAKE),
-  /** The job on chain waits for a report. */
+  /** The job's on-chain state is RUNNING or COMMITTED, so it has not been reported yet. */
   JOB_STATE(Kind.INTAKE),
   /** The order and offer are those the job was opened with. */
   AGREEMENT(Kind.INTAKE),
-  /** The specification is the one that the order names, and this version knows it. */
+  /** The specification matches the Order's hash, and this version can parse it. */
   SPECIFICATION(Kind.INTAKE),
   /** The device accepted this job with its input. */
   ACCEPT(Kind.INTAKE),
@@ -18,35 +18,35 @@ public enum Check {
   INPUT(Kind.INTAKE),
   /** The sealed result is the one committed to. */
   CIPHERTEXT(Kind.INTAKE),
-  /** What came of the container, as far as a stranger can see it: what was declared, and exit 0. */
+  /** The container's evidence matches the declared image and outputs, with a payable exit code. */
   CONTAINER(Kind.INTAKE),
   /** Seed, size, operands and result of matrix work are those of the job. */
   MATRIX(Kind.INTAKE),
-  /** As many checkpoints as the training has, the last of which is the result. */
+  /** The commit has the expected number of training states, and the last one is the result. */
   TRAINING(Kind.INTAKE),
   /** This build verifies the grade that was ordered. */
   GRADE(Kind.DECISIVE),
   /** This oracle can run the model in the precision that was ordered. */
   MODEL(Kind.DECISIVE),
-  /** As many units and rows were committed to as the input has. */
+  /** The committed numbers of units and rows match the input. */
   COUNTS(Kind.DECISIVE),
-  /** What was drawn is opened, and lies under the committed roots. */
+  /** The sampled values were opened, with valid proofs against the committed roots. */
   OPENINGS(Kind.DECISIVE),
-  /** The opened rows are what the model gives. */
+  /** The opened rows match the oracle's re-run. */
   ROWS(Kind.DECISIVE),
-  /** The opened embeddings are what the model gives. */
+  /** The opened embeddings match the oracle's re-run. */
   EMBEDDINGS(Kind.DECISIVE),
-  /** The device is the one that was drawn for its seat; of grade REPLICATED alone. */
+  /** The device was randomly selected for its seat. Applies only to grade REPLICATED. */
   DRAWN(Kind.DECISIVE),
-  /** More than half of the replicas have this result: who has another is not paid, no more. */
+  /** A majority of replicas have this result. One that differs is not paid, but is not slashed. */
   REPLICAS(Kind.BLAMELESS),
-  /** The consumer signed that he has the result and takes it; of grade ACCEPTED alone. */
+  /** The consumer signed an Acceptance of the result. Applies only to grade ACCEPTED. */
   ACCEPTANCE(Kind.DECISIVE),
-  /** Hardware evidence, as far as the grade asks for it. */
+  /** The TEE evidence is valid, if the grade requires it. */
   ATTESTATION(Kind.DECISIVE),
-  /** The chain of telemetry. It moves no money, it only decides the leaf's digest. */
+  /** The job's telemetry batches form a chain. This affects the evidence leaf, but not the pay. */
   TELEMETRY(Kind.INFORMATIVE),
-  /** A program's unit, or a whole built-in training, gives the committed result again. */
+  /** Re-running a program's unit, or a whole built-in training, gives the committed result. */
   RERUN(Kind.DECISIVE);
 
   private enum Kind {
@@ -62,7 +62,7 @@ public enum Check {
     this.kind = kind;
   }
 
-  /** Whether a bundle that fails this check is not even acknowledged: it binds nobody. */
+  /** Whether a bundle that fails this check is refused at intake, without a penalty. */
   public boolean isIntake() {
     return kind == Kind.INTAKE;
   }
@@ -72,7 +72,7 @@ public enum Check {
     return kind == Kind.DECISIVE || kind == Kind.BLAMELESS;
   }
 
-  /** Whether a device that fails this check lied, and did not only fail. */
+  /** Whether failing this check proves fraud. */
   public boolean isProof() {
     return kind == Kind.DECISIVE;
   }

@@ -1,4 +1,4 @@
 package network.assay.oracle.verify;
 
-/** One check and what it found. */
+/** A check and its finding. */
 public record Checked(Check check, Finding finding) {}

@@ -16,7 +16,10 @@ import network.assay.contracts.protocol.WorkCommit;
 import network.assay.oracle.verify.work.ModelRunner;
 import network.assay.oracle.verify.work.SignedOpening;
 
-/** A container of a stranger: what was declared came of it, and the consumer takes it. */
+/**
+ * The rules for a consumer's own container. Oracles check the declared outputs and, if required,
+ * the consumer's Acceptance.
+ */
 final class ContainerRules implements WorkRules {
 
   @Override
@@ -72,9 +75,9 @@ final class ContainerRules implements WorkRules {
   }
 
   /**
-   * Whether this came of the container that was ordered, as far as a stranger can see it.
+   * Compares the evidence with the ordered container, as far as possible without a re-run.
    *
-   * @param sealedBytes of the result as it is delivered
+   * @param sealedBytes the size of the encrypted result
    */
   static Same declared(ContainerEvidence evidence, JobSpec spec, long sealedBytes, int exitCode) {
     ContainerJob declared = spec.container().orElseThrow();
@@ -91,7 +94,7 @@ final class ContainerRules implements WorkRules {
                 + ResultSealing.OVERHEAD_BYTES);
   }
 
-  /** A device that waits for a moment may come again. */
+  /** Rejects a run time longer than the chain time since the Accept. The device may retry. */
   private static Same time(ContainerEvidence evidence, ChainJob job, OptionalLong nowS) {
     boolean possible =
         job.metering().isEmpty()
@@ -119,7 +122,7 @@ final class ContainerRules implements WorkRules {
                 : Finding.accepted("the order pays on delivery")));
   }
 
-  /** Missing, it is nobody's fraud: the consumer is refunded and nobody loses anything. */
+  /** Checks the consumer's Acceptance. Without one, the job is refunded with no penalty. */
   private static Finding acceptance(EvidenceCase evidence, EvidenceBundle bundle) {
     Acceptance want = Acceptance.of(bundle.workCommit());
     boolean accepted =

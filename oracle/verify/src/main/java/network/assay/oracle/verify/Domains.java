@@ -5,15 +5,15 @@ import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Markets;
 
 /**
- * The signature domains of one deployment.
+ * The EIP-712 domains of one deployment.
  *
- * @param market the JobMarket's: devices and consumers sign under it
- * @param committee the OracleCommittee's: oracles sign under it
- * @param markets where orders, offers and accepts are signed, by the market that holds the job
+ * @param market the JobMarket's domain, in which devices and consumers sign
+ * @param committee the OracleCommittee's domain, in which oracles sign
+ * @param markets each market's domain, for the Orders, Offers and Accepts of its jobs
  */
 public record Domains(Eip712Domain market, Eip712Domain committee, Markets markets) {
 
-  /** Of a deployment that knows fixed prices only. */
+  /** Creates the domains of a deployment that has only fixed-price jobs. */
   public Domains(Eip712Domain market, Eip712Domain committee) {
     this(market, committee, Markets.onlyFixed(market));
   }

@@ -11,7 +11,7 @@ import network.assay.oracle.verify.work.OpenedRows;
 import network.assay.oracle.verify.work.Replay;
 import network.assay.oracle.verify.work.RowMap;
 
-/** Embeddings: drawn rows are opened, and their passages run again. */
+/** The rules for embeddings jobs. Oracles re-run the passages that contain sampled rows. */
 final class EmbeddingsRules implements WorkRules {
 
   @Override
@@ -69,8 +69,7 @@ final class EmbeddingsRules implements WorkRules {
             evidence.draws(),
             evidence.openings());
     findings.add(new Checked(Check.OPENINGS, opened.finding()));
-    // Rows that are there are compared even while others are missing: a proof of fraud need not
-    // wait.
+    // Compare the opened rows even if others are missing, because they may already prove fraud.
     if (!opened.rows().isEmpty()) {
       Replay.Result replay = Replay.compare(model.get(), passages, band.get(), opened.rows());
       findings.add(new Checked(Check.ROWS, replay.rows()));

@@ -10,17 +10,16 @@ import network.assay.oracle.verify.work.RevealedDraw;
 import network.assay.oracle.verify.work.SignedOpening;
 
 /**
- * Everything that decides one job's verdict. Nothing else does: two oracles with equal cases come
- * to equal findings.
+ * All inputs of one job's verdict. Two oracles with equal cases reach equal findings.
  *
  * @param bundle the acknowledged bundle's bytes
- * @param job as the chain has it
- * @param committee of the job's epoch
- * @param domains of the deployment
- * @param draws every reveal that is known, at most one of each oracle
- * @param openings as received, from the device or passed on by peers
- * @param batchesElsewhere telemetry batches of this job heard outside the bundle
- * @param replicas of replicated work: what all devices showed, this one among them
+ * @param job the job's on-chain state
+ * @param committee the committee of the job's epoch
+ * @param domains the deployment's EIP-712 domains
+ * @param draws all revealed draws, at most one per oracle
+ * @param openings the unverified openings from the device or from peers
+ * @param batchesElsewhere the job's telemetry batches that were received outside the bundle
+ * @param replicas for replicated work, the evidence of all replicas, including this one
  */
 @SuppressWarnings("ArrayRecordComponent") // opaque bytes, hashed once
 public record EvidenceCase(
@@ -33,7 +32,7 @@ public record EvidenceCase(
     List<EvidenceBundle.SignedBatch> batchesElsewhere,
     Optional<ReplicaCase> replicas) {
 
-  /** The case of work that one device does. */
+  /** Creates the case of a job that is not replicated. */
   public EvidenceCase(
       byte[] bundle,
       ChainJob job,
@@ -46,8 +45,8 @@ public record EvidenceCase(
   }
 
   /**
-   * Refuses a committee of another epoch, draws of strangers or of one oracle twice, and more
-   * openings than anybody needs.
+   * Rejects a committee of another epoch, draws by non-members, duplicate draws and too many
+   * openings.
    */
   public EvidenceCase {
     draws = List.copyOf(draws);

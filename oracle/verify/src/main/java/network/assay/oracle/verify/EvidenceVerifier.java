@@ -145,7 +145,7 @@ public final class EvidenceVerifier {
     try {
       grade = Grade.of(usable.bundle().order().grade());
     } catch (ProtocolException unknown) {
-      // The chain took an order of a grade that this build does not know: the leaf still needs one.
+      // This build does not know the Order's grade. Use a placeholder, because the leaf needs one.
       findings.add(
           new Checked(Check.GRADE, Finding.inconclusive("a known grade: " + unknown.getMessage())));
       return Grade.ACCEPTED;

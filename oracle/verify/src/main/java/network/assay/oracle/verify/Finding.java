@@ -3,27 +3,27 @@ package network.assay.oracle.verify;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * What one check of the evidence found. Never a boolean: whoever loses money by it must be able to
- * read why, and what could not be seen is neither good nor bad.
+ * The result of one check of the evidence. It is not a boolean, because a party that loses funds
+ * must be able to read the reason, and because a check can be inconclusive.
  */
 public sealed interface Finding {
 
   /**
-   * The check was made and holds.
+   * The check passed.
    *
-   * @param what in words, with the numbers that were compared
+   * @param what a description, with the numbers that were compared
    */
   record Accepted(String what) implements Finding {}
 
   /**
-   * The check was made and does not hold; the device's own signature stands behind what is wrong.
+   * The check ran and failed.
    *
-   * @param reason upper-case name, stable for programs
+   * @param reason a stable, upper-case error code
    */
   record Rejected(String reason, String got, String want) implements Finding {
     private static final int CHARS_MAX = 400;
 
-    /** Cuts what came from outside to a readable line: findings are logged and shown. */
+    /** Truncates untrusted text and replaces control characters, because findings are logged. */
     public Rejected {
       got = line(got);
       want = line(want);
@@ -37,28 +37,25 @@ public sealed interface Finding {
   }
 
   /**
-   * The check could not be made, or its result lies too near the edge to blame anybody.
+   * The check could not run, or its result is too close to the limit to assign blame.
    *
-   * @param missing what would be needed
+   * @param missing what is needed for a conclusive result
    */
   record Inconclusive(String missing) implements Finding {}
 
-  /** The check holds. */
   static Finding accepted(String what) {
     return new Accepted(what);
   }
 
-  /** The check does not hold. */
   static Finding rejected(String reason, Object got, Object want) {
     return new Rejected(reason, got.toString(), want.toString());
   }
 
-  /** Bytes that the protocol refuses by name. */
+  /** Creates a rejection from a parser's exception, keeping its error code. */
   static Finding refused(ProtocolException refusal, String want) {
     return new Rejected(refusal.reason(), String.valueOf(refusal.getMessage()), want);
   }
 
-  /** The check could not be made. */
   static Finding inconclusive(String missing) {
     return new Inconclusive(missing);
   }

@@ -14,10 +14,10 @@ import network.assay.oracle.verify.drawn.AnsweredDraws;
 import network.assay.oracle.verify.matrix.DrawnProduct;
 import network.assay.oracle.verify.work.ModelRunner;
 
-/** Matrix work: each oracle proves the rows that it drew; nothing of a model. */
+/** The rules for matrix jobs. Each oracle checks its sampled rows exactly, without a model. */
 final class MatrixRules implements WorkRules {
 
-  /** Sizes and roots follow from the input: {@link #evidence}. */
+  /** Sizes and other roots depend on the input, so {@link #evidence} checks them. */
   @Override
   public Same commit(Same so, WorkCommit commit, JobSpec spec) {
     return so.and("WRONG_COMMIT_RESULT", commit.plaintextRoot(), commit.workRoot());

@@ -3,20 +3,20 @@ package network.assay.oracle.verify;
 import java.math.BigInteger;
 
 /**
- * What the chain says of a job that is paid by the second (decision 0013).
+ * The on-chain state of a job that is paid by the second (decision 0013).
  *
- * @param runUntil as far as what was funded reaches, or a stop allows; chain time, seconds
- * @param paid by the consumer's vouchers so far, token base units: no verdict takes it back
+ * @param runUntil the chain time in seconds at which funding runs out or a stop takes effect
+ * @param paid the base units that vouchers have paid so far, which no verdict can take back
  */
 public record Metering(long runUntil, BigInteger paid) {
   private static final long MS = 1_000;
 
   /**
-   * What the provider is paid in all: whole seconds that the device signed, as far as the chain
-   * gave it time.
+   * Returns the provider's total pay: the whole seconds that the device reported, capped at {@code
+   * runUntil}, and at least what vouchers have paid.
    *
-   * @param price per second
-   * @param wallMs as the device signed it; hostile
+   * @param price the price per second
+   * @param wallMs the untrusted run time that the device signed
    */
   public BigInteger cumulativePaid(BigInteger price, long acceptedAt, long wallMs) {
     long seconds = Math.clamp(wallMs / MS, 0, Math.max(0, runUntil - acceptedAt));
@@ -24,8 +24,8 @@ public record Metering(long runUntil, BigInteger paid) {
   }
 
   /**
-   * Whether so much time has passed on chain since the Accept. Asked when a bundle comes in: the
-   * commitment in it is then made, so 2f+1 acknowledgements say that this was so at the commit.
+   * Whether at least this run time has passed on chain since the Accept. It is checked at intake,
+   * after the device signed its commit, so 2f+1 Acks show that the time was not claimed in advance.
    */
   static boolean hasPassed(long wallMs, long acceptedAt, long nowS) {
     return wallMs >= 0 && wallMs / MS <= nowS - acceptedAt;

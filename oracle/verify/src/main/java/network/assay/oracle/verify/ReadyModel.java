@@ -7,16 +7,15 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.oracle.verify.work.Band;
 
-/** The model that a specification names, where this oracle can judge by it. */
+/** Finds the model that a specification names, if this oracle can verify with it. */
 final class ReadyModel {
   private ReadyModel() {}
 
   /**
-   * Finds it, and adds what came of that to the findings.
+   * Returns the model if it is usable, and adds the MODEL check's result to the findings.
    *
-   * @param models finds a model by its hash, or throws IllegalStateException where it has it and
-   *     cannot load it
-   * @param precision in which a model runs
+   * @param models looks up a model by hash, and throws IllegalStateException if it cannot load it
+   * @param precision returns the precision in which a model runs
    */
   static <M> Optional<M> find(
       JobSpec spec,

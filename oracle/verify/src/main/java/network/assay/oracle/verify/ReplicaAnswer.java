@@ -18,20 +18,19 @@ import network.assay.oracle.verify.replica.FrameLikeness;
 import network.assay.oracle.verify.work.SignedOpening;
 
 /**
- * What a device showed of its replica, once nobody could commit any more; found to be what it had
- * committed to.
+ * A replica's result, opened after commits have closed and verified against its WorkCommit.
  *
- * @param files with their content where pictures are compared; else none
+ * @param files the files' contents if images are compared, and otherwise empty
  */
 public record ReplicaAnswer(ContainerEvidence evidence, SortedMap<String, byte[]> files) {
-  /** Of all pictures of an answer together; beyond that files must be equal. */
+  /** The most pixels that are compared per answer. Any further files must be identical. */
   private static final long PIXELS_MAX = 8L * Frame.PIXELS_MAX;
 
   /**
-   * Reads an opening's content: the evidence, or where pictures are compared the whole result.
-   * Refuses by a {@link ProtocolException} what the commitment does not name.
+   * Parses an opening, which holds the container's evidence, or the whole result if images are
+   * compared. Throws {@link ProtocolException} if it does not match the WorkCommit.
    *
-   * @param content hostile
+   * @param content the untrusted content of the opening
    */
   public static ReplicaAnswer read(byte[] content, JobSpec spec, WorkCommit commit) {
     ReplicaAnswer answer =
@@ -64,13 +63,13 @@ public record ReplicaAnswer(ContainerEvidence evidence, SortedMap<String, byte[]
     return evidence.blind().map(own -> JobIds.text(own.jobId())).orElse("none");
   }
 
-  /** What is paid without the consumer's word must be where the oracles keep it. */
+  /** Whether a file is stored outside the result. Pay without an Acceptance forbids that. */
   private static boolean hasStored(ContainerEvidence evidence, JobSpec spec) {
     return evidence.files().stream()
         .anyMatch(file -> FilePackage.isStored(evidence, file, spec.resultBytesMax()));
   }
 
-  /** The answer among these openings; of several that hold the first, which says the same. */
+  /** Returns the first valid answer among the openings. All valid ones are equivalent. */
   static Optional<ReplicaAnswer> of(
       List<SignedOpening> openings, JobSpec spec, WorkCommit commit, Eip712Domain market) {
     return openings.stream()
@@ -79,7 +78,7 @@ public record ReplicaAnswer(ContainerEvidence evidence, SortedMap<String, byte[]
         .findFirst();
   }
 
-  /** Bytes that the commitment does not name open nothing. */
+  /** Parses an answer, or returns empty if it does not match the WorkCommit. */
   private static Optional<ReplicaAnswer> answer(byte[] content, JobSpec spec, WorkCommit commit) {
     try {
       return Optional.of(read(content, spec, commit));
@@ -88,7 +87,7 @@ public record ReplicaAnswer(ContainerEvidence evidence, SortedMap<String, byte[]
     }
   }
 
-  /** Whether both hold the same files, pictures as far as is asked of them. */
+  /** Whether both answers have the same files. Images may differ within the given tolerance. */
   boolean isLike(ReplicaAnswer other, Optional<Replicas.Likeness> pictures) {
     List<ContainerEvidence.File> own = evidence.files();
     List<ContainerEvidence.File> others = other.evidence().files();

@@ -22,12 +22,11 @@ import network.assay.oracle.verify.work.RevealedDraw;
 import network.assay.oracle.verify.work.SignedOpening;
 
 /**
- * A container that several owners ran. Each committed before any showed its answer; what more than
- * half of all say is right.
+ * The rules for a container that several providers ran. All commit before any opens its result, and
+ * the result of a majority counts as correct.
  *
- * <p>Whoever says something else is not paid, and loses nothing: a program may differ by its own
- * fault, or because its consumer wants it to. Stake answers for silence alone, which is the
- * device's own.
+ * <p>A provider whose result differs is not paid, but is not slashed, because the program may be
+ * nondeterministic, even by the consumer's design. Only withholding the opening costs stake.
  */
 final class ReplicaRules implements WorkRules {
   private final ContainerRules container = new ContainerRules();
@@ -42,9 +41,7 @@ final class ReplicaRules implements WorkRules {
     return container.input(input, spec);
   }
 
-  /**
-   * The evidence is shown later; what can be seen is who made the list that owners are drawn of.
-   */
+  /** Checks the seat and who signed the candidate list. The evidence itself is opened later. */
   @Override
   public Optional<Checked> evidence(
       EvidenceBundle bundle, JobSpec spec, ChainJob job, OptionalLong nowS) {
@@ -88,8 +85,8 @@ final class ReplicaRules implements WorkRules {
   /**
    * One replica.
    *
-   * @param drawn who should do it; empty where the list had no more owners
-   * @param joined who did
+   * @param drawn the provider that the draw selected, or empty if the list had too few
+   * @param joined the provider that was actually assigned
    */
   private record Seat(
       int number,
@@ -118,11 +115,11 @@ final class ReplicaRules implements WorkRules {
 
   private static Optional<ReplicaAnswer> answer(
       byte[] bundle, List<SignedOpening> openings, JobSpec spec, Eip712Domain market) {
-    WorkCommit commit = EvidenceBundle.parse(bundle).workCommit(); // acknowledged, so well formed
+    WorkCommit commit = EvidenceBundle.parse(bundle).workCommit(); // Cannot fail: it passed intake.
     return ReplicaAnswer.of(openings, spec, commit, market);
   }
 
-  /** Silence after the round was closed is the device's own, as after any draw. */
+  /** Checks that the device opened its result. An overdue opening is the device's fault. */
   private static Finding opened(Seat own, EvidenceCase evidence) {
     if (own.answer().isPresent()) {
       int files = own.answer().get().evidence().files().size();
@@ -135,7 +132,7 @@ final class ReplicaRules implements WorkRules {
         : Finding.inconclusive("the answer that the device committed to, not due");
   }
 
-  /** A matcher joined somebody else: that costs the device nothing but its pay. */
+  /** Checks the draw. If the coordinator assigned another provider, it only loses its pay. */
   private static Finding drawn(Seat own) {
     return own.isDrawn()
         ? Finding.accepted("drawn for seat " + own.number())

@@ -3,7 +3,7 @@ package network.assay.oracle.verify;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A row of comparisons that ends at the first difference, which becomes the finding. */
+/** A chain of equality checks, in which the first mismatch becomes the finding. */
 final class Same {
 
   private final @Nullable Finding difference;
@@ -16,19 +16,19 @@ final class Same {
     return new Same(null);
   }
 
-  /** Compares, unless something differed before. */
+  /** Compares two values, unless an earlier comparison failed. */
   Same and(String reason, Object got, Object want) {
     return difference != null || got.equals(want)
         ? this
         : new Same(Finding.rejected(reason, got, want));
   }
 
-  /** Goes on with what is dear to compute, unless something differed before. */
+  /** Runs expensive comparisons, unless an earlier comparison failed. */
   Same andThen(Supplier<Same> more) {
     return difference != null ? this : more.get();
   }
 
-  /** The first difference, or acceptance in these words. */
+  /** Returns the first mismatch, or else an accepted finding with this description. */
   Finding finding(String accepted) {
     return difference != null ? difference : Finding.accepted(accepted);
   }

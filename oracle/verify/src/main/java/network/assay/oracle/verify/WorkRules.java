@@ -10,9 +10,8 @@ import network.assay.contracts.protocol.Workload;
 import network.assay.oracle.verify.work.ModelRunner;
 
 /**
- * Everything in which kinds of work differ for an oracle: what a bundle must bring to be
- * acknowledged, and the checks that decide the verdict. At which grades a kind can be had says
- * {@link Workload}. Without state.
+ * The stateless, workload-specific rules of an oracle: the intake checks of a bundle, and the
+ * checks that decide the verdict. {@link Workload} defines the grades that each workload supports.
  */
 interface WorkRules {
 
@@ -32,32 +31,32 @@ interface WorkRules {
     };
   }
 
-  /** Whether a bundle has section 13. */
+  /** Whether the bundle must contain section 13, the container's evidence. */
   default boolean hasSection() {
     return false;
   }
 
-  /** Goes on with the parts of a WorkCommit that each kind fills in its own way. */
+  /** Appends the checks of the WorkCommit's workload-specific fields. */
   Same commit(Same so, WorkCommit commit, JobSpec spec);
 
   /**
-   * Whether work can be done on this input.
+   * Checks that the input is valid for this workload.
    *
-   * @param input with the length and root that the specification names
+   * @param input the input, whose length and root already match the specification
    */
   Finding input(byte[] input, JobSpec spec);
 
   /**
-   * What else can be seen before anything is drawn; empty where nothing can.
+   * Runs any further intake check, or returns empty if the workload has none.
    *
-   * @param nowS chain time while the bundle may still be refused; empty for a verdict
+   * @param nowS the chain time when checking for an Ack, or empty for a verdict
    */
   default Optional<Checked> evidence(
       EvidenceBundle bundle, JobSpec spec, ChainJob job, OptionalLong nowS) {
     return Optional.empty();
   }
 
-  /** Adds the decisive findings, each check only where those before it hold. */
+  /** Adds the decisive findings. A check runs only if those that it depends on passed. */
   void judge(
       EvidenceCase evidence,
       BundleIntake.Usable usable,

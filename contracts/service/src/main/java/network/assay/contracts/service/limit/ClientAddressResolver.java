@@ -46,10 +46,7 @@ public final class ClientAddressResolver {
     }
   }
 
-  /**
-   * What a limit counts: the client's address, or its /64 network in IPv6, where one host has them
-   * all.
-   */
+  /** The rate-limit key: the client's address, or its IPv6 /64, which one host may own entirely. */
   public String key(HttpServletRequest request) {
     return IPV6_HOST.matcher(of(request)).replaceFirst("");
   }
@@ -63,18 +60,18 @@ public final class ClientAddressResolver {
   }
 
   /**
-   * The client's address; the proxy's own where it says nothing that can be believed.
+   * Returns the client's address, or the proxy's if the headers cannot be trusted.
    *
-   * @param connected whose connection it is
-   * @param forwardedFor the header's lines
-   * @param forwarded the other header's lines
+   * @param connected the address of the TCP peer
+   * @param forwardedFor the values of X-Forwarded-For
+   * @param forwarded the values of Forwarded
    */
   String of(String connected, List<String> forwardedFor, List<String> forwarded) {
     InetAddress peer = InetAddress.ofLiteral(connected);
     InetAddress one = behind(peer, elements(forwardedFor));
     InetAddress other =
         behind(peer, elements(forwarded).stream().map(ClientAddressResolver::named).toList());
-    // A proxy writes one of them, and hands on the other as the client made it up.
+    // A proxy may set one header and pass on a forged other one, so both must agree.
     boolean isPlain = forwardedFor.isEmpty() || forwarded.isEmpty() || one.equals(other);
     InetAddress client = forwardedFor.isEmpty() ? other : one;
     return (isPlain ? client : peer).getHostAddress();
@@ -107,7 +104,7 @@ public final class ClientAddressResolver {
     return named.find() ? named.group(1) : "";
   }
 
-  /** Empty for a name, which nobody looks up here, and for "unknown". */
+  /** Parses an IP literal. Returns empty for "unknown" and host names, which are not resolved. */
   private static Optional<InetAddress> address(String text) {
     Matcher port = WITH_PORT.matcher(text);
     String literal =

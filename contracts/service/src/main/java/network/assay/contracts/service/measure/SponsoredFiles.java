@@ -18,7 +18,7 @@ public final class SponsoredFiles {
     this.rewards = rewards;
   }
 
-  /** Reads the new sponsorships, and once more those that a reorganisation may have replaced. */
+  /** Reads new sponsorships, and rereads those of the last refresh in case of a reorg. */
   public synchronized void refresh() {
     List<Sponsorship> recent = rewards.sponsorshipsFrom(readTwice);
     for (Sponsorship each : recent) {
@@ -34,7 +34,7 @@ public final class SponsoredFiles {
     return Optional.ofNullable(files.get(id));
   }
 
-  /** Oldest first. */
+  /** Returns all sponsored files, oldest first. */
   public List<SponsoredFile> all() {
     return List.copyOf(files.values());
   }

@@ -1,17 +1,17 @@
 package network.assay.contracts.service.preflight;
 
 /**
- * What one check found.
+ * The result of one preflight check.
  *
- * @param todo one sentence; empty where nothing is to be done
+ * @param todo the remedy in one sentence, or empty if none is needed
  */
 public record Finding(String check, Level level, String found, String todo) {
-  /** How bad it is. */
+  /** The severity of a finding. */
   public enum Level {
     GOOD,
-    /** The node may start, and somebody should see to it. */
+    /** A warning: the node may start, but the operator should fix the problem. */
     LOOK,
-    /** A start could only lose, or do nothing. */
+    /** The node must not start, because it would lose funds or do no work. */
     STOP
   }
 
@@ -35,7 +35,7 @@ public record Finding(String check, Level level, String found, String todo) {
     return level == Level.STOP;
   }
 
-  /** One line for people. */
+  /** Formats the finding as one line of console output. */
   public String text() {
     return "%-4s  %s: %s%s".formatted(level, check, found, todo.isEmpty() ? "" : " — " + todo);
   }

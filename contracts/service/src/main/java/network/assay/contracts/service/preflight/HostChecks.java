@@ -10,12 +10,12 @@ import network.assay.contracts.client.rpc.RpcNode;
 public final class HostChecks {
   private static final long MIB = 1 << 20;
 
-  /** A day of evidence at full load; below it the node could stop within hours. */
+  /** Room for a day of evidence at full load. With less, the node could stop within hours. */
   private static final long DISK_MIB_MIN = 512;
 
   private static final long DISK_MIB_WANTED = 10_240;
 
-  /** Blocks come every 12 s on the slowest chains that we know; some are missed. */
+  /** The slowest known chains produce a block every 12 s, and sometimes miss a few. */
   private static final long HEAD_AGE_S_MAX = 120;
 
   private static final long BEHIND_S_MAX = 5;
@@ -42,7 +42,7 @@ public final class HostChecks {
     }
   }
 
-  /** The newest block's time is the only other clock that everybody shares. */
+  /** Compares the system clock with the latest block's timestamp, which all nodes share. */
   public static Finding clock(RpcEndpoints rpc) {
     long aheadS =
         System.currentTimeMillis() / 1_000 - rpc.read("the head", RpcNode::head).timestampS();

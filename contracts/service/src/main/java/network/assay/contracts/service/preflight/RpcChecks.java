@@ -22,21 +22,21 @@ public final class RpcChecks {
   private static final String RPC = "endpoint ";
   private static final String AGREEMENT = "endpoints agree";
 
-  /** Below the head, where a reorganisation in passing does not reach. */
+  /** Endpoints are compared this many blocks below the head, to ignore brief reorgs. */
   private static final long DEPTH = 3;
 
   private static final long LAG_MAX = 5;
 
   private static final Pattern REFUSAL = Pattern.compile("HTTP status \\d+|(?<=with )error -?\\d+");
 
-  /** Up to 0.6.0, each role's init wrote one such entry for {@code --rpc A,B}. */
+  /** Matches two URLs in one entry, as init of 0.6.0 and earlier wrote for {@code --rpc A,B}. */
   private static final Pattern JOINED = Pattern.compile(",\\w+://");
 
   private final String setting;
 
   private record Endpoint(String name, RpcEndpoints rpc, long head) {}
 
-  /** The remedies name this setting, which lists the endpoints. */
+  /** Takes the name of the setting that lists the endpoints, for use in the remedies. */
   public RpcChecks(String setting) {
     this.setting = setting;
   }
@@ -152,7 +152,7 @@ public final class RpcChecks {
         : Finding.good(AGREEMENT, open.size() + " agree on block " + height);
   }
 
-  /** What the role needs from its RPC plan. */
+  /** Reports the call volume and log range that the role needs from its RPC provider. */
   public static List<Finding> plan(RpcEndpoints rpc, RpcNeeds.Role role) {
     RpcNeeds needs = RpcNeeds.measure(rpc);
     List<Finding> found = new ArrayList<>();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class JobTally {
   public final long jobId;
 
-  /** Of the price: {@link Offer#FIXED}, {@link Offer#RATE}, or 2 for a request. */
+  /** The pricing unit: {@link Offer#FIXED}, {@link Offer#RATE}, or 2 for a price per request. */
   public int unit;
 
   public @Nullable Bytes32 orderHash;
@@ -29,17 +29,17 @@ public final class JobTally {
   public @Nullable Address device;
   public BigInteger price = BigInteger.ZERO;
 
-  /** Chain time, seconds; null before a device accepted. */
+  /** When a device accepted the job, in seconds of chain time, or null if none has. */
   public @Nullable Long begunS;
 
   public @Nullable String begunTx;
   public @Nullable Long endedS;
   public @Nullable String endedTx;
 
-  /** {@link VerdictCode#code}; 0 where no quorum judged it. */
+  /** The verdict's {@link VerdictCode#code}, or 0 if there is no verdict. */
   public int verdict;
 
-  /** What the last verdict paid of {@link #paid}. */
+  /** The part of {@link #paid} that the last verdict paid. */
   public BigInteger part = BigInteger.ZERO;
 
   public BigInteger paid = BigInteger.ZERO;
@@ -103,7 +103,7 @@ public final class JobTally {
         slashed = slashed.add(e.taken());
         slashedTx = tx;
       }
-      default -> {} // moves no money and no time
+      default -> {} // Other events affect neither amounts nor times.
     }
   }
 
@@ -137,7 +137,7 @@ public final class JobTally {
     refunded = refunded.add(back);
   }
 
-  /** At a fixed price, what comes back before the end is change: the offer asked less than paid. */
+  /** Counts a refund, except the unused escrow that a fixed-price job returns before it ends. */
   private void giveBack(BigInteger amount) {
     if (endedS != null || unit != Offer.FIXED) {
       refunded = refunded.add(amount);

@@ -1,6 +1,6 @@
 package network.assay.oracle.verify.attest;
 
-/** What a root certificate is trusted for. A root of one is no root of another. */
+/** The purpose for which a root certificate is trusted. It is trusted for no other purpose. */
 public enum Anchor {
   INTEL_SGX,
   AMD_MILAN,
@@ -11,6 +11,6 @@ public enum Anchor {
   NVIDIA_RIM,
   TPM_AZURE,
   TPM_GOOGLE,
-  /** Roots of TPM keys that a configuration names: makers' and clouds' that are not pinned. */
+  /** TPM roots from the configuration, for manufacturers and clouds that are not built in. */
   TPM_CONFIGURED
 }

@@ -5,15 +5,15 @@ import java.util.Optional;
 import network.assay.oracle.verify.Finding;
 
 /**
- * What verifying one piece of evidence came to.
+ * The result of verifying one piece of attestation evidence.
  *
  * @param finding accepted only if every claim holds
- * @param reason UPPER_CASE: the failing claim's, "MISSING" where something is missing, "OK"
- * @param tcbStatus as the vendor's rules give it ("UpToDate", "OutOfDate", …), where the family has
- *     such a thing and the evidence got far enough
- * @param advisories the vendor's names, sorted, without repetition
- * @param claims in order of priority
- * @param underlying the quote or report that a vTPM or an event log rests on
+ * @param reason the first failing claim's code, "MISSING" if inconclusive, or "OK"
+ * @param tcbStatus the vendor's status, such as "UpToDate" or "OutOfDate", if the family has one
+ *     and verification got far enough
+ * @param advisories the vendor's security advisory ids, sorted and distinct
+ * @param claims the checks in order of priority
+ * @param underlying the appraisal of the quote or report that backs a vTPM or an event log
  */
 public record Appraisal(
     Family family,
@@ -25,7 +25,7 @@ public record Appraisal(
     Facts facts,
     Optional<Appraisal> underlying) {
 
-  /** Evidence that rests on no other. */
+  /** Creates an appraisal without underlying evidence. */
   public Appraisal(
       Family family,
       Finding finding,
@@ -37,13 +37,12 @@ public record Appraisal(
     this(family, finding, reason, tcbStatus, advisories, claims, facts, Optional.empty());
   }
 
-  /** Copies the lists. */
   public Appraisal {
     advisories = List.copyOf(advisories);
     claims = List.copyOf(claims);
   }
 
-  /** The appraisal that these claims lead to. */
+  /** Creates an appraisal whose finding is derived from these claims. */
   public static Appraisal of(
       Family family,
       Claims claims,
@@ -55,12 +54,12 @@ public record Appraisal(
         family, finding, reason(finding), tcbStatus, advisories, claims.list(), facts);
   }
 
-  /** For families without a TCB status. */
+  /** Creates an appraisal for a family that has no TCB status. */
   public static Appraisal of(Family family, Claims claims, Facts facts) {
     return of(family, claims, Optional.empty(), List.of(), facts);
   }
 
-  /** The same, resting on other evidence, whose TCB status and advisories it takes. */
+  /** Returns a copy with this underlying appraisal, and with its TCB status and advisories. */
   public Appraisal restingOn(Optional<Appraisal> other) {
     return other
         .map(below ->
@@ -69,17 +68,17 @@ public record Appraisal(
         .orElse(this);
   }
 
-  /** The same with other claims, and the finding that they lead to. */
+  /** Returns a copy with other claims, and with the finding derived from them. */
   public Appraisal withClaims(Claims others) {
     return of(family, others, tcbStatus, advisories, facts).restingOn(underlying);
   }
 
-  /** Whether everything that was asked holds. */
+  /** Whether all claims hold. */
   public boolean accepted() {
     return finding.holds();
   }
 
-  /** The claim of a name, if it was made. */
+  /** Returns the claim with this name, or empty if that check did not run. */
   public Optional<Claim> claim(String name) {
     return claims.stream().filter(claim -> claim.name().equals(name)).findFirst();
   }

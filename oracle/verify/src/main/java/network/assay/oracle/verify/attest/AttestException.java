@@ -1,9 +1,8 @@
 package network.assay.oracle.verify.attest;
 
 /**
- * Bytes that are no evidence or collateral of the kind they claim to be: unusable input, found
- * before any signature is checked. Carries no stack trace, since hostile input must be cheap to
- * refuse.
+ * Malformed evidence or collateral, detected before any signature is checked. It has no stack
+ * trace, because rejecting malicious input must be cheap.
  */
 public final class AttestException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -12,11 +11,7 @@ public final class AttestException extends RuntimeException {
   private final String got;
   private final String want;
 
-  /**
-   * A refusal.
-   *
-   * @param reason UPPER_CASE, stable for programs
-   */
+  /** Creates the exception. {@code reason} is a stable, upper-case error code. */
   public AttestException(String reason, String got, String want) {
     super(reason + ": got " + cut(got) + ", expected " + cut(want), null, false, false);
     this.reason = reason;
@@ -24,17 +19,17 @@ public final class AttestException extends RuntimeException {
     this.want = cut(want);
   }
 
-  /** UPPER_CASE name of what is wrong. */
+  /** The upper-case error code. */
   public String reason() {
     return reason;
   }
 
-  /** What was there. */
+  /** The actual value. */
   public String got() {
     return got;
   }
 
-  /** What should be there. */
+  /** The expected value. */
   public String want() {
     return want;
   }

@@ -4,17 +4,17 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The front door: finds the family and hands the evidence to its verifier. */
+/** The entry point of attestation, which passes evidence to the verifier of its family. */
 public final class Attestation {
 
   private final List<FamilyVerifier> verifiers;
 
-  /** A front door to these verifiers; the first that recognises bytes has them. */
+  /** Uses these verifiers in order. The first one that recognises the evidence handles it. */
   public Attestation(List<FamilyVerifier> verifiers) {
     this.verifiers = List.copyOf(verifiers);
   }
 
-  /** Which family's evidence these bytes look like. */
+  /** Detects the evidence's family from its format, without verifying it. */
   public Optional<Family> detect(byte[] raw) {
     for (FamilyVerifier verifier : verifiers) {
       Optional<Family> family = verifier.detect(raw);
@@ -26,9 +26,9 @@ public final class Attestation {
   }
 
   /**
-   * Checks everything that can be checked, as {@link FamilyVerifier#appraise}.
+   * Verifies the evidence with its family's {@link FamilyVerifier#appraise}.
    *
-   * @throws AttestException if the evidence is unusable, or of a family that nobody here verifies
+   * @throws AttestException if the evidence is malformed, or its family is not supported
    */
   public Appraisal appraise(
       Evidence evidence,

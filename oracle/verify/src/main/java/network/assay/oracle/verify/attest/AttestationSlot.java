@@ -9,11 +9,11 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.oracle.verify.Finding;
 
 /**
- * What an oracle makes of section 12 of the bundle. Only evidence that was ordered and accepted
- * gets a digest of its own in the leaf; everything else leaves "none" there, and nothing shows the
- * device as attested.
+ * The result of checking section 12 of a bundle, the TEE evidence. Only evidence that the Order
+ * required and the oracle accepted gets a digest in the evidence leaf. Otherwise the leaf records
+ * "none", and the device is not shown as attested.
  *
- * @param finding decides nothing for a grade that asks for no hardware evidence
+ * @param finding has no effect on a grade that requires no TEE evidence
  * @param digest the leaf's attestationDigest
  */
 public record AttestationSlot(Finding finding, Bytes32 digest) {
@@ -23,7 +23,7 @@ public record AttestationSlot(Finding finding, Bytes32 digest) {
 
   private static final String TAG = "assay/attestation/v1";
 
-  /** Accepted evidence. */
+  /** Creates the result for accepted evidence. */
   public static AttestationSlot of(Finding accepted, int family, byte[] evidence) {
     if (!accepted.holds() || family == NONE) {
       throw new IllegalArgumentException(
@@ -32,17 +32,17 @@ public record AttestationSlot(Finding finding, Bytes32 digest) {
     return new AttestationSlot(accepted, digest(family, evidence));
   }
 
-  /** Nothing that shows a device as attested. */
+  /** Creates a result that does not mark the device as attested. */
   public static AttestationSlot without(Finding finding) {
     return new AttestationSlot(finding, EvidenceLeaf.ATTESTATION_NONE);
   }
 
-  /** {@code H(tag ‖ u8 family ‖ H(evidence))}: whoever has the bundle can work it out again. */
+  /** Returns {@code H(tag ‖ u8 family ‖ H(evidence))}, which the bundle suffices to recompute. */
   public static Bytes32 digest(int family, byte[] evidence) {
     return Keccak.hash(Bytes.start().utf8(TAG).u8(family).raw(Keccak.hash(evidence)).toArray());
   }
 
-  /** Judges the slot where hardware is not asked, or nobody here could judge it. */
+  /** Returns the result if no attestation was ordered, or this oracle has no policy for it. */
   public static AttestationSlot judge(EvidenceBundle bundle, Grade grade) {
     return without(finding(bundle, grade));
   }

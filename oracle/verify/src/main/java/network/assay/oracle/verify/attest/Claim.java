@@ -3,26 +3,26 @@ package network.assay.oracle.verify.attest;
 import java.util.Locale;
 
 /**
- * One named check with what was seen and what was wanted.
+ * One named attestation check, with its actual and expected values.
  *
- * @param name lower-case, dotted, stable for policies and programs: "pck.chain", "tcb.status"
- * @param got what the evidence says; cut to {@value #CHARS_MAX} characters, control characters
- *     replaced
- * @param want what the rule or policy asks for; cut likewise
+ * @param name a stable, lower-case, dotted name, such as "pck.chain" or "tcb.status"
+ * @param got the value in the evidence, truncated to {@value #CHARS_MAX} characters and with
+ *     control characters replaced
+ * @param want the value that the rule or policy requires, truncated in the same way
  */
 public record Claim(String name, Outcome outcome, String got, String want) {
 
-  /** Longest text kept: evidence is hostile, and claims are shown and logged. */
+  /** The length limit of a text, because claims are logged and the evidence is untrusted. */
   public static final int CHARS_MAX = 400;
 
-  /** How a check came out. Missing is neither good nor bad, and never enough. */
+  /** A check's result. MISSING means that it could not run, which prevents acceptance. */
   public enum Outcome {
     HOLDS,
     FAILS,
     MISSING
   }
 
-  /** Refuses names that a program could not rely on, and bounds the texts. */
+  /** Validates the name and truncates the texts. */
   public Claim {
     if (!named(name)) {
       throw new IllegalArgumentException(

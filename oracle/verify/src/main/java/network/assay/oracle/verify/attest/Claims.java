@@ -7,9 +7,8 @@ import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.attest.Claim.Outcome;
 
 /**
- * Claims in the order in which they were made. The order is the priority: the first that fails
- * gives the reason of the rejection, so a verifier makes its weightiest checks first and always in
- * the same order. Not for several threads.
+ * An ordered list of claims. The first failing claim determines the rejection's reason, so a
+ * verifier runs its most important checks first, and always in the same order. Not thread-safe.
  */
 public final class Claims {
 
@@ -18,31 +17,30 @@ public final class Claims {
 
   private final List<Claim> claims = new ArrayList<>(32);
 
-  /** The check was made and holds. */
+  /** Records a check that passed. */
   @CanIgnoreReturnValue
   public Claims holds(String name, String got, String want) {
     return add(new Claim(name, Outcome.HOLDS, got, want));
   }
 
-  /** The check was made and does not hold. */
+  /** Records a check that failed. */
   @CanIgnoreReturnValue
   public Claims fails(String name, String got, String want) {
     return add(new Claim(name, Outcome.FAILS, got, want));
   }
 
-  /** The check was made; {@code holds} says how it came out. */
+  /** Records a check that passed if {@code holds} is true, and failed otherwise. */
   @CanIgnoreReturnValue
   public Claims check(String name, boolean holds, String got, String want) {
     return add(new Claim(name, holds ? Outcome.HOLDS : Outcome.FAILS, got, want));
   }
 
-  /** The check could not be made for want of {@code want}. */
+  /** Records a check that could not run because {@code want} is missing. */
   @CanIgnoreReturnValue
   public Claims missing(String name, String want) {
     return add(new Claim(name, Outcome.MISSING, "nothing", want));
   }
 
-  /** All of another's claims, after mine. */
   @CanIgnoreReturnValue
   public Claims addAll(List<Claim> others) {
     others.forEach(this::add);
@@ -58,7 +56,7 @@ public final class Claims {
     return this;
   }
 
-  /** What was claimed so far, in order. */
+  /** Returns a copy of the claims, in order. */
   public List<Claim> list() {
     return List.copyOf(claims);
   }
@@ -74,14 +72,14 @@ public final class Claims {
   }
 
   /**
-   * One finding: rejected for the first claim that fails; else inconclusive, naming all that is
-   * missing; else accepted. No claims at all is inconclusive: nothing was checked.
+   * Combines the claims into one finding. It is rejected if any claim fails, inconclusive if any is
+   * missing or there are no claims, and otherwise accepted.
    */
   public Finding finding() {
     return finding(claims);
   }
 
-  /** The same rule for any list of claims. */
+  /** Like {@link #finding()}, for any list of claims. */
   public static Finding finding(List<Claim> claims) {
     List<String> missing = new ArrayList<>();
     for (Claim claim : claims) {
