@@ -4,21 +4,20 @@ import network.assay.oracle.verify.work.MixedRows;
 import network.assay.oracle.verify.work.Pooling;
 
 /**
- * What the model computed for one passage.
+ * The model's outputs for one passage.
  *
  * <p>Arrays are shared, not copied: treat them as read-only.
  *
- * @param tokenIds the tokens fed in, [CLS] first and [SEP] last; 2..256 of them
- * @param rows what is committed of the last layer's output, [tokens][hidden width], finite ({@link
- *     MixedRows})
- * @param embedding mean over all tokens, L2-normalised ({@link Pooling})
+ * @param tokenIds the 2 to 256 input tokens, with [CLS] first and [SEP] last
+ * @param rows the finite {@link MixedRows} that a provider commits to, [tokens][hidden width]
+ * @param embedding the mean over all tokens, L2-normalised ({@link Pooling})
  */
-// A record of arrays: nobody compares two of these with equals, and copying 256 × 384 numbers at
-// every read would hurt.
+// Arrays are safe here because equals is never used, and copying 256 × 384 numbers on every read
+// would be slow.
 @SuppressWarnings("ArrayRecordComponent")
 public record Activations(int[] tokenIds, float[][] rows, float[] embedding) {
 
-  /** Refuses a number of rows that is not the number of tokens. */
+  /** Checks that there is one row for each token. */
   public Activations {
     if (tokenIds.length != rows.length) {
       throw new IllegalArgumentException(
@@ -30,7 +29,7 @@ public record Activations(int[] tokenIds, float[][] rows, float[] embedding) {
     }
   }
 
-  /** From the last layer's output, [tokens][hidden width]. */
+  /** Derives the activations from the last layer's output, [tokens][hidden width]. */
   static Activations of(int[] tokenIds, float[][] lastHidden) {
     return new Activations(tokenIds, MixedRows.of(lastHidden), Pooling.embedding(lastHidden));
   }

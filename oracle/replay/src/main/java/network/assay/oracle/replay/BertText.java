@@ -5,12 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * From raw text to words, by the rules of BERT's uncased tokenizer: clean, space out ideographs,
- * strip accents, lower-case, split at white space and around punctuation.
+ * Splits text into words by the rules of BERT's uncased tokenizer: clean, put spaces around
+ * ideographs, strip accents, lower-case, and split at white space and around punctuation.
  *
- * <p>Categories come from the running JDK's tables, for code points that Unicode 16.0 knows; every
- * other one counts as the same unknown letter, whatever a newer JDK thinks of it ({@link
- * Unicode16}).
+ * <p>Character categories come from the JDK for code points that Unicode 16.0 assigns. All others
+ * count as one unknown letter, even if a newer JDK knows them ({@link Unicode16}).
  */
 final class BertText {
 
@@ -70,7 +69,7 @@ final class BertText {
   private static String stripAccentsAndCase(String text) {
     String decomposed = Normalizer.normalize(text, Normalizer.Form.NFD);
     StringBuilder out = new StringBuilder(decomposed.length());
-    // Letter by letter, as the models were trained: no special final sigma, no locale.
+    // Lower-cases each code point alone, as in training: no final sigma and no locale.
     decomposed
         .codePoints()
         .filter(c -> Character.getType(c) != Character.NON_SPACING_MARK)
@@ -79,8 +78,8 @@ final class BertText {
   }
 
   /**
-   * Tab and line ends count as white space; every other control, format, private or lone surrogate
-   * goes.
+   * Whether this is a control, format, private-use or lone surrogate character, all of which are
+   * removed. Tabs and line ends count as white space instead.
    */
   private static boolean isControl(int c) {
     if (c == '\t' || c == '\n' || c == '\r') {
@@ -92,7 +91,7 @@ final class BertText {
     };
   }
 
-  /** Unicode's White_Space property, which neither isWhitespace nor isSpaceChar is. */
+  /** Tests Unicode's White_Space property, which neither isWhitespace nor isSpaceChar matches. */
   private static boolean isWhiteSpace(int c) {
     return (c >= 0x09 && c <= 0x0D) || c == 0x85 || Character.isSpaceChar(c);
   }
@@ -117,10 +116,7 @@ final class BertText {
     };
   }
 
-  /**
-   * The blocks that BERT's own tokenizer treats as one word a character; kana and hangul are not
-   * among them.
-   */
+  /** The CJK blocks in which BERT treats each character as a word. Excludes kana and hangul. */
   private static boolean isIdeograph(int c) {
     return (c >= 0x4E00 && c <= 0x9FFF)
         || (c >= 0x3400 && c <= 0x4DBF)

@@ -11,17 +11,17 @@ import java.util.regex.Pattern;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * Byte-level BPE: text in, token ids out and back, the same on every machine. Words are cut by
- * ASCII letters and digits alone, so no Unicode table has a say, and none is long.
+ * A byte-level BPE tokenizer that gives the same result on every machine. Words have a bounded
+ * length and are split by ASCII classes only, so no Unicode table is involved.
  *
- * <p>Text never becomes a special token; a special token stands for no text.
+ * <p>Encoding never produces a special token, and a special token decodes to no text.
  */
 final class BytePairTokenizer {
   private static final String WORDS = " ?[A-Za-z]{1,24}| ?[0-9]{1,3}| ?[^ A-Za-z0-9]{1,8}| {1,8}";
   private static final Pattern WORD = Pattern.compile(WORDS);
   private static final int BYTES = 256;
 
-  /** By byte, the printable letter that stands for it in every such vocabulary. */
+  /** Maps each byte to the printable character that represents it in byte-level vocabularies. */
   private static final String LETTERS = letters();
 
   private final Map<String, Integer> vocabulary;
@@ -39,15 +39,15 @@ final class BytePairTokenizer {
   }
 
   /**
-   * Reads a Hugging Face tokenizer.json.
+   * Parses a Hugging Face tokenizer.json.
    *
-   * @throws IllegalArgumentException if it is not a bounded tokenizer of this kind
+   * @throws IllegalArgumentException if it is not a byte-level BPE tokenizer within the limits
    */
   static BytePairTokenizer read(byte[] tokenizerJson) {
     return new BytePairTokenizer(TokenizerJson.bytePairs(tokenizerJson, WORDS));
   }
 
-  /** The id of a piece that text is never cut into. */
+  /** Returns the id of a special token, and throws if the vocabulary has no such token. */
   int special(String piece) {
     Integer id = vocabulary.get(piece);
     if (id == null || texts[id].length > 0) {
@@ -56,7 +56,6 @@ final class BytePairTokenizer {
     return id;
   }
 
-  /** Token ids of this text. */
   List<Integer> encode(String text) {
     List<Integer> ids = new ArrayList<>();
     Matcher word = WORD.matcher(text);
@@ -74,7 +73,7 @@ final class BytePairTokenizer {
     return id;
   }
 
-  /** Merges neighbours, those of the lowest rank first, until no pair is known. */
+  /** Applies the merges to adjacent pieces, lowest rank first, until none applies. */
   private List<String> merged(String word) {
     List<String> pieces = new ArrayList<>();
     for (byte each : word.getBytes(StandardCharsets.UTF_8)) {
@@ -105,9 +104,9 @@ final class BytePairTokenizer {
   }
 
   /**
-   * What these tokens stand for; bytes that are no UTF-8 become U+FFFD.
+   * Decodes token ids to text. Invalid UTF-8 becomes U+FFFD.
    *
-   * @throws ProtocolException if there is no such token
+   * @throws ProtocolException if an id is outside the vocabulary
    */
   String decode(List<Integer> ids) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -14,12 +14,11 @@ import network.assay.contracts.protocol.work.Conversation.Role;
 import network.assay.oracle.verify.work.ModelRunner;
 
 /**
- * A registered model that answers conversations. It always says the likeliest token next, so one
- * conversation has one answer.
+ * A registered chat model. It decodes greedily, so each conversation has exactly one answer.
  *
- * <p>Each message is its role's token, its text and the token that ends it; the answer begins after
- * the assistant's token and ends before the next end. Safe for use from many threads; each run
- * keeps its own thread busy.
+ * <p>A message is encoded as its role token, its text and the end token. The answer starts after
+ * the assistant token and stops before the next end token. This class is thread-safe, and each run
+ * computes on the calling thread.
  */
 public final class ChatModel implements AutoCloseable {
   private final ModelId model;
@@ -45,7 +44,7 @@ public final class ChatModel implements AutoCloseable {
   /**
    * Loads the model.
    *
-   * @throws IllegalStateException if its files are missing, hash to something else, or do not run
+   * @throws IllegalStateException if its files are missing, have the wrong hash, or fail to load
    */
   public static ChatModel load(ModelId model) {
     BytePairTokenizer tokenizer = BytePairTokenizer.read(ModelFiles.tokenizer(model));
@@ -58,7 +57,6 @@ public final class ChatModel implements AutoCloseable {
     }
   }
 
-  /** Which model this is. */
   public ModelId model() {
     return model;
   }
@@ -79,7 +77,7 @@ public final class ChatModel implements AutoCloseable {
   }
 
   /**
-   * Answers.
+   * Generates the answer to a conversation.
    *
    * @throws IllegalStateException if this handle is closed or the runtime fails
    */
@@ -99,7 +97,7 @@ public final class ChatModel implements AutoCloseable {
     });
   }
 
-  /** The first of the largest. */
+  /** Returns the index of the largest logit, and the lowest index in a tie. */
   private static int largest(float[] logits) {
     int largest = 0;
     for (int token = 1; token < logits.length; token++) {
@@ -111,9 +109,9 @@ public final class ChatModel implements AutoCloseable {
   }
 
   /**
-   * Reads an answer that somebody gave, as {@link ModelRunner.Talker#read} says.
+   * Evaluates a given answer, as specified by {@link ModelRunner.Talker#read}.
    *
-   * @throws ProtocolException if it has a token that this model cannot say
+   * @throws ProtocolException if it contains an unknown token or the end token
    * @throws IllegalStateException if this handle is closed or the runtime fails
    */
   public ModelRunner.Reread read(Conversation asked, ChatAnswer answer) {
@@ -140,14 +138,14 @@ public final class ChatModel implements AutoCloseable {
     });
   }
 
-  /** The conversation and an answer to it, as the network reads them. */
+  /** Returns the token ids of the prompt, followed by those of the answer. */
   int[] tokens(Conversation asked, List<Integer> answer) {
     List<Integer> all = prompt(asked);
     all.addAll(answer);
     return array(all);
   }
 
-  /** What an answer's tokens stand for. */
+  /** Decodes an answer's tokens to text. */
   String text(List<Integer> answer) {
     return tokenizer.decode(answer);
   }
@@ -179,7 +177,7 @@ public final class ChatModel implements AutoCloseable {
     }
   }
 
-  /** Frees the weights, after runs under way; a second call does nothing. */
+  /** Waits for runs in progress and frees the weights. A second call does nothing. */
   @Override
   public void close() {
     openLock.writeLock().lock();

@@ -16,12 +16,12 @@ import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
- * A decoder in ONNX Runtime, laid out as Hugging Face Optimum exports {@code
- * text-generation-with-past}: input_ids, attention_mask, position_ids and past_key_values.N.key and
- * .value in, logits and present.N.key and .value out. For many threads.
+ * A thread-safe decoder in ONNX Runtime, in Hugging Face Optimum's {@code
+ * text-generation-with-past} format. Inputs are input_ids, attention_mask, position_ids and
+ * past_key_values.N.key and .value. Outputs are logits and present.N.key and .value.
  */
 final class DecoderNetwork implements AutoCloseable {
-  /** Bounds the memory of one run, which grows with this times all tokens before. */
+  /** Tokens per run. A run's memory is proportional to this times the context length. */
   private static final int TOKENS_AT_ONCE = 128;
 
   private static final String PAST = "past_key_values.";
@@ -30,31 +30,31 @@ final class DecoderNetwork implements AutoCloseable {
   private final OrtEnvironment environment;
   private final OrtSession session;
 
-  /** Shapes of the empty past, by the input's name. */
+  /** The shapes of the empty key-value cache, by input name. */
   private final Map<String, long[]> begin = new HashMap<>();
 
   /**
    * @param onnx the model file's bytes
-   * @param options the caller closes them
+   * @param options the session options, which the caller must close
    */
   DecoderNetwork(byte[] onnx, OrtSession.SessionOptions options) throws OrtException {
     environment = OrtEnvironment.getEnvironment(OrtLoggingLevel.ORT_LOGGING_LEVEL_ERROR, "assay");
     session = environment.createSession(onnx, options);
     for (NodeInfo input : session.getInputInfo().values()) {
       if (input.getName().startsWith(PAST) && input.getInfo() instanceof TensorInfo tensor) {
-        long[] shape = tensor.getShape(); // [batch, heads, tokens, width of a head]
+        long[] shape = tensor.getShape(); // [batch, heads, tokens, head width]
         begin.put(input.getName(), new long[] {1, shape[1], 0, shape[3]});
       }
     }
   }
 
-  /** Takes the logits after each token that was read, one number for each that the model knows. */
+  /** Receives the logits after each input token, one for each vocabulary entry. */
   @FunctionalInterface
   interface Logits {
     void after(int token, float[] logits);
   }
 
-  /** A text that is read on and on. Of one thread; to be closed before the network. */
+  /** One sequence and its key-value cache. Not thread-safe. Close it before the network. */
   final class Reading implements AutoCloseable {
     private final Map<String, OnnxTensor> past = new HashMap<>();
     private int length;
@@ -68,9 +68,9 @@ final class DecoderNetwork implements AutoCloseable {
     }
 
     /**
-     * Reads these tokens after all before.
+     * Appends these tokens to the sequence and evaluates them.
      *
-     * @param logits told of each of them by its place in {@code tokens}
+     * @param logits is called for each token, with its index in {@code tokens}
      */
     void read(int[] tokens, Logits logits) throws OrtException {
       for (int from = 0; from < tokens.length; from += TOKENS_AT_ONCE) {
@@ -100,7 +100,7 @@ final class DecoderNetwork implements AutoCloseable {
           environment, LongBuffer.wrap(values), new long[] {1, values.length});
     }
 
-    /** What the run gave becomes the past of the next one. */
+    /** Keeps the run's key-value cache for the next run, and passes on its logits. */
     private void take(OrtSession.Result result, int tokens, int from, Logits logits) {
       close();
       for (String name : begin.keySet()) {

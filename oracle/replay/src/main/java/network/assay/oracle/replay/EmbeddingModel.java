@@ -4,23 +4,19 @@ import ai.onnxruntime.OrtException;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * A handle on a registered embedding model. Bit-identical over runs, threads and handles on one
- * machine; across machines it may differ by about 1e-6 in relative L2, which is what the fp32 band
- * allows for.
+ * A handle on a registered embedding model. Results are bit-identical across runs, threads and
+ * handles on one machine. Across machines they may differ by about 1e-6 in relative L2, which the
+ * fp32 band tolerates.
  *
- * <p>One passage is one session run, without padding or batching: another passage in a batch
- * changes the shapes and with them, on some machines, the last bits. Safe for use from many
- * threads; each run keeps its own thread busy.
+ * <p>Each passage runs alone, without padding, because batching changes the tensor shapes and, on
+ * some machines, the last bits. This class is thread-safe, and runs on the calling thread.
  */
 public final class EmbeddingModel implements AutoCloseable {
 
-  /**
-   * [CLS] and [SEP] included; the model was trained on sentences and short paragraphs of this
-   * length.
-   */
+  /** The limit on tokens, including [CLS] and [SEP]. The model was trained on texts this short. */
   public static final int TOKENS_MAX = 256;
 
-  /** Width of a last hidden row and of an embedding. */
+  /** The width of an embedding, and of a row of the last hidden layer. */
   public static final int DIMENSIONS = 384;
 
   private final ModelId model;
@@ -34,21 +30,21 @@ public final class EmbeddingModel implements AutoCloseable {
   }
 
   /**
-   * Loads the model, about a second, or joins it where this process has it already.
+   * Loads the model, which takes about a second, or shares a copy that is already loaded.
    *
-   * @throws IllegalStateException if its files are missing, hash to something else, or do not run
+   * @throws IllegalStateException if its files are missing, have the wrong hash, or fail to load
    */
   public static EmbeddingModel load(ModelId model) {
     return new EmbeddingModel(model, SharedModels.acquire(model));
   }
 
-  /** Which model this is. */
   public ModelId model() {
     return model;
   }
 
   /**
-   * The token ids that {@link #run} would feed in: 2..{@link #TOKENS_MAX}. Cheap; runs no network.
+   * Returns the 2 to {@link #TOKENS_MAX} token ids that {@link #run} would use. It is cheap,
+   * because it does not run the network.
    */
   public int[] tokens(String passage) {
     return shared.tokenizer.encode(passage, TOKENS_MAX);
@@ -78,12 +74,12 @@ public final class EmbeddingModel implements AutoCloseable {
     }
   }
 
-  /** For tests that feed in other tokens than a text has. */
+  /** Runs the network on arbitrary token ids, for tests. */
   float[][] lastHidden(int[] tokens) throws OrtException {
     return shared.network.lastHidden(tokens);
   }
 
-  /** Gives this handle back, after runs under way; a second call does nothing. */
+  /** Waits for runs in progress and releases this handle. A second call does nothing. */
   @Override
   public void close() {
     openLock.writeLock().lock();

@@ -10,25 +10,22 @@ import network.assay.oracle.verify.attest.Hashes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model's files, read into memory and hash-checked there. The bytes that were checked are the
- * bytes that are used: with a file on disk somebody could swap it in between.
+ * Reads a model's files into memory and checks their hashes there, so that a file cannot be
+ * replaced between the check and its use.
  *
- * <p>They are on the class path, or, for models too large to come with every build, in the folder
- * that {@code $ASSAY_MODELS} names, each under the last part of its resource's name.
+ * <p>The files are on the class path. Those too large for the build are in the folder {@code
+ * $ASSAY_MODELS}, under the last segment of their resource name.
  */
 final class ModelFiles {
 
-  /**
-   * The largest registered file has 133 MB; a runner that loads more than this was not written for
-   * it.
-   */
+  /** The size limit of a model file. The largest registered one has 133 MB. */
   static final int BYTES_MAX = 256 << 20;
 
   private static final String FOLDER = "ASSAY_MODELS";
 
   private ModelFiles() {}
 
-  /** Whether both files can be opened; what is in them is checked when they are read. */
+  /** Whether the weights and the tokenizer exist. Their hashes are checked only on reading. */
   static boolean areThere(ModelId model) {
     return isThere(model.weightsResource()) && isThere(model.tokenizerResource());
   }

@@ -7,15 +7,12 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Workload;
 
 /**
- * A registered model: what it is called, in which precision it runs, and which bytes it consists
- * of.
+ * A registered model: its name, its precision and the hashes of its files.
  *
- * <p>The files come from resources on the class path and are worth nothing unless they hash to what
- * is written here.
+ * <p>The files are class-path resources, and are used only if they match these hashes.
  *
- * @param name the name a person types, such as {@code all-MiniLM-L6-v2}
- * @param precision the precision profile, lower-case ASCII, such as {@code fp32}: it picks the band
- *     of comparison
+ * @param name the name that users type, such as {@code all-MiniLM-L6-v2}
+ * @param precision the profile that selects the tolerance, in lower case, such as {@code fp32}
  * @param weightsSha256 SHA-256 of the ONNX file, 64 lower-case hexadecimal digits
  * @param tokenizerSha256 SHA-256 of tokenizer.json, 64 lower-case hexadecimal digits
  * @param weightsResource absolute class-path name of the ONNX file
@@ -31,7 +28,7 @@ public record ModelId(
 
   private static final String DOMAIN = "assay/model/v1";
 
-  /** Refuses names, profiles and hashes that are not written in the one canonical way. */
+  /** Rejects a name, profile or hash that is not in canonical form. */
   public ModelId {
     require(
         name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}"),
@@ -52,9 +49,9 @@ public record ModelId(
   }
 
   /**
-   * The 32 bytes by which contracts and evidence name this model: keccak256("assay/model/v1" ‖
-   * sha256(weights) ‖ sha256(tokenizer) ‖ utf8(precision)). The profile stands last, so that no
-   * other split of the bytes means the same.
+   * Returns the hash that identifies this model in contracts and evidence:
+   * keccak256("assay/model/v1" ‖ sha256(weights) ‖ sha256(tokenizer) ‖ utf8(precision)). The only
+   * variable-length field is last, which makes the encoding unambiguous.
    */
   public Bytes32 modelHash() {
     HexFormat hex = HexFormat.of();
@@ -65,12 +62,12 @@ public record ModelId(
         precision.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** What it does: {@link Workload#EMBEDDINGS} or {@link Workload#CHAT}. */
+  /** Returns the model's workload: {@link Workload#EMBEDDINGS} or {@link Workload#CHAT}. */
   public Workload kind() {
     return Workload.ofModel(modelHash());
   }
 
-  /** The same files under another profile, which the name says, too. */
+  /** Returns this model with another precision profile, which is appended to its name. */
   ModelId in(String profile) {
     return new ModelId(
         name + "-" + profile,

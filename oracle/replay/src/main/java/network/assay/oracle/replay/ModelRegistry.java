@@ -5,18 +5,15 @@ import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * The models this build can run, where it has their files. A closed list: an oracle that judged
- * with weights it fetched by name would judge with whatever somebody put there.
+ * The models that this build can run if their files are present. The list is fixed, because weights
+ * fetched by name could be replaced by a third party, and would then decide verdicts.
  */
 public final class ModelRegistry {
 
   private static final String TOKENIZER_SHA256 =
       "da0e79933b9ed51798a3ae27893d3c5fa4a201126cef75586296df9b4d2c62a0";
 
-  /**
-   * Sentence embeddings, 384 numbers each, in single precision: what an honest provider declares
-   * and runs.
-   */
+  /** A model for sentence embeddings of 384 dimensions, in single precision. */
   public static final ModelId MINI_LM_FP32 =
       new ModelId(
           "all-MiniLM-L6-v2",
@@ -27,18 +24,17 @@ public final class ModelRegistry {
           "/all-minilm-l6-v2-tokenizer.json");
 
   /**
-   * The same weights for providers who compute on tensor cores: operands of matrix products rounded
-   * to fp16, or to bf16, everything else in single precision. Whoever computes more exactly is
-   * right, too.
+   * The same weights for providers that use tensor cores. Operands of matrix products are rounded
+   * to fp16 or bf16, and the rest is single precision. More precise results also pass.
    */
   public static final ModelId MINI_LM_FP16 = MINI_LM_FP32.in("fp16");
 
   public static final ModelId MINI_LM_BF16 = MINI_LM_FP32.in("bf16");
 
   /**
-   * The same network with weights quantised to eight bits: a quarter of the memory. It is
-   * registered under its own hash, but no verifier compares it across machines; declared as fp32 it
-   * is the fraud that the band must catch.
+   * The same network with 8-bit weights, in a quarter of the memory. It has its own hash, but no
+   * verifier compares it across machines. Passing it off as fp32 is the fraud that the fp32
+   * tolerance must catch.
    */
   public static final ModelId MINI_LM_INT8 =
       new ModelId(
@@ -50,8 +46,8 @@ public final class ModelRegistry {
           "/all-minilm-l6-v2-q-tokenizer.json");
 
   /**
-   * Twice as many layers, 133 MB of weights, for search: text begins with "query: " or "passage: ".
-   * Its files do not come with this build; see {@link ModelFiles}.
+   * An embedding model for search, with twice MiniLM's layers and 133 MB of weights. Inputs begin
+   * with "query: " or "passage: ". Its files are not bundled; see {@link ModelFiles}.
    */
   public static final ModelId E5_SMALL_FP32 =
       new ModelId(
@@ -63,8 +59,8 @@ public final class ModelRegistry {
           "/e5-small-v2-tokenizer.json");
 
   /**
-   * Answers questions about Assay: half a million parameters of our own, for development networks.
-   * How it is made: the folder {@code guide} of this module.
+   * A chat model of half a million parameters that answers questions about Assay, for development
+   * networks. The folder {@code guide} of this module shows how it is trained.
    */
   public static final ModelId GUIDE =
       new ModelId(
@@ -85,17 +81,17 @@ public final class ModelRegistry {
     return KNOWN;
   }
 
-  /** Those whose files are on this machine. */
+  /** Returns the known models whose files are on this machine. */
   public static List<ModelId> available() {
     return KNOWN.stream().filter(ModelFiles::areThere).toList();
   }
 
-  /** The model of that exact name, or nothing. */
+  /** Finds a model by its exact name. */
   public static Optional<ModelId> byName(String name) {
     return KNOWN.stream().filter(model -> model.name().equals(name)).findFirst();
   }
 
-  /** The model of that {@link ModelId#modelHash()}, or nothing. */
+  /** Finds a model by its {@link ModelId#modelHash()}. */
   public static Optional<ModelId> byHash(Bytes32 modelHash) {
     return KNOWN.stream().filter(model -> model.modelHash().equals(modelHash)).findFirst();
   }

@@ -18,8 +18,8 @@ import network.assay.oracle.report.Effect;
 import network.assay.oracle.report.Statement;
 
 /**
- * What this node said and decided in each epoch; written before it is said. Steps of the caller's
- * transaction.
+ * Stores this node's observations, votes and decisions for each epoch, before they are sent. Every
+ * method runs in the caller's transaction.
  */
 public final class CommitteeStore {
   private static final String VOTE = "VOTE";
@@ -30,7 +30,7 @@ public final class CommitteeStore {
 
   private CommitteeStore() {}
 
-  /** Keeps what binds this node; a decision has {@link #decided}. */
+  /** Stores a record that must survive a restart. Use {@link #decided} for a decision. */
   public static void append(Connection tx, long epoch, Durable record) {
     record Key(long seq, String kind) {}
     Key key =
@@ -51,7 +51,7 @@ public final class CommitteeStore {
         .update();
   }
 
-  /** Keeps a decided height, and forgets what this node said on the way there. */
+  /** Stores a decision, and deletes the votes and observations that it makes obsolete. */
   public static void decided(Connection tx, Outcome outcome, byte[] message) {
     sql(
             tx,
@@ -60,15 +60,14 @@ public final class CommitteeStore {
             outcome.seq(),
             message)
         .update();
-    // A later certificate binds everybody: votes of heights below it can contradict nothing any
-    // more.
+    // A commit certificate is final, so votes up to its height can no longer be contradicted.
     sql(
-            tx, // VOTE as a word, not a value: only so is the index of the few votes used.
+            tx, // 'VOTE' must be a literal, not a parameter, or the partial index is not used.
             "DELETE FROM committee_record WHERE epoch=? AND kind='VOTE' AND seq<=?",
             outcome.epoch(),
             outcome.seq())
         .update();
-    // Nor can observations of jobs that have their last verdict: there is no other to observe.
+    // Jobs with a final verdict are never observed again, so their observations can go too.
     forgetObservations(
         tx,
         outcome.epoch(),
@@ -79,7 +78,7 @@ public final class CommitteeStore {
             .toList());
   }
 
-  /** Of jobs that this node observes no more, whatever happens. */
+  /** Deletes the stored observations of jobs that this node will never observe again. */
   public static void forgetObservations(Connection tx, long epoch, List<Long> jobIds) {
     sql(
             tx,
@@ -94,16 +93,14 @@ public final class CommitteeStore {
     return (long) fields.get(1);
   }
 
-  /** What binds this node at heights and jobs that are open, in the order of writing. */
+  /** Returns the records of open heights and jobs, in the order in which they were written. */
   public static List<Durable> records(Connection tx, long epoch) {
     return sql(tx, "SELECT bytes FROM committee_record WHERE epoch=? ORDER BY ord", epoch)
         .query((row, _) -> DurableCodec.decode(row.getBytes(1)))
         .list();
   }
 
-  /**
-   * The digest that owns (epoch, seq) from now on: the given one, or the one that was here before.
-   */
+  /** Claims (epoch, seq) for a report digest, and returns the digest of the first claim. */
   public static Bytes32 claim(Connection tx, long epoch, long seq, Bytes32 digest) {
     sql(tx, "INSERT INTO report_claim VALUES(?,?,?) ON CONFLICT DO NOTHING", epoch, seq, digest)
         .update();
@@ -118,7 +115,7 @@ public final class CommitteeStore {
         .optional();
   }
 
-  /** What others revealed of the height's jobs, for people who ask afterwards. */
+  /** Stores the peers' observations of a height's jobs, for later inspection. */
   public static void putSeen(Connection tx, long epoch, long seq, long atS, byte[] observations) {
     if (observations.length > 0) {
       sql(
@@ -132,7 +129,7 @@ public final class CommitteeStore {
     }
   }
 
-  /** Empty where nothing was kept, or not any more. */
+  /** Returns the peers' observations of a height, or empty if there are none or they expired. */
   public static Optional<byte[]> seen(Connection tx, long epoch, long seq) {
     return sql(tx, "SELECT bytes FROM seen WHERE epoch=? AND seq=?", epoch, seq)
         .query((row, _) -> row.getBytes(1))
@@ -165,15 +162,15 @@ public final class CommitteeStore {
   }
 
   /**
-   * What this node signed once and for ever.
+   * A summary of the reports that this node has signed.
    *
-   * @param claims heights whose report this node signed
+   * @param claims the number of heights whose report this node signed
    */
   public record SignOnceState(long claims, long epoch, long height, long contradictions) {}
 
   /**
-   * The newest claim, and how often this node's own key was seen contradicting itself: more than
-   * never means that another process has the key.
+   * Returns the newest claim and the number of equivocations seen from this node's own key. Any
+   * equivocation means that another process uses the key.
    */
   public static SignOnceState signOnce(Connection tx, Address self) {
     record Newest(long epoch, long seq) {}
@@ -209,7 +206,7 @@ public final class CommitteeStore {
         .list();
   }
 
-  /** The epoch's newest decided heights, and before them those that are not reported, in order. */
+  /** Returns the decisions needed after a restart, in order: the newest and all unreported. */
   public static List<StoredDecision> toGoOnWith(Connection tx, long epoch, int newest) {
     return sql(
             tx,
@@ -226,7 +223,7 @@ public final class CommitteeStore {
         .list();
   }
 
-  /** The height at which a job of the epoch was last decided; empty where it never was. */
+  /** Returns the epoch's last decision that includes the job, or empty if there is none. */
   public static Optional<StoredDecision> lastOf(Connection tx, long epoch, long jobId) {
     return sql(
             tx,
@@ -241,7 +238,7 @@ public final class CommitteeStore {
         .optional();
   }
 
-  /** Proof against a member, kept for ever. */
+  /** Stores the proof of a member's equivocation permanently. */
   public static void putEquivocation(
       Connection tx, Address signer, Effect.Evidence evidence, long atS) {
     Statement first = evidence.first();

@@ -12,8 +12,8 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Signature;
 
 /**
- * Evidence bundles and what was signed about them. Every method is one step of the caller's
- * transaction; at most one bundle of a job is ever acknowledged, by the table's own key.
+ * Stores evidence bundles and the signed messages about them. Every method runs in the caller's
+ * transaction. A primary key ensures that at most one bundle per job is acknowledged.
  */
 public final class EvidenceStore {
   private static final List<String> PRUNED_TABLES =
@@ -27,10 +27,10 @@ public final class EvidenceStore {
           "telemetry_nonce",
           "telemetry_conflict");
 
-  /** What was acknowledged for a job. */
+  /** This node's acknowledgement of a job's bundle. */
   public record StoredAck(long epoch, Bytes32 bundleHash, Signature signature) {}
 
-  /** A flat struct's words and its signature, as sent. */
+  /** A struct's ABI words and its signature, as sent on the wire. */
   public record StoredStruct(byte[] words, Signature signature) {}
 
   private EvidenceStore() {}
@@ -46,10 +46,10 @@ public final class EvidenceStore {
         .optional();
   }
 
-  /** Some of a bundle's bytes, and how many it has in all. */
+  /** A slice of a bundle, and the bundle's total size in bytes. */
   public record BundlePart(byte[] bytes, int total) {}
 
-  /** Up to {@code max} bytes from {@code at} on. */
+  /** Reads up to {@code max} bytes of a bundle, starting at offset {@code at}. */
   public static Optional<BundlePart> bundlePart(
       Connection tx, long jobId, Bytes32 hash, int at, int max) {
     return sql(
@@ -63,7 +63,7 @@ public final class EvidenceStore {
         .optional();
   }
 
-  /** Fails where the job has an acknowledged bundle already. */
+  /** Stores an acknowledgement. Throws if the job already has one. */
   public static void putAck(Connection tx, long jobId, StoredAck ack) {
     sql(
             tx,
@@ -83,7 +83,7 @@ public final class EvidenceStore {
         .optional();
   }
 
-  /** Keeps the first seed for (job, bundle): a commitment to it may already be out. */
+  /** Stores a draw seed and returns it. An earlier seed wins, as its commitment may be public. */
   public static Bytes32 seed(Connection tx, long jobId, Bytes32 bundleHash, Bytes32 fresh) {
     sql(tx, "INSERT INTO draw_seed VALUES(?,?,?) ON CONFLICT DO NOTHING", jobId, bundleHash, fresh)
         .update();
@@ -112,7 +112,7 @@ public final class EvidenceStore {
         .optional();
   }
 
-  /** False where this oracle's reveal was known already. */
+  /** Stores an oracle's reveal. Returns false if that oracle already has one for the job. */
   public static boolean putReveal(Connection tx, long jobId, Address oracle, StoredStruct reveal) {
     return sql(
                 tx,
@@ -141,7 +141,7 @@ public final class EvidenceStore {
         .optional();
   }
 
-  /** False where it is known already. */
+  /** Stores an opening. Returns false if it was already stored. */
   public static boolean putOpening(Connection tx, long jobId, Bytes32 hash, byte[] message) {
     return sql(tx, "INSERT INTO opening VALUES(?,?,?) ON CONFLICT DO NOTHING", jobId, hash, message)
             .update()
@@ -177,7 +177,7 @@ public final class EvidenceStore {
         .optional();
   }
 
-  /** The first batch seen at (job, seq) stays; it is what a second one is compared with. */
+  /** Stores a batch, unless (job, seq) has one. Later batches are compared with the first. */
   public static void putBatch(
       Connection tx, long jobId, long seq, Bytes32 digest, StoredStruct batch, long atS) {
     sql(
@@ -192,7 +192,7 @@ public final class EvidenceStore {
         .update();
   }
 
-  /** The batch stored at (job, seq) where its digest is another than the one given. */
+  /** Returns the batch stored for (job, seq) if its digest differs from the given one. */
   public static Optional<StoredStruct> otherBatch(
       Connection tx, long jobId, long seq, Bytes32 digest) {
     return sql(
@@ -205,7 +205,7 @@ public final class EvidenceStore {
         .optional();
   }
 
-  /** False where the job's telemetry was void already. */
+  /** Stores the proof of a telemetry conflict. Returns false if the job already has one. */
   public static boolean putConflict(Connection tx, long jobId, byte[] message) {
     return sql(
                 tx,
@@ -223,8 +223,8 @@ public final class EvidenceStore {
   }
 
   /**
-   * Forgets telemetry that came before the moment given, of jobs that never brought a bundle. A job
-   * that still runs keeps its nonce and what came later.
+   * Deletes telemetry older than {@code beforeS} for jobs that have no bundle. A job that has newer
+   * batches keeps those and its nonce.
    */
   public static int forgetStrayTelemetry(Connection tx, long beforeS, int jobsMax) {
     List<Long> jobs =

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the node's account spent, measured by how its balance fell; a rise is a payment to it. Days
- * are those of UTC by this machine's clock.
+ * Tracks the node's gas spending as the decreases of its balance. Increases are top-ups and are
+ * ignored. Days are UTC days by this machine's clock.
  */
 public final class GasStore {
   public static final String COMPONENT = "oracle-gas";
@@ -25,22 +25,22 @@ public final class GasStore {
   private GasStore() {}
 
   /**
-   * What was spent.
+   * The recent spending on gas.
    *
-   * @param todayWei since midnight UTC
-   * @param weekWei in the last seven days, today among them
-   * @param measuredS how much of that time was measured
+   * @param todayWei the amount spent since midnight UTC
+   * @param weekWei the amount spent in the last seven days, including today
+   * @param measuredS the part of those seven days that was measured
    */
   public record Spent(BigInteger todayWei, BigInteger weekWei, long measuredS) {}
 
-  /** Takes a balance down and adds what is missing since the last one to the day. */
+  /** Records the balance, and adds any decrease since the last one to today's spending. */
   public static void note(Connection tx, BigInteger balanceWei, long nowS) {
     Optional<BigInteger> before =
         sql(tx, "SELECT wei FROM gas_balance")
             .query((row, _) -> new BigInteger(row.getString(1)))
             .optional();
     BigInteger spent = before.map(was -> was.subtract(balanceWei)).orElse(BigInteger.ZERO);
-    // Gas always leaves change. Counting a withdrawal would use up today's budget after the refill.
+    // A fall to zero is a withdrawal, not gas. Counting it would exhaust today's budget.
     if (spent.signum() > 0 && balanceWei.signum() > 0) {
       long day = nowS / DAY_S;
       BigInteger all = ofDay(tx, day).add(spent);

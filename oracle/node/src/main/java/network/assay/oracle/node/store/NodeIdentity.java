@@ -7,13 +7,13 @@ import network.assay.contracts.client.store.StoreException;
 import network.assay.contracts.protocol.Address;
 
 /**
- * Whose promises a file holds. Opened for another key, chain or committee, every one of them would
- * be void.
+ * Binds a database to one oracle key, chain and committee contract. Its signing history would be
+ * invalid for any other.
  */
 public final class NodeIdentity {
   private NodeIdentity() {}
 
-  /** Writes the identity into a new file; refuses a file of another. */
+  /** Writes the identity into a new database. Throws if the database has a different one. */
   public static void claim(Connection tx, Address oracle, long chainId, Address committee) {
     sql(
             tx,

@@ -2,16 +2,13 @@ package network.assay.oracle.node.store;
 
 import java.util.List;
 
-/**
- * The node's tables. Steps are applied once and in order; a step that was released never changes.
- */
+/** The node's schema migrations. Each is applied once, in order. Never edit a released step. */
 public final class Schema {
   public static final String COMPONENT = "oracle-node";
 
   public static final List<String> STEPS =
       List.of(
-          // Whose store this is: another key or chain in the same file would void every promise in
-          // it.
+          // Binds the database to one key and chain, as its signing history is valid for no other.
           """
           CREATE TABLE identity(
             one INTEGER PRIMARY KEY CHECK(one = 1), oracle BLOB NOT NULL, chain_id INTEGER NOT NULL, committee BLOB NOT NULL
@@ -78,7 +75,7 @@ public final class Schema {
           ) STRICT\
           """,
           "CREATE INDEX committee_record_epoch ON committee_record(epoch, ord)",
-          // One report for one (epoch, seq), whatever happens.
+          // The primary key ensures that at most one report is signed for each (epoch, seq).
           """
           CREATE TABLE report_claim(
             epoch INTEGER NOT NULL, seq INTEGER NOT NULL, digest BLOB NOT NULL, PRIMARY KEY(epoch, seq)
@@ -96,34 +93,34 @@ public final class Schema {
             first_signature BLOB NOT NULL, second_words BLOB NOT NULL, second_signature BLOB NOT NULL, seen_at_s INTEGER NOT NULL
           ) STRICT\
           """,
-          // What other oracles revealed of a height's jobs: explains, and binds nobody.
+          // The peers' revealed observations of a height's jobs, for diagnostics only.
           """
           CREATE TABLE seen(
             epoch INTEGER NOT NULL, seq INTEGER NOT NULL, at_s INTEGER NOT NULL, bytes BLOB NOT NULL, PRIMARY KEY(epoch, seq)
           ) STRICT\
           """,
-          // Entries of signed lists, with their paths: the words have only the root.
+          // The list entries and their Merkle paths, as the signed words contain only the root.
           "ALTER TABLE equivocation ADD COLUMN first_shown BLOB NOT NULL DEFAULT x''",
           "ALTER TABLE equivocation ADD COLUMN second_shown BLOB NOT NULL DEFAULT x''",
-          // Each decided height deletes its votes, among all that the epoch has observed.
+          // Lets a decision delete its votes without scanning the epoch's observations.
           "CREATE INDEX committee_record_vote ON committee_record(epoch, seq) WHERE kind = 'VOTE'",
-          // This node's judgement came after the committee's.
+          // Whether this node reached its verdict after the committee's decision.
           "ALTER TABLE job ADD COLUMN late INTEGER NOT NULL DEFAULT 0",
-          // A decision deletes the observations of its jobs, too.
+          // Lets a decision delete the observations of its jobs quickly.
           "CREATE INDEX committee_record_observed ON committee_record(epoch, seq) WHERE kind = 'OBSERVED'",
-          // Which heights are on chain, without a look at their long rows.
+          // Finds the unreported heights without reading their large rows.
           "CREATE INDEX decision_reported ON decision(reported, epoch, seq)",
-          // When telemetry came: its job may never bring a bundle.
+          // The arrival time, for pruning the telemetry of jobs that never upload a bundle.
           "ALTER TABLE telemetry ADD COLUMN stored_at_s INTEGER NOT NULL DEFAULT 0",
           "ALTER TABLE telemetry_nonce ADD COLUMN stored_at_s INTEGER NOT NULL DEFAULT 0",
           "CREATE INDEX telemetry_stored ON telemetry(stored_at_s)",
           "CREATE INDEX telemetry_nonce_stored ON telemetry_nonce(stored_at_s)",
-          // Decisions have their own table, and stood here, too.
+          // Removes duplicates: decisions are stored in their own table.
           "DELETE FROM committee_record WHERE kind = 'DECIDED'",
-          // The height that decided a job last: seq is the one whose report had it.
+          // The last height that decided a job. In contrast, seq is the height of its report.
           "ALTER TABLE job ADD COLUMN last_seq INTEGER",
           "UPDATE job SET last_seq = seq",
-          // Jobs lie in the order of their numbers.
+          // Rebuilds the job table with the job number as its primary key.
           JobNumbers.TABLE,
           "INSERT INTO job_number(job_id) SELECT job_id FROM job ORDER BY changed_at_s ON CONFLICT DO NOTHING",
           """
@@ -138,7 +135,7 @@ public final class Schema {
           "DROP TABLE job",
           "ALTER TABLE numbered_job RENAME TO job",
           "CREATE INDEX job_open ON job(closed, changed_at_s)",
-          // Written for each record, and read at a start only, of a table that holds what is open.
+          // Not worth its writes: the table is small, and is read in this order only at startup.
           "DROP INDEX committee_record_epoch",
           // The part of a sample's opening window that has passed.
           "ALTER TABLE draw_reveal ADD COLUMN waited_s INTEGER NOT NULL DEFAULT 0",

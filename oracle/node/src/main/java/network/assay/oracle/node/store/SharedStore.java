@@ -25,24 +25,23 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
- * A PostgreSQL that two nodes of one oracle share. One of them holds the lease, and only it writes:
- * whoever takes the lease raises its token, and every transaction that wrote something looks, last
- * of all and with the lease's row locked, whether the token is still its own. So a node that was
- * paused, however long and wherever, commits nothing after another took over, and what is not
- * committed is never said.
+ * A PostgreSQL database that the two nodes of a failover pair share. Only the holder of the lease
+ * may write. Taking the lease increments a fencing token, and every writing transaction checks that
+ * token just before its commit, with the lease's row locked. A paused node therefore commits
+ * nothing after a takeover, and so sends nothing either.
  *
- * <p>Assumptions. Safety: the server forgets no commit, in a failover neither. Liveness: it
- * answers, and ends sessions that are silent within a transaction.
+ * <p>Safety requires that the server never loses a commit, even in its own failover. Liveness
+ * requires that it responds, and ends sessions that are idle within a transaction.
  */
 public final class SharedStore implements Store {
   /**
-   * Where the database is.
+   * The connection settings.
    *
-   * @param url {@code jdbc:postgresql:}…
-   * @param takeoverMs silence of the active node after which another takes its place
+   * @param url a JDBC URL that starts with {@code jdbc:postgresql:}
+   * @param takeoverMs how long the lease may go unrenewed before the standby can take it
    */
   public record Access(String url, String user, String password, long takeoverMs) {
-    /** Reads the password; throws {@link ConfigProblem} where it cannot. */
+    /** Reads the password file. Throws {@link ConfigProblem} if it is unreadable. */
     public static Access of(OracleConfig.Pair pair) {
       try {
         return new Access(
@@ -61,7 +60,7 @@ public final class SharedStore implements Store {
     }
   }
 
-  /** Renewals that may fail or be late before the lease is another's. */
+  /** The number of lease renewals in each takeover period, so that a few may be late. */
   private static final int RENEWALS = 5;
 
   private static final int SOCKET_TIMEOUT_S = 60;
@@ -85,9 +84,9 @@ public final class SharedStore implements Store {
   }
 
   /**
-   * Connects, and holds nothing yet.
+   * Connects without taking the lease.
    *
-   * @throws StoreException where the database does not answer, or may forget what it committed
+   * @throws StoreException if the database does not respond, or its settings allow losing commits
    */
   public static SharedStore connect(Access access) {
     Properties how = new Properties();
@@ -112,7 +111,7 @@ public final class SharedStore implements Store {
 
   private static SharedStore open(Connection connection, long takeoverMs) throws SQLException {
     refuseForgetful(connection);
-    // A paused node must not keep the lease's row, or any other, from the one that takes over.
+    // Ends a paused node's session, so that its row locks cannot block the takeover.
     sql(connection, "SET idle_in_transaction_session_timeout=" + takeoverMs).update();
     connection.setAutoCommit(false);
     SharedStore store = new SharedStore(connection, takeoverMs);
@@ -135,7 +134,7 @@ public final class SharedStore implements Store {
     }
   }
 
-  /** SQLite's words for tables, in PostgreSQL's. */
+  /** Translates a schema step from SQLite's dialect to PostgreSQL's. */
   static String words(String step) {
     return step.replace("INTEGER PRIMARY KEY AUTOINCREMENT", "SERIAL8 PRIMARY KEY")
         .replace("INTEGER", "BIGINT")
@@ -145,10 +144,10 @@ public final class SharedStore implements Store {
   }
 
   /**
-   * Takes the lease where nobody holds it, or its holder was silent for too long.
+   * Takes the lease if it is free or has expired.
    *
-   * @param self this node's name, for the other's operator
-   * @return whether this node is the active one now
+   * @param self this node's name, which the other node shows to its operator
+   * @return whether this node has become the active one
    */
   public boolean take(String self) {
     String claim =
@@ -170,16 +169,13 @@ public final class SharedStore implements Store {
     return taken.isPresent();
   }
 
-  /** Who holds the lease, or held it last. */
+  /** Returns the name of the node that holds the lease, or held it last. */
   public String holder() {
     return locked(tx ->
         sql(tx, "SELECT holder FROM oracle_lease").query(String.class).optional().orElse("nobody"));
   }
 
-  /**
-   * Behind the highest nonce that this store knows of the key; -1 where it knows none. Whoever
-   * holds the lease.
-   */
+  /** Returns the key's highest stored nonce plus one, or -1 if there is none. Needs no lease. */
   public long nextNonce(Address key) {
     String highest = "SELECT coalesce(max(nonce), -2) FROM tx_intent WHERE sender=?";
     return hasTable("tx_intent")
@@ -187,18 +183,18 @@ public final class SharedStore implements Store {
         : -1;
   }
 
-  /** Needs no lease. */
+  /** Whether the table exists. Needs no lease. */
   public boolean hasTable(String name) {
     return locked(
         tx -> sql(tx, "SELECT to_regclass(?) IS NOT NULL", name).query(Boolean.class).single());
   }
 
-  /** The lease is renewed only so long: a node that decides nothing makes room. */
+  /** Renews the lease only while the condition holds, so that a hung node yields it. */
   public void holdWhile(BooleanSupplier condition) {
     alive = condition;
   }
 
-  /** Whether the lease could not be renewed: another node has it, or the database is away. */
+  /** Whether a renewal failed, because of a takeover or an unreachable database. */
   public boolean isLost() {
     return lost;
   }
@@ -211,7 +207,7 @@ public final class SharedStore implements Store {
                 .update());
       }
     } catch (StoreException e) {
-      lost = true; // whatever writes next meets the same
+      lost = true; // The next write fails for the same reason.
     }
   }
 
@@ -225,7 +221,7 @@ public final class SharedStore implements Store {
         }));
   }
 
-  /** A transaction that wrote nothing needs no lock, and so no flush to the disk. */
+  /** Checks the lease. Read-only transactions skip the row lock, which costs a disk flush. */
   private void requireLease(Connection tx) {
     if (checkToken(tx, "")) {
       checkToken(tx, " FOR SHARE");
@@ -287,7 +283,7 @@ public final class SharedStore implements Store {
     });
   }
 
-  /** Gives the lease back where this node holds it: the other need not wait. */
+  /** Releases the lease if this node holds it, so that the standby can take over at once. */
   @Override
   public void close() {
     renewals.shutdown();
@@ -296,7 +292,7 @@ public final class SharedStore implements Store {
       locked(tx ->
           sql(tx, "UPDATE oracle_lease SET renewed_at='-infinity' WHERE token=?", token).update());
     } catch (SQLException | StoreException e) {
-      // The lease ends by itself.
+      // The lease will expire anyway.
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * What a node must remember: evidence, what it signed, what was decided. One SQLite file; every
- * write is one step of a turn.
+ * The node's persistent state: evidence, signed messages and decisions. It is stored in SQLite, or
+ * in PostgreSQL for a failover pair.
  */
 @NullMarked
 package network.assay.oracle.node.store;

@@ -1,20 +1,20 @@
 package network.assay.oracle.node.trace;
 
-/** Told how long a job was in each phase. Must return at once. */
+/** Receives the time that a job spent in each phase. Implementations must not block. */
 @FunctionalInterface
 public interface JobSpans {
-  /** Nobody listens. */
+  /** Discards all spans. */
   JobSpans NONE = (jobId, name, fromMs, toMs, note) -> {};
 
-  /** The span that the others lie in. */
+  /** The name of the parent span, which covers the whole job. */
   String WHOLE = "job";
 
   /**
-   * A phase is over.
+   * Records a finished span.
    *
-   * @param name of the phase, or {@link #WHOLE}
-   * @param fromMs Unix milliseconds of this machine
-   * @param note why it waited, or how it ended
+   * @param name the phase's name, or {@link #WHOLE}
+   * @param fromMs the start, in Unix milliseconds of the local clock
+   * @param note what the job waited for, or how it ended
    */
   void span(long jobId, String name, long fromMs, long toMs, String note);
 }

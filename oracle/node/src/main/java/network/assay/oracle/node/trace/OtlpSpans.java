@@ -29,9 +29,9 @@ import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * Sends spans to a collector by the OpenTelemetry SDK, as OTLP over HTTP. All oracles give a job
- * the same trace, so a collector shows them side by side. What the collector does not take in time
- * is dropped and counted: nothing waits for it.
+ * Exports spans to a collector with the OpenTelemetry SDK, as OTLP over HTTP. All oracles use the
+ * same trace id for a job, so a collector shows them side by side. Exporting never blocks: spans
+ * that the collector does not accept in time are dropped and counted.
  */
 public final class OtlpSpans implements JobSpans, AutoCloseable {
   private static final int WAITING_MAX = 8_192;
@@ -48,8 +48,8 @@ public final class OtlpSpans implements JobSpans, AutoCloseable {
   private final Tracer tracer;
 
   /**
-   * @param url whole address, such as http://127.0.0.1:4318/v1/traces
-   * @param dropped told once for each span that is lost
+   * @param url the full endpoint, such as http://127.0.0.1:4318/v1/traces
+   * @param dropped runs once for each span that is lost
    */
   public OtlpSpans(URI url, Address oracle, Runnable dropped) {
     this.oracle = oracle;
@@ -80,7 +80,7 @@ public final class OtlpSpans implements JobSpans, AutoCloseable {
     this.tracer = sdk.get("network.assay.oracle");
   }
 
-  /** The SDK asks for ids without saying for what; spans are made one at a time. */
+  /** Gives the SDK ids that were set beforehand. This is safe as spans are built one at a time. */
   private static final class GivenIds implements IdGenerator {
     private String trace = "";
     private String span = "";
@@ -96,7 +96,7 @@ public final class OtlpSpans implements JobSpans, AutoCloseable {
     }
   }
 
-  /** Knows how many spans wait, and what became of them. */
+  /** An exporter that counts pending and dropped spans. */
   private final class Counted implements SpanExporter {
     private final SpanExporter collector;
 
@@ -155,7 +155,7 @@ public final class OtlpSpans implements JobSpans, AutoCloseable {
         ids.trace, idOf(jobId, WHOLE, 0), TraceFlags.getSampled(), TraceState.getDefault());
   }
 
-  /** The whole's is the same whenever it is told: its parts name it before it is over. */
+  /** Derives a span id. The parent's omits the time, as its children are exported before it. */
   private String idOf(long jobId, String name, long fromMs) {
     long from = name.equals(WHOLE) ? 0 : fromMs;
     return hex(Keccak.hash(Bytes.start().raw(oracle).u64(jobId).u64(from).utf8(name).toArray()), 8);
@@ -165,7 +165,7 @@ public final class OtlpSpans implements JobSpans, AutoCloseable {
     return value.hex().substring(2, 2 + 2 * bytes);
   }
 
-  /** Sends what waits, unless the collector is away. */
+  /** Flushes the pending spans, with a timeout in case the collector is unreachable. */
   @Override
   public void close() {
     var _ = sdk.shutdown().join(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);

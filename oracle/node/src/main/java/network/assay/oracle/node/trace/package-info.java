@@ -1,4 +1,4 @@
-/** What a job waited for, as OpenTelemetry spans. */
+/** Traces the phases of each job as OpenTelemetry spans. */
 @NullMarked
 package network.assay.oracle.node.trace;
 
