@@ -24,12 +24,11 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.util.RawValue;
 
 /**
- * The address book of one deployment.
+ * The address book of one deployment: its contracts' addresses and constructor arguments.
  *
  * @param deployBlock the block before which none of the contracts existed
- * @param tokenName the token's EIP-712 name, and version
- * @param contracts everything that was deployed, by the contract's name; may be empty where the
- *     book was written by hand
+ * @param tokenName the name in the token's EIP-712 domain
+ * @param contracts all deployed contracts by name; may be empty in a hand-written address book
  */
 public record Deployment(
     long chainId,
@@ -52,7 +51,7 @@ public record Deployment(
   private static final JsonMapper MAPPER =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
-  /** There are some thirty contracts. */
+  /** A parsing limit, well above the roughly thirty contracts of a deployment. */
   private static final int CONTRACTS_MAX = 100;
 
   private static final int ARGUMENTS_MAX = 100;
@@ -60,10 +59,10 @@ public record Deployment(
   /**
    * One deployed contract.
    *
-   * @param codeHash keccak256 of its run-time code, immutables included
-   * @param initCodeHash keccak256 of what created it
-   * @param constructorArguments ABI-encoded, 0x; empty for NetworkReports, whose arguments are long
-   * @param arguments the same for people, each with its unit and the view that gives it back
+   * @param codeHash keccak256 of its runtime code, immutables included
+   * @param initCodeHash keccak256 of its init code
+   * @param constructorArguments ABI-encoded hex; empty for NetworkReports, whose arguments are long
+   * @param arguments the arguments in readable form, each with its unit and its getter
    */
   public record Contract(
       Address address,
@@ -80,7 +79,7 @@ public record Deployment(
     contracts = Collections.unmodifiableMap(new LinkedHashMap<>(contracts));
   }
 
-  /** The contracts that every deployment has, and no more. */
+  /** Creates an address book with only the core contracts' addresses. */
   public Deployment(
       long chainId,
       long deployBlock,
@@ -108,7 +107,7 @@ public record Deployment(
         Map.of());
   }
 
-  /** Where a contract of this name is, as contracts/src names it; none in a book without it. */
+  /** Returns a contract's address by its name in contracts/src, or empty if it is not listed. */
   public Optional<Address> find(String contract) {
     return Optional.ofNullable(contracts.get(contract)).map(Contract::address);
   }
@@ -133,7 +132,7 @@ public record Deployment(
         .anyMatch(Optional.of(token)::equals);
   }
 
-  /** As {@link #find}; a book without the contract is refused by its name. */
+  /** Like {@link #find}, but throws {@link ProtocolException} if the contract is not listed. */
   public Address place(String contract) {
     return find(contract)
         .orElseThrow(() ->
@@ -155,7 +154,7 @@ public record Deployment(
     return find(PREVIOUS + "Settlement").orElse(settlement);
   }
 
-  /** An argument of a contract, as it was deployed; a book without it is refused by its name. */
+  /** Returns a contract's constructor argument, or throws if the address book lacks it. */
   public String argument(String contract, String name) {
     return findArgument(contract, name)
         .orElseThrow(() ->
@@ -176,15 +175,15 @@ public record Deployment(
     return Eip712Domain.assay(chainId, market);
   }
 
-  /** Where the terms of jobs are signed for: both markets, or the one that the book has. */
+  /** Returns the EIP-712 domains of the JobMarket and, if it is deployed, the RateMarket. */
   public Markets markets() {
     return new Markets(
         marketDomain(), find("RateMarket").map(at -> Eip712Domain.assay(chainId, at)));
   }
 
   /**
-   * The digest of the committee that it began with, epoch 1; of later ones only the chain knows.
-   * Empty in a book that was written by hand.
+   * Returns the digest of the initial committee (epoch 1), or empty for a hand-written address
+   * book. Later committees must be read from the chain.
    */
   public Optional<Bytes32> firstCommittee() {
     return find(COMMITTEE)
@@ -203,15 +202,15 @@ public record Deployment(
         : list(argument(COMMITTEE, "keys")).map(Address::fromHex).toList();
   }
 
-  /** The parts of an argument with several, as {@link Argument} writes them. */
+  /** Splits the text of a list-valued {@link Argument}, such as "[a, b]", into its elements. */
   private static Stream<String> list(String value) {
     return Stream.of(value.replaceAll("^\\[|]$", "").split(", ", -1));
   }
 
   /**
-   * What a receipt names of it.
+   * Returns the deployment section of a receipt.
    *
-   * @param lane of the payment; only a signed payment, lane 1, binds token and vault
+   * @param lane the payment method; token and vault are included only for EIP-3009 (lane 1)
    */
   public Receipt.Deployment inReceipt(int lane, boolean isMetered) {
     boolean isSigned = lane == PaymentMethods.EIP3009;
@@ -227,22 +226,22 @@ public record Deployment(
         isMetered ? place("RateMarket").hex() : "");
   }
 
-  /** The contracts that hold jobs. */
+  /** Returns the addresses of the JobMarket and, if it is deployed, the RateMarket. */
   public Set<Address> marketAddresses() {
     return find("RateMarket").map(metered -> Set.of(market, metered)).orElse(Set.of(market));
   }
 
-  /** Domain of Report. */
+  /** Returns the EIP-712 domain in which a Report is signed. */
   public Eip712Domain settlementDomain() {
     return Eip712Domain.assay(chainId, settlement);
   }
 
-  /** Domain of DeviceRegistration. */
+  /** Returns the EIP-712 domain in which a DeviceRegistration is signed. */
   public Eip712Domain devicesDomain() {
     return Eip712Domain.assay(chainId, devices);
   }
 
-  /** Domain of what oracles sign to each other and to devices. */
+  /** Returns the EIP-712 domain of oracles' messages to each other and to devices. */
   public Eip712Domain committeeDomain() {
     return Eip712Domain.assay(chainId, committee);
   }
@@ -252,7 +251,7 @@ public record Deployment(
     return new Eip712Domain(tokenName, tokenVersion, BigInteger.valueOf(chainId), token);
   }
 
-  /** The address book as a JSON file's bytes; numbers and addresses as text. */
+  /** Serialises the address book as JSON, with numbers and addresses as strings. */
   public byte[] toJson() {
     Map<String, Object> out = new LinkedHashMap<>();
     out.put("format", FORMAT);
@@ -294,7 +293,7 @@ public record Deployment(
     return out;
   }
 
-  /** Reads an address book; refuses by name what is missing or malformed. */
+  /** Parses an address book. The exception names any missing or malformed field. */
   public static Deployment parse(byte[] json) {
     JsonNode in;
     try {

@@ -2,7 +2,7 @@ package network.assay.contracts.client.assay;
 
 import org.jspecify.annotations.Nullable;
 
-/** A deployment could not go on; the message says why, and whether running it again helps. */
+/** Thrown when a deployment cannot continue. The message says why, and whether a retry helps. */
 public final class DeploymentException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

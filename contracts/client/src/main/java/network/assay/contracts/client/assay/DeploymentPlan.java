@@ -6,19 +6,19 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * What to deploy.
+ * The parameters of a deployment.
  *
  * @param token the stablecoin; empty deploys the worthless test dollar
- * @param permit2 Uniswap's Permit2 on this chain; zero: no payments by it
- * @param governors who decides what, and how long it waits
- * @param insurance the account that gets what a slash leaves over; zero: the insurance pool
- * @param treasury the account that gets its share of fees; zero: the governor, the access manager
+ * @param permit2 the address of Uniswap's Permit2; zero disables Permit2 payments
+ * @param governors the governance accounts and delays
+ * @param insurance receives the remainder of slashed stake; zero selects the insurance pool
+ * @param treasury receives the treasury's share of fees; zero selects the access manager
  * @param keys the first committee's signing addresses, 3f+1
  * @param pins SHA-256 of their TLS keys, by index
- * @param panel who judges appeals where no panel can be drawn, at most 31; none: nobody
- * @param unbondingDelayS how long stake stays slashable after its owner asked for it
- * @param label part of every address: another label deploys the same plan a second time
- * @param minter the only account that mints the test dollar; empty: anyone
+ * @param panel the fallback appeal panel for when none can be drawn, 0 to 31 members
+ * @param unbondingDelayS how long stake stays slashable after its owner requests a withdrawal
+ * @param label affects every address, so a different label deploys the same plan a second time
+ * @param minter the only account that may mint test dollars; if empty, anyone may
  */
 public record DeploymentPlan(
     Optional<Token> token,
@@ -167,9 +167,9 @@ public record DeploymentPlan(
   }
 
   /**
-   * For development chains: one account in every governing role, windows of seconds, no panel.
+   * Creates a plan for development chains, with short windows and no appeal panel.
    *
-   * @param account proposes, rotates, stops new jobs, attests
+   * @param account the account that holds every governance role
    */
   public DeploymentPlan(
       Optional<Token> token,
@@ -198,7 +198,7 @@ public record DeploymentPlan(
         "");
   }
 
-  /** The same plan with other parameters of the two job markets. */
+  /** Returns a copy with the given parameters for the two job markets. */
   public DeploymentPlan withMarkets(MarketParams fixed, RateParams metered) {
     return new DeploymentPlan(
         token,
@@ -221,7 +221,7 @@ public record DeploymentPlan(
         minter);
   }
 
-  /** The same plan with another named panel and court. */
+  /** Returns a copy with the given appointed panel and court parameters. */
   public DeploymentPlan withPanel(List<Address> members, CourtParams rules) {
     return new DeploymentPlan(
         token,
@@ -244,7 +244,7 @@ public record DeploymentPlan(
         minter);
   }
 
-  /** The same plan with other fees and rewards. */
+  /** Returns a copy with the given fee and reward parameters. */
   public DeploymentPlan withFunds(FundParams others) {
     return new DeploymentPlan(
         token,
@@ -267,7 +267,6 @@ public record DeploymentPlan(
         minter);
   }
 
-  /** The same plan with another telemetry schedule or other classes. */
   public DeploymentPlan withTelemetry(TelemetryParams other) {
     return new DeploymentPlan(
         token,

@@ -8,15 +8,15 @@ import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * One contract that a deployment creates, in one transaction together with its initialisation.
+ * One contract of a deployment, which is created and initialised in a single transaction.
  *
- * @param name of the contract, as in contracts/src
- * @param maker the contract whose constructor makes it; none: a transaction of its own
- * @param salt given to the factory, which adds the deployer; unused where another makes it
- * @param address where it will be
- * @param arguments of its constructor, for people
- * @param initCode with the arguments, 0x
- * @param constructorArguments the arguments alone, ABI-encoded, 0x: what block explorers ask for
+ * @param name the contract's name in contracts/src
+ * @param maker the contract whose constructor creates this one; empty if it has its own transaction
+ * @param salt the salt that the factory combines with the deployer's address; unused with a maker
+ * @param address the address that the contract will have
+ * @param arguments the constructor arguments in readable form
+ * @param initCode the init code including the arguments, as 0x hex
+ * @param constructorArguments the ABI-encoded arguments as 0x hex, which block explorers require
  */
 public record DeploymentStep(
     String name,
@@ -29,9 +29,9 @@ public record DeploymentStep(
   /**
    * One constructor argument.
    *
-   * @param unit seconds, 1/10,000, token base units …; empty where the name says it all
-   * @param read the view that gives it back, "#" and the word's number where that is not its first;
-   *     empty where there is none
+   * @param unit such as seconds, 1/10,000 or token base units; empty if none is needed
+   * @param read the view function that returns the value, followed by "#" and the word's index if
+   *     it is not the first word of the result; empty if there is no such function
    */
   public record Argument(String name, String value, String unit, String read) {}
 

@@ -8,7 +8,7 @@ import network.assay.contracts.protocol.DeviceRegistration;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.StakeDeposit;
 
-/** DeviceRegistry: which device key belongs to which provider. */
+/** Calls the DeviceRegistry, which maps device keys to their providers. */
 public final class DeviceCalls {
   private final ContractReader reader;
   private final Address registry;
@@ -18,7 +18,7 @@ public final class DeviceCalls {
     this.registry = registry;
   }
 
-  /** A registered device; provider zero and index 0 where the key is unknown. */
+  /** A device's registration. Provider and index are zero if the key is not registered. */
   public record Device(Address provider, long index, boolean active, Bytes32 deviceClass) {
     public boolean known() {
       return !provider.isZero();
@@ -30,14 +30,14 @@ public final class DeviceCalls {
     return new Device(found.provider(), found.index(), found.active(), found.deviceClass());
   }
 
-  /** Must be sent by the provider named in it. */
+  /** Registers a device. The provider named in the registration must send the transaction. */
   public TxIntent register(String id, DeviceRegistration registration, Signature deviceSignature) {
     return TxIntent.call(
         id, registry, DeviceRegistryAbi.register(registration, deviceSignature.toArray()).data());
   }
 
   /**
-   * {@link #register}, and the stake from the provider's wallet, in one transaction.
+   * Like {@link #register}, but also deposits stake from the provider's wallet.
    *
    * @param payment the token's authorisation whose nonce is the deposit's digest in the
    *     StakeManager's domain

@@ -18,7 +18,7 @@ import network.assay.contracts.protocol.VerdictCode;
 import network.assay.contracts.protocol.WorkCommit;
 import network.assay.contracts.protocol.matrix.EntryOpening;
 
-/** The DisputeCourt's way for matrix work: an entry that is doubted is computed on chain. */
+/** Calls the DisputeCourt, which settles matrix disputes by recomputing one entry on chain. */
 public final class DisputeCalls {
   private static final int OPEN = 1;
 
@@ -33,23 +33,23 @@ public final class DisputeCalls {
   }
 
   /**
-   * A reported job, and all that its market keeps only a hash of.
+   * The data of a reported job that calls must pass, because the market stores only its hash.
    *
-   * @param price the most that another verdict in place of the last may pay
+   * @param price the most that a verdict replacing the latest one may pay
    */
   public record Shown(long jobId, JobCard card, JobOutcome outcome, BigInteger price) {
-    /** A job of a fixed price. */
+    /** Creates the data of a fixed-price job. */
     public Shown(long jobId, JobCard card, JobOutcome outcome) {
       this(jobId, card, outcome, card.amount());
     }
 
-    /** Empty before the job was reported. */
+    /** Builds the data from a job's events, or returns empty if the job is not reported yet. */
     public static Optional<Shown> of(long jobId, JobCardFold job) {
       return job.outcome()
           .map(outcome -> new Shown(jobId, job.card().orElseThrow(), outcome, job.decided()));
     }
 
-    /** The verdict in the court's words: of a metered job it judges what that verdict moved. */
+    /** Returns the verdict as the court sees it: a paying one is OK only if it paid in full. */
     public VerdictCode verdict() {
       VerdictCode code = VerdictCode.of(outcome.code());
       return switch (code) {
@@ -59,9 +59,7 @@ public final class DisputeCalls {
       };
     }
 
-    /**
-     * The ABI has this as bytes: the id, the card, and a JobOutcome or IRateMarket's RateOutcome.
-     */
+    /** Encodes the bytes argument: the id, the card, and a JobOutcome or a RateOutcome. */
     byte[] encoded() {
       AbiWriter out = new AbiWriter().uint(64, jobId);
       Structs.write(out, card);
@@ -83,10 +81,10 @@ public final class DisputeCalls {
   public record Entry(long round, long i, long j) {}
 
   /**
-   * A demand.
+   * A challenger's demand that the provider reveal one matrix entry.
    *
-   * @param number from 0, of its job
-   * @param answerUntil chain time
+   * @param number the demand's index within its job, from 0
+   * @param answerUntil the provider's deadline, in chain time
    * @param status as in IDisputeCourt.DemandStatus
    */
   public record Demand(
@@ -119,12 +117,12 @@ public final class DisputeCalls {
         number, d.challenger(), d.bond(), d.answerUntil(), d.round(), d.i(), d.j(), d.status());
   }
 
-  /** What the next demand of a job costs, out of the caller's credit. */
+  /** Returns the bond for the job's next demand, which is taken from the caller's credit. */
   public BigInteger bond(long jobId, BigInteger price) {
     return reader.read(court, DisputeCourtAbi.bondsOf(jobId, price)).demandBond();
   }
 
-  /** Demands an entry: the provider opens it in time, or loses. */
+  /** Demands an entry. The provider loses the dispute unless it reveals the entry in time. */
   public TxIntent demand(String id, Shown shown, WorkCommit commit, Signature device, Entry entry) {
     return TxIntent.call(
         id,
@@ -134,7 +132,7 @@ public final class DisputeCalls {
             .data());
   }
 
-  /** Answers; the contract computes the entry again and decides at once. */
+  /** Answers a demand. The contract recomputes the entry and decides immediately. */
   public TxIntent answer(
       String id, Shown shown, int number, WorkCommit commit, EntryOpening opening) {
     return TxIntent.call(
@@ -143,7 +141,7 @@ public final class DisputeCalls {
         DisputeCourtAbi.answerOpening(shown.encoded(), number, commit, opening(opening)).data());
   }
 
-  /** After answerUntil, by anyone: silence loses. */
+  /** Decides an unanswered demand against the provider. Anyone may call after answerUntil. */
   public TxIntent closeSilent(String id, Shown shown, int number) {
     return TxIntent.call(id, court, DisputeCourtAbi.closeSilent(shown.encoded(), number).data());
   }
@@ -163,7 +161,7 @@ public final class DisputeCalls {
     return TxIntent.call(id, settlement, SettlementAbi.expireDispute(shown.encoded()).data());
   }
 
-  /** Proves a wrong entry, without a bond, by whoever has its opening. */
+  /** Proves that an entry is wrong. Anyone with its opening may call, and needs no bond. */
   public TxIntent prove(
       String id,
       Shown shown,

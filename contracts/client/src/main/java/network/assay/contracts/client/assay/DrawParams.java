@@ -1,16 +1,16 @@
 package network.assay.contracts.client.assay;
 
 /**
- * How appeal panels are drawn, fixed at deployment; see IPanelDraw.Params.
+ * The parameters for drawing appeal panels, fixed at deployment (see IPanelDraw.Params).
  *
- * @param size members of a panel, 1 to 31
- * @param delayBlocks from a challenge to the block whose randomness draws; far less than half of
- *     the court's voteWindowS takes
- * @param ageS seconds for which a candidate had its stake
- * @param randao whether headers carry the beacon chain's RANDAO; else block hashes draw
+ * @param size the number of panel members, 1 to 31
+ * @param delayBlocks blocks from a challenge to the block that supplies the randomness; they must
+ *     take far less than half of the court's voteWindowS
+ * @param ageS how long a candidate must have held its stake, in seconds
+ * @param randao whether to use the beacon chain's RANDAO from block headers instead of block hashes
  */
 public record DrawParams(int size, long delayBlocks, long ageS, boolean randao) {
-  /** For a chain of one's own, whose validators are known. */
+  /** Returns parameters for a private chain whose validators are known. */
   public static DrawParams development() {
     return new DrawParams(3, 2, 10, false);
   }

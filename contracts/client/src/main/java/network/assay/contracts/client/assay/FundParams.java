@@ -4,20 +4,20 @@ import java.math.BigInteger;
 import java.util.Optional;
 
 /**
- * Where fees go, and the numbers of what lives beside the markets: rewards, insurance, models,
- * modules. Amounts are token base units.
+ * The fee split and the parameters of rewards, insurance, model listings and vault modules. Amounts
+ * are in token base units.
  *
- * @param oracleBps share of fees that oracles get, 1/10,000; at least 2,000
- * @param insuranceBps the insurance pool's
- * @param treasuryBps the treasury's; at most 5,000
- * @param rewardEpochS seconds in which fees are counted together
- * @param emissionBps rewards of an epoch, at most, in 1/10,000 of its fees; at most 9,000
- * @param rootDelayS seconds in which a root of rewards can be vetoed
- * @param coverTermS seconds that an insurance lasts
- * @param challengerRewardMax greatest reward of any challenger out of a slash
- * @param modelBond bond behind a model that a stranger registers
- * @param modelBondS seconds for which it answers
- * @param moduleDelayS seconds for everybody to withdraw before an announced module may act
+ * @param oracleBps the oracles' share of fees, in basis points; at least 2,000
+ * @param insuranceBps the insurance pool's share of fees
+ * @param treasuryBps the treasury's share of fees; at most 5,000
+ * @param rewardEpochS the length of the period over which fees are totalled
+ * @param emissionBps the limit on an epoch's rewards, as a share of its fees; at most 9,000
+ * @param rootDelayS the time during which a Merkle root of rewards can be vetoed
+ * @param coverTermS the term of an insurance policy
+ * @param challengerRewardMax the most that a challenger can receive from slashed stake
+ * @param modelBond the deposit that a third party pays to register a model
+ * @param modelBondS the time for which that deposit is held
+ * @param moduleDelayS the time that accounts have to withdraw before a new module can move funds
  */
 public record FundParams(
     int oracleBps,
@@ -34,7 +34,7 @@ public record FundParams(
   private static final long DAY_S = 86_400;
   private static final BigInteger TEN_DOLLARS = BigInteger.valueOf(10_000_000);
 
-  /** Weeks and days: what a network begins with. */
+  /** Returns the default parameters of a new network. */
   public static FundParams standard() {
     return new FundParams(
         6_000,
@@ -50,7 +50,7 @@ public record FundParams(
         14 * DAY_S);
   }
 
-  /** Describes the problem if a committee that buys from itself gets all of its fees back. */
+  /** Returns a warning if a committee that buys from itself would recover all of its fees. */
   public static Optional<String> selfDealing(int oracleBps, int emissionBps) {
     int returnedBps = oracleBps + emissionBps;
     return returnedBps < 10_000
@@ -60,7 +60,7 @@ public record FundParams(
                 .formatted(returnedBps / 100));
   }
 
-  /** The same with another length of the reward week and of the veto window. */
+  /** Returns a copy with the given lengths of the reward epoch and of the veto window. */
   public FundParams withRewardTimes(long weekS, long vetoS) {
     return new FundParams(
         oracleBps,

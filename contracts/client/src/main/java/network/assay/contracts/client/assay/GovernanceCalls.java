@@ -11,12 +11,12 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Hex;
 
 /**
- * Governance: OpenZeppelin's access manager, which is every contract's governor, and the timelock,
- * which alone administers it.
+ * Calls the governance contracts: OpenZeppelin's access manager, which governs every contract, and
+ * the timelock, which is the manager's only administrator.
  *
- * <p>Two ways lead through it. A role (rotator, emergency) calls {@link #schedule} and, after its
- * delay, {@link #execute} on the manager. A proposer calls {@link #propose}, and anyone, after the
- * timelock's, {@link #carryOut}.
+ * <p>The holder of a role (rotator, emergency) calls {@link #schedule}, and {@link #execute} after
+ * the role's delay. Alternatively, a proposer calls {@link #propose}, and anyone may call {@link
+ * #carryOut} after the timelock's delay.
  */
 public final class GovernanceCalls {
 
@@ -30,7 +30,6 @@ public final class GovernanceCalls {
     this.timelock = timelock;
   }
 
-  /** Every contract's governor. */
   public Address manager() {
     return manager;
   }
@@ -39,16 +38,15 @@ public final class GovernanceCalls {
     return timelock;
   }
 
-  /** Seconds that a proposal waits. */
   public long timelockDelayS() {
     return Bounds.narrow(63, reader.read(timelock, TimelockControllerAbi.getMinDelay()));
   }
 
   /**
-   * What the access manager lets an account do with a call. Neither member is set if it may not.
+   * An account's permission for a call. If it has none, the fields are false and 0.
    *
-   * @param immediate it can execute the call at once
-   * @param delayS above 0 if it must schedule the call first
+   * @param immediate whether the account can execute the call at once
+   * @param delayS above 0 if the account must schedule the call first
    */
   public record Access(boolean immediate, long delayS) {}
 
@@ -70,21 +68,21 @@ public final class GovernanceCalls {
     return reader.read(manager, AccessManagerAbi.hasRole(role, rotator)).executionDelay();
   }
 
-  /** Announces a call of a role that waits, as soon as it may be. */
+  /** Schedules a call with the access manager, for the earliest time that the role allows. */
   public TxIntent schedule(String id, TxIntent call) {
     return TxIntent.call(
         id, manager, AccessManagerAbi.schedule(target(call), data(call), 0).data());
   }
 
-  /** Makes the manager do a call: at once for a role without delay, else as scheduled. */
+  /** Executes a call through the access manager. A role with a delay must schedule it first. */
   public TxIntent execute(String id, TxIntent call) {
     return TxIntent.call(id, manager, AccessManagerAbi.execute(target(call), data(call)).data());
   }
 
   /**
-   * Announces a call that the manager shall do, to the timelock.
+   * Proposes to the timelock that the access manager execute a call.
    *
-   * @param salt tells equal proposals apart
+   * @param salt distinguishes otherwise identical proposals
    */
   public TxIntent propose(String id, TxIntent call, Bytes32 salt, long delayS) {
     return TxIntent.call(
@@ -100,7 +98,7 @@ public final class GovernanceCalls {
             .data());
   }
 
-  /** Does what was proposed, once it has waited; anyone. */
+  /** Executes a proposal after the timelock's delay. Anyone may send it. */
   public TxIntent carryOut(String id, TxIntent call, Bytes32 salt) {
     return TxIntent.call(
         id,

@@ -30,14 +30,12 @@ abstract sealed class JobCalls permits MarketCalls, RateCalls {
     this.functions = functions;
   }
 
-  /**
-   * Whether this is the job's card. A fixed-price job is bound to its outcome too once reported.
-   */
+  /** Whether the card matches the stored hash. A fixed-price job's hash changes once reported. */
   public boolean isBoundTo(long jobId, JobCard card) {
     return readJob(jobId, functions.isBoundTo().apply(jobId, card));
   }
 
-  /** What must be shown of a job, from the market's own logs. */
+  /** Rebuilds the job's card and outcome, which calls must pass, from the market's logs. */
   public JobCardFold shown(long jobId) {
     return shown.of(jobId);
   }

@@ -8,7 +8,7 @@ import network.assay.contracts.protocol.JobCard;
 import network.assay.contracts.protocol.JobOutcome;
 import org.jspecify.annotations.Nullable;
 
-/** What must be shown of a job, rebuilt from its events in the chain's order. */
+/** Rebuilds a job's {@link JobCard} and {@link JobOutcome} from its events, in chain order. */
 public final class JobCardFold {
   private @Nullable Bytes32 orderHash;
   private Bytes32 offerHash = Bytes32.ZERO;
@@ -21,7 +21,7 @@ public final class JobCardFold {
   private boolean refundedFirst;
   private long liableUntil;
 
-  /** Takes the job's next event. */
+  /** Applies the job's next event. */
   public void take(AssayEvent.OfJob event) {
     switch (event) {
       case AssayEvent.JobFunded funded -> {
@@ -69,11 +69,11 @@ public final class JobCardFold {
         liableUntil = held.liableUntil();
       }
       case AssayEvent.LockReleased _ -> liableUntil = 0;
-      default -> {} // moves the job, changes nothing that is shown
+      default -> {} // Other events change neither the card nor the outcome.
     }
   }
 
-  /** Empty before the job was funded. */
+  /** Returns the job's card, or empty if the job has not been funded. */
   public Optional<JobCard> card() {
     return orderHash == null
         ? Optional.empty()
@@ -83,8 +83,8 @@ public final class JobCardFold {
   }
 
   /**
-   * What the last verdict decided about, and another in its place can pay at most: the price, or of
-   * a metered job what that verdict moved.
+   * Returns the most that a verdict replacing the latest one may pay. This is the job's price or,
+   * for a metered job, the sum that the latest verdict paid and refunded.
    */
   BigInteger decided() {
     return moved == null ? amount : moved;
@@ -95,15 +95,12 @@ public final class JobCardFold {
     return refundedFirst;
   }
 
-  /**
-   * When the liability of a refunded job ends; 0 before the refund, and after a verdict or the
-   * release.
-   */
+  /** Returns the end of a refunded job's liability window, or 0 if the job is not in one. */
   public long liableUntil() {
     return liableUntil;
   }
 
-  /** Of the last verdict; empty before the job was reported. */
+  /** Returns the outcome of the latest verdict, or empty if the job has not been reported. */
   public Optional<JobOutcome> outcome() {
     return Optional.ofNullable(outcome);
   }

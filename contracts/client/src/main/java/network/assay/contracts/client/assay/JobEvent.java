@@ -1,4 +1,4 @@
 package network.assay.contracts.client.assay;
 
-/** What a market said of a job, and in which block. */
+/** A job's market event and the number of the block that contains it. */
 public record JobEvent(AssayEvent.OfJob event, long block) {}

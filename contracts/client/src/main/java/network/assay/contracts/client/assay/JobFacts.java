@@ -4,13 +4,13 @@ import java.math.BigInteger;
 import network.assay.contracts.protocol.JobState;
 
 /**
- * A job as the market keeps it; see IJobBook.JobView. Everything else is on its card.
+ * The part of a job that the market stores (see IJobBook.JobView). The rest is in its JobCard.
  *
- * @param state with FINAL where it is that
- * @param deadline of the state, chain time in seconds
- * @param epoch of the committee that answers for it; 0 before RUNNING
- * @param binding of the card; from REPORTED on of card and outcome
- * @param retryable attempts left, and any offer may be joined
+ * @param state the current state, including FINAL, which is derived from the time
+ * @param deadline the current state's deadline, in seconds of chain time
+ * @param epoch the epoch of the committee that verifies the job; 0 before RUNNING
+ * @param binding the truncated hash of the card, or from REPORTED on of the card and the outcome
+ * @param retryable whether attempts remain and the Order accepts any offer
  */
 public record JobFacts(
     JobState state,

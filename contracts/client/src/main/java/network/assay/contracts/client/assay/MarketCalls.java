@@ -24,8 +24,8 @@ import network.assay.contracts.protocol.payment.AccountSignature;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 
 /**
- * JobMarket: one job's life. Writes are intents for a TransactionSender; {@code id} is the caller's
- * idempotency key.
+ * Calls the JobMarket, which holds fixed-price jobs. Methods that change state return an intent for
+ * a TransactionSender, with {@code id} as the caller's idempotency key.
  */
 public final class MarketCalls extends JobCalls {
 
@@ -39,12 +39,12 @@ public final class MarketCalls extends JobCalls {
   }
 
   /**
-   * What pays an order; docs/PROTOCOL.md §11 says what each lane puts here.
+   * The signatures that authorise an Order's payment, by payment method (docs/PROTOCOL.md §11).
    *
-   * @param validAfter exclusive, Unix seconds; validBefore likewise
-   * @param signature of the token's authorisation; with a prior balance or a permit, of the Order
-   * @param permit signature of the token's permit, in lane EIP2612 alone
-   * @param wallet replaces {@code signature} where that does not have the form of a key's
+   * @param validAfter an exclusive bound in Unix seconds, as is validBefore
+   * @param signature signs the token's authorisation, or the Order when paying by credit or permit
+   * @param permit the signature of the token's permit, only for EIP2612
+   * @param wallet a smart wallet's signature, used instead of {@code signature} if it is not ECDSA
    */
   public record Payment(
       long validAfter,
@@ -52,21 +52,21 @@ public final class MarketCalls extends JobCalls {
       Signature signature,
       Optional<Signature> permit,
       Optional<AccountSignature> wallet) {
-    /** One that is signed by a key. */
+    /** Creates a payment with a plain ECDSA signature. */
     public Payment(
         long validAfter, long validBefore, Signature signature, Optional<Signature> permit) {
       this(validAfter, validBefore, signature, permit, Optional.empty());
     }
 
-    /** One without a permit. */
+    /** Creates a payment with a plain ECDSA signature and no permit. */
     public Payment(long validAfter, long validBefore, Signature signature) {
       this(validAfter, validBefore, signature, Optional.empty());
     }
 
     /**
-     * Reads what {@link #signatures} wrote.
+     * Parses the output of {@link #signatures}.
      *
-     * @throws ProtocolException MALFORMED_SIGNATURE where it is not one signature or two
+     * @throws ProtocolException MALFORMED_SIGNATURE unless it holds one or two ECDSA signatures
      */
     public static Payment of(long validAfter, long validBefore, byte[] signatures) {
       if (signatures.length != 2 * Signature.SIZE) {
@@ -79,7 +79,7 @@ public final class MarketCalls extends JobCalls {
           Optional.of(Signature.of(Arrays.copyOf(signatures, Signature.SIZE))));
     }
 
-    /** One that is signed by any kind of account. */
+    /** Creates a payment that is signed by a plain key or a smart wallet. */
     public static Payment signedBy(long validAfter, long validBefore, AccountSignature signed) {
       Optional<Signature> plain = signed.ecdsa().filter(_ -> signed.factoryCall().isEmpty());
       return plain.isPresent()
@@ -88,7 +88,7 @@ public final class MarketCalls extends JobCalls {
               validAfter, validBefore, Signature.NONE, Optional.empty(), Optional.of(signed));
     }
 
-    /** Reads {@link #signatures}. Only the lane tells a permit from a wallet with two signers. */
+    /** Parses {@link #signatures}. The lane distinguishes a permit from a two-signer wallet. */
     public static Payment inLane(int lane, long validAfter, long validBefore, byte[] signatures) {
       return lane == PaymentMethods.EIP2612
           ? of(validAfter, validBefore, signatures)
@@ -100,7 +100,7 @@ public final class MarketCalls extends JobCalls {
       return wallet.orElseGet(() -> AccountSignature.of(signature));
     }
 
-    /** As the contracts take them, a permit's first. */
+    /** Returns the signatures in the contracts' format, with the permit's first if there is one. */
     public byte[] signatures() {
       Bytes out = Bytes.start();
       permit.ifPresent(first -> out.raw(first.toArray()));
@@ -112,7 +112,7 @@ public final class MarketCalls extends JobCalls {
     }
   }
 
-  /** The job; state NONE where there is none of this id. */
+  /** Reads a job. Its state is NONE if no job has this id. */
   public JobFacts job(long jobId) {
     var job = readJob(jobId, JobMarketAbi.job(jobId));
     return new JobFacts(
@@ -126,12 +126,12 @@ public final class MarketCalls extends JobCalls {
         job.slashed());
   }
 
-  /** Whether the job was reported so. */
+  /** Whether the job was reported with this card and outcome. */
   public boolean isReportedAs(long jobId, JobCard card, JobOutcome outcome) {
     return readJob(jobId, JobMarketAbi.isReportedAs(jobId, card, outcome));
   }
 
-  /** Sum of the prices that joined a device's offers; it never falls. */
+  /** Returns the sum of the prices of all jobs ever matched to the device's offers. */
   public BigInteger volumeOf(Address device) {
     return reader.read(market, JobMarketAbi.volumeOf(device));
   }
@@ -167,8 +167,8 @@ public final class MarketCalls extends JobCalls {
   }
 
   /**
-   * Pays, joins and accepts in one transaction. The offer's own signature is not needed: the
-   * device's Accept names it.
+   * Funds, assigns and accepts a job in one transaction. The offer needs no signature of its own,
+   * because the device's signed Accept contains its hash.
    */
   public TxIntent openAccepted(
       String id,
@@ -183,7 +183,7 @@ public final class MarketCalls extends JobCalls {
             order, payment.abi(), offer, inputRoot, acceptSignature.toArray()));
   }
 
-  /** One prepaid Order of a batch, with what its consumer and its device signed. */
+  /** One prepaid Order of a batch, with the signatures of its consumer and its device. */
   public record BatchItem(
       Order order, Signature orderSignature, Bytes32 inputRoot, Signature acceptSignature) {
     private Structs.BatchItem abi() {
@@ -193,17 +193,17 @@ public final class MarketCalls extends JobCalls {
   }
 
   /**
-   * Opens many prepaid Orders that one offer fits, each with its device's Accept. Those consumed,
-   * not paid for any more or without room on the device are left out.
+   * Opens several prepaid Orders against one offer, each with the device's Accept. The contract
+   * skips Orders that are already used, lack credit or exceed the device's capacity.
    */
   public TxIntent openBatch(String id, List<BatchItem> items, Offer offer) {
     return intent(id, JobMarketAbi.openBatch(items.stream().map(BatchItem::abi).toList(), offer));
   }
 
   /**
-   * Joins an offer to a funded attempt.
+   * Assigns an offer to a funded attempt.
    *
-   * @param amount what the attempt was funded with
+   * @param amount the amount with which the attempt was funded
    */
   public TxIntent join(
       String id,

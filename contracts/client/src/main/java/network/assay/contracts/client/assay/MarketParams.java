@@ -4,8 +4,8 @@ import java.math.BigInteger;
 import network.assay.contracts.bindings.abi.Structs;
 
 /**
- * The market's numbers, fixed at deployment; see IJobMarket.Params. Names carry their units: bps
- * are 1/10,000, S seconds.
+ * The JobMarket's parameters, fixed at deployment (see IJobMarket.Params). Names ending in Bps are
+ * basis points (1/10,000), and names ending in S are seconds.
  *
  * @param compensationCap token base units
  * @param liabilityWindowS how long FRAUD is still accepted after a failure or a missed deadline; 0
@@ -80,7 +80,7 @@ public record MarketParams(
     return Math.max(LIABILITY_WINDOW_MIN_S, 2 * reportExtensionS);
   }
 
-  /** Windows of seconds: for development chains, where nobody waits for hours. */
+  /** Returns parameters for development chains, with windows as short as a few seconds. */
   public static MarketParams development() {
     return new MarketParams(
         20_000,
@@ -100,7 +100,7 @@ public record MarketParams(
         new BigInteger("100000000"));
   }
 
-  /** The same with so many seconds to challenge a verdict, whatever the price. */
+  /** Returns a copy whose challenge window has the given length at any price. */
   public MarketParams challengedFor(long seconds) {
     return new MarketParams(
         lockBps,
@@ -121,12 +121,12 @@ public record MarketParams(
         liabilityWindowS);
   }
 
-  /** The same parameters with another liability window. */
+  /** Returns a copy with the given liability window. */
   public MarketParams liableFor(long seconds) {
     return with(windowMinS, windowMaxS, seconds);
   }
 
-  /** The same parameters with other bounds on the windows of an order. */
+  /** Returns a copy with the given bounds on an Order's time windows. */
   public MarketParams withWindows(long minS, long maxS) {
     return with(minS, maxS, liabilityWindowS);
   }
@@ -151,7 +151,7 @@ public record MarketParams(
         liabilityS);
   }
 
-  /** For a public test network. */
+  /** Returns parameters for a public test network. */
   public static MarketParams testnet() {
     return new MarketParams(
         20_000,
@@ -172,8 +172,8 @@ public record MarketParams(
   }
 
   /**
-   * Seconds that a committee must answer after its rotation: from the last Accept of its epoch to
-   * the last moment at which that job may be reported.
+   * Returns how long a committee must stay available after it is replaced, in seconds. This is the
+   * time from the last Accept of its epoch until that job can no longer be reported.
    */
   public long overlapS() {
     return 2 * windowMaxS + reportExtensionS + liabilityWindowS + 1;

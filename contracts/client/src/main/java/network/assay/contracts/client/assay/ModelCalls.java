@@ -18,7 +18,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 
-/** ModelRegistry: what a model id means, by whoever registered it. */
+/** Calls the ModelRegistry, which stores each registrar's definition of a model id. */
 public final class ModelCalls {
   private static final int PROFILE_BYTES_MAX = 32;
 
@@ -34,7 +34,7 @@ public final class ModelCalls {
     this.registry = at.place("ModelRegistry");
   }
 
-  /** What a registrar says of a model, without its id. */
+  /** The fields that a registrar submits for a model, from which its id is derived. */
   public record Terms(
       Bytes32 family,
       Bytes32 weightsHash,
@@ -53,29 +53,29 @@ public final class ModelCalls {
   }
 
   /**
-   * One entry; it never changes but for its revocation.
+   * A registry entry. It is immutable, except that it can be revoked.
    *
-   * @param bondUntil chain time; 0 for the network's own entries
+   * @param bondUntil the chain time until which the deposit is held; 0 for the governor's entries
    */
   public record Entry(
       Address registrar, Bytes32 id, long version, Terms terms, long bondUntil, boolean revoked) {}
 
-  /** A relative L2 distance as the registry has it, in 10⁻⁹. */
+  /** Converts a relative L2 distance to the registry's unit, parts per billion. */
   public static long ppb(double distance) {
     return Math.round(distance * 1e9);
   }
 
-  /** Whose entries are the network's own list. */
+  /** Returns the account whose entries form the network's official model list. */
   public Address governor() {
     return reader.read(registry, ModelRegistryAbi.governor());
   }
 
-  /** Credit that a registrar other than the governor puts behind an entry. */
+  /** Returns the deposit that a registrar other than the governor pays for each entry. */
   public BigInteger bond() {
     return reader.read(registry, ModelRegistryAbi.bond());
   }
 
-  /** Empty where the registrar has no such model. */
+  /** Returns the registrar's entry for the model id, or empty if there is none. */
   public Optional<Entry> find(Address registrar, Bytes32 id) {
     Structs.ModelRegistryModel m;
     try {
@@ -92,7 +92,7 @@ public final class ModelCalls {
     return Optional.of(new Entry(registrar, id, m.version(), terms, m.bondUntil(), m.revoked()));
   }
 
-  /** Everybody's entries, oldest first. */
+  /** Returns the entries of all registrars, oldest first. */
   public List<Entry> all() {
     return entries(rpc.logs().all(registrations(), at.deployBlock()));
   }
@@ -102,7 +102,7 @@ public final class ModelCalls {
     return allIfAffordable(List.of(), at.deployBlock());
   }
 
-  /** The same, given the registrations before a block. */
+  /** Searches like the overload above from {@code fromBlock}, adding the {@code earlier} logs. */
   public Optional<List<Entry>> allIfAffordable(List<ChainLog> earlier, long fromBlock) {
     return rpc.logs()
         .allIfAffordable(registrations(), fromBlock)
@@ -131,7 +131,7 @@ public final class ModelCalls {
         .toList();
   }
 
-  /** Registers the caller's next version of a family; but for the governor it takes his bond. */
+  /** Registers the sender's next version of a family. All but the governor pay a deposit. */
   public TxIntent register(String id, Terms terms) {
     return TxIntent.call(
         id,

@@ -13,7 +13,7 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.payment.AccountSignature;
 import network.assay.contracts.protocol.payment.PaymentAuthorization;
 
-/** Token, TokenVault and StakeManager: where money is. Amounts are token base units. */
+/** Calls the token, the TokenVault and the StakeManager. Amounts are in token base units. */
 public final class MoneyCalls {
   /** The last value of ITokenVault.ModuleState. */
   private static final int RETIRED = 3;
@@ -29,8 +29,8 @@ public final class MoneyCalls {
   /**
    * A provider's stake.
    *
-   * @param staked all of it, locked and unbonding included
-   * @param availableAt when what unbonds may leave, chain time; 0 where nothing does
+   * @param staked the total, including the locked and unbonding amounts
+   * @param availableAt the chain time from which the unbonding amount can be withdrawn; 0 if none
    */
   public record Stake(
       BigInteger staked, BigInteger locked, BigInteger unbonding, long availableAt) {}
@@ -43,10 +43,7 @@ public final class MoneyCalls {
     return reader.read(at.token(), TestDollarAbi.allowance(owner, spender));
   }
 
-  /**
-   * EIP-3009: whether the nonce was used or cancelled. A reason to refuse, never a proof of
-   * payment.
-   */
+  /** Whether an EIP-3009 nonce was used or cancelled. True is not a proof of payment. */
   public boolean authorizationUsed(Address authorizer, Bytes32 nonce) {
     return reader.read(at.token(), TestDollarAbi.authorizationState(authorizer, nonce));
   }
@@ -68,7 +65,7 @@ public final class MoneyCalls {
     return reader.read(at.vault(), TokenVaultAbi.burned());
   }
 
-  /** What slashes took and nobody has flushed yet: it will be burned, and credited to insurance. */
+  /** Slashed funds that {@link #flushSlashed} has yet to burn or credit to insurance. */
   public record Slashed(BigInteger toBurn, BigInteger toInsurance) {}
 
   public Slashed slashedNotFlushed() {
@@ -76,7 +73,7 @@ public final class MoneyCalls {
     return new Slashed(slashed.toBurn(), slashed.toInsurance());
   }
 
-  /** Burns, and credits to insurance, what slashes took. */
+  /** Burns the pending slashed funds, apart from the share that is credited to insurance. */
   public TxIntent flushSlashed(String id) {
     return TxIntent.call(id, at.stake(), StakeManagerAbi.flushSlashed().data());
   }
@@ -90,7 +87,7 @@ public final class MoneyCalls {
     return reader.read(at.stake(), StakeManagerAbi.freeStakeOf(provider));
   }
 
-  /** The highest price for which the provider's stake is a standing bond at these rates. */
+  /** Returns the highest job price at which the provider's stake deters fraud at these rates. */
   public BigInteger jobPriceMax(Address provider, int auditBps, int detectionBps) {
     return reader.read(at.stake(), StakeManagerAbi.jobPriceMaxOf(provider, auditBps, detectionBps));
   }
@@ -109,15 +106,15 @@ public final class MoneyCalls {
   }
 
   /**
-   * Hands in a transfer that its payer signed; anybody may. Source: EIP-3009.
+   * Submits an EIP-3009 transfer that the payer has signed. Anyone may send it.
    *
-   * @param words the six members of the authorisation, 32 bytes each
+   * @param words the six fields of the authorisation, 32 bytes each
    */
   public TxIntent transferWithAuthorization(String id, byte[] words, Signature signature) {
     return transferWithAuthorization(id, words, AccountSignature.of(signature));
   }
 
-  /** The same for any kind of account. */
+  /** Submits an EIP-3009 transfer that a plain key or a smart wallet has signed. */
   public TxIntent transferWithAuthorization(String id, byte[] words, AccountSignature signature) {
     return TxIntent.call(id, at.token(), authorizationCall(false, words, signature).data());
   }
@@ -152,9 +149,9 @@ public final class MoneyCalls {
   }
 
   /**
-   * Sends what waits at an order's deposit address back to its payer.
+   * Refunds the balance of an Order's deposit address to its payer.
    *
-   * @param refundableAt before which only the payer himself may, chain time in seconds
+   * @param refundableAt the chain time in seconds before which only the payer may send this
    */
   public TxIntent refundDeposit(String id, Bytes32 orderHash, Address payer, long refundableAt) {
     return TxIntent.call(

@@ -3,8 +3,8 @@ package network.assay.contracts.client.assay;
 import java.math.BigInteger;
 
 /**
- * What oracles stake and when they are paid, fixed at deployment; see IOracleStake.Params. Amounts
- * are token base units.
+ * The parameters of oracles' stake and pay, fixed at deployment (see IOracleStake.Params). Amounts
+ * are in token base units.
  */
 public record OracleParams(
     BigInteger bondMin,
@@ -16,9 +16,9 @@ public record OracleParams(
   private static final BigInteger DOLLAR = BigInteger.valueOf(1_000_000);
 
   /**
-   * Ten dollars, due within an hour.
+   * Returns parameters for development chains: a ten-dollar stake that is due within an hour.
    *
-   * @param overlapS for which a committee answers after its rotation
+   * @param overlapS how long a committee stays valid after it is replaced
    */
   public static OracleParams development(long overlapS) {
     long answersAfterS = 600;

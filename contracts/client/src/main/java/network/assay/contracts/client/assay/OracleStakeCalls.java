@@ -10,7 +10,7 @@ import network.assay.contracts.protocol.OracleRegistration;
 import network.assay.contracts.protocol.Report;
 import network.assay.contracts.protocol.Signature;
 
-/** OracleStake: what oracles have to lose, and how they are paid. Amounts are token base units. */
+/** Calls OracleStake, which holds oracles' stake and pays them. Amounts are in base units. */
 public final class OracleStakeCalls {
   private final ContractReader reader;
   private final Address contract;
@@ -23,12 +23,12 @@ public final class OracleStakeCalls {
   }
 
   /**
-   * Stake behind an oracle's key.
+   * The stake that backs an oracle's key.
    *
-   * @param operator who put it there and is paid; zero where the key is not registered
-   * @param staked all of it, unbonding included
-   * @param availableAt when what unbonds may leave, chain time; 0 where nothing does
-   * @param punished the key contradicted itself and is out for ever
+   * @param operator the account that staked it and receives the pay; zero for an unregistered key
+   * @param staked the total, including the unbonding amount
+   * @param availableAt the chain time from which the unbonding amount can be withdrawn; 0 if none
+   * @param punished whether the key was permanently banned for signing contradictory messages
    */
   public record Bond(
       Address operator,
@@ -36,7 +36,7 @@ public final class OracleStakeCalls {
       BigInteger unbonding,
       long availableAt,
       boolean punished) {
-    /** What answers and is not on its way out. */
+    /** Returns the stake that is not unbonding. */
     public BigInteger active() {
       return staked.subtract(unbonding);
     }
@@ -76,19 +76,19 @@ public final class OracleStakeCalls {
     return new Bond(b.operator(), b.staked(), b.unbonding(), b.availableAt(), b.punished());
   }
 
-  /** Sent by the operator, out of his credit; signed by the key. */
+  /** Registers a key with its signature. The operator sends it and stakes from its credit. */
   public TxIntent register(
       String id, OracleRegistration registration, BigInteger amount, Signature keySignature) {
     return TxIntent.call(
         id, contract, OracleStakeAbi.register(registration, amount, keySignature.toArray()).data());
   }
 
-  /** More stake behind a registered key, out of its operator's credit. */
+  /** Adds stake for a registered key from its operator's credit. */
   public TxIntent addStake(String id, Address key, BigInteger amount) {
     return TxIntent.call(id, contract, OracleStakeAbi.addStake(key, amount).data());
   }
 
-  /** From then on `amount` waits to be withdrawn, and answers until it is. */
+  /** Starts unbonding {@code amount}, which remains slashable until it is withdrawn. */
   public TxIntent requestUnbonding(String id, Address key, BigInteger amount) {
     return TxIntent.call(id, contract, OracleStakeAbi.requestUnbonding(key, amount).data());
   }
@@ -97,12 +97,12 @@ public final class OracleStakeCalls {
     return TxIntent.call(id, contract, OracleStakeAbi.cancelUnbonding(key).data());
   }
 
-  /** What waited long enough becomes the operator's credit. */
+  /** Moves stake whose unbonding delay has passed into the operator's credit. */
   public TxIntent withdraw(String id, Address key) {
     return TxIntent.call(id, contract, OracleStakeAbi.withdraw(key).data());
   }
 
-  /** Takes the key out of every committee, for ever. */
+  /** Permanently removes the key from every committee. */
   public TxIntent resign(String id, Address key) {
     return TxIntent.call(id, contract, OracleStakeAbi.resign(key).data());
   }
@@ -132,12 +132,12 @@ public final class OracleStakeCalls {
         OracleStakeAbi.proveTwoVerdicts(settlement, first.abi(), second.abi()).data());
   }
 
-  /** Shares what came in among the oracles; anyone. */
+  /** Distributes the collected fees among the oracles. Anyone may send it. */
   public TxIntent pay(String id) {
     return TxIntent.call(id, contract, OracleStakeAbi.pay().data());
   }
 
-  /** Removes a seated key whose stake is too small, once the first committee's time is over. */
+  /** Removes a committee member whose stake is too small after its grace period. */
   public TxIntent dropUnbonded(String id, Address key) {
     return TxIntent.call(id, contract, OracleStakeAbi.dropUnbonded(key).data());
   }

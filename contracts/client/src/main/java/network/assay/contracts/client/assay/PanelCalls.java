@@ -25,7 +25,7 @@ import network.assay.contracts.protocol.ResultComplaint;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.VerdictCode;
 
-/** The DisputeCourt's other way, for any work: a panel looks at the job again and votes. */
+/** Calls the DisputeCourt for appeals, in which a panel re-examines any kind of job and votes. */
 public final class PanelCalls {
   /** The code of a {@link PanelVote} by a member that cannot judge the case. It pays nothing. */
   public static final int ABSTAIN = 0;
@@ -46,7 +46,7 @@ public final class PanelCalls {
     this.court = at.place("DisputeCourt");
   }
 
-  /** Who decides a case; in the order of IPanelDraw.Panel. */
+  /** The kind of panel that decides a case, in the order of IPanelDraw.Panel. */
   public enum Panel {
     NAMED,
     AWAITED,
@@ -54,14 +54,14 @@ public final class PanelCalls {
   }
 
   /**
-   * A job's last case.
+   * A job's latest appeal case.
    *
-   * @param number from 1, of its job; 0: it had none
+   * @param number the case number within the job, from 1; 0 if the job has had no case
    * @param bond token base units
    * @param voteUntil chain time, seconds
-   * @param generation of the named panel
-   * @param excluded members, as bits, who sit in the job's own committee: they have no vote
-   * @param voted members, as bits
+   * @param generation the version of the appointed panel's member list
+   * @param excluded bitmask of members that cannot vote because they are in the job's committee
+   * @param voted bitmask of members that have voted
    */
   public record Case(
       Address challenger,
@@ -75,17 +75,17 @@ public final class PanelCalls {
       Panel panel) {}
 
   /**
-   * A challenge, as one key sees it.
+   * A challenge from the point of view of one oracle key.
    *
-   * @param last the job's last case
-   * @param member the key's index in its panel; -1 where it has no say, or nobody was drawn yet
+   * @param last the job's latest case
+   * @param member the key's index in the panel; -1 if it cannot vote or no panel is drawn yet
    */
   public record Appeal(VerdictChallenged challenge, Case last, int member) {
     private boolean isOpen() {
       return last.isOpen() && last.number() == challenge.number();
     }
 
-    /** Whether the key decides this case, too. */
+    /** Whether the case is open and the key is a voting member of its panel. */
     public boolean isOurs() {
       return isOpen() && member >= 0;
     }
@@ -94,7 +94,7 @@ public final class PanelCalls {
       return member >= 0 && (last.voted() >> member & 1) != 0;
     }
 
-    /** Whether it can still come to wait for the key's vote. */
+    /** Whether the case is open and may still need this key's vote. */
     public boolean isUndecided() {
       return isOpen() && !hasVoted() && (member >= 0 || last.panel() == Panel.AWAITED);
     }
@@ -114,7 +114,7 @@ public final class PanelCalls {
         Bounds.constant(Panel.values(), c.panel()));
   }
 
-  /** Who decides an open case, by index; nobody before the panel is drawn. */
+  /** Returns an open case's panel members by index, or an empty list before the draw. */
   public List<Address> members(long jobId, Case open) {
     return switch (open.panel()) {
       case AWAITED -> List.of();
@@ -172,7 +172,7 @@ public final class PanelCalls {
         .reversed();
   }
 
-  /** Back to the end of the job's last closed case, or to its first challenge. It must have one. */
+  /** Reads the logs back to the job's last closed case or first challenge. One must exist. */
   private List<ChainLog> caseLogs(long jobId) {
     LogFilter filter =
         LogFilter.of(List.of(court))
@@ -196,12 +196,12 @@ public final class PanelCalls {
         .map(VerdictChallenged.class::cast);
   }
 
-  /** What a challenge costs, out of the caller's credit; back where another verdict comes of it. */
+  /** Returns a challenge's bond, which is paid from credit and refunded if the verdict changes. */
   public BigInteger bond(long jobId, BigInteger price) {
     return reader.read(court, DisputeCourtAbi.bondsOf(jobId, price)).challengeBond();
   }
 
-  /** What this key has to do with a challenge. */
+  /** Looks up the state of a challenge's case, and the key's position in its panel. */
   public Appeal appeal(VerdictChallenged challenge, Address key) {
     Case last = caseOf(challenge.jobId());
     int member = last.isOpen() ? members(challenge.jobId(), last).indexOf(key) : -1;
@@ -222,7 +222,7 @@ public final class PanelCalls {
         .toList();
   }
 
-  /** What a panel put in place of the last verdict; empty where that stands. */
+  /** Returns the verdict with which a panel replaced the last one, or empty if none did. */
   public Optional<VerdictCode> overturned(long jobId) {
     if (caseOf(jobId).number() == 0) {
       return Optional.empty();
@@ -235,9 +235,9 @@ public final class PanelCalls {
   }
 
   /**
-   * Doubts a verdict.
+   * Challenges a verdict.
    *
-   * @param note why, for whoever judges; that of a {@link ResultComplaint} tells everybody a secret
+   * @param note the public reason for the panel; a {@link ResultComplaint} reveals the result key
    */
   public TxIntent challenge(String id, Shown shown, byte[] note) {
     return TxIntent.call(id, court, DisputeCourtAbi.challenge(shown.encoded(), note).data());
@@ -258,7 +258,7 @@ public final class PanelCalls {
         id, court, DisputeCourtAbi.dissent(shown.encoded(), signature.toArray()).data());
   }
 
-  /** Draws the panel, by anyone; empty until a block follows the one that decides it. */
+  /** Draws the panel. Anyone may send it. Empty until the randomness block has a successor. */
   public Optional<TxIntent> drawPanel(String id, Shown shown) {
     long anchor =
         reader.read(at.place("PanelDraw"), PanelDrawAbi.drawOf(shown.jobId())).made().anchor();
@@ -273,13 +273,13 @@ public final class PanelCalls {
         TxIntent.call(id, court, DisputeCourtAbi.drawPanel(shown.encoded(), header).data()));
   }
 
-  /** Where a member signs. */
+  /** Returns the EIP-712 domain in which panel members sign their votes. */
   public Eip712Domain domain() {
     return Eip712Domain.assay(at.chainId(), court);
   }
 
   /**
-   * Hands in one member's vote, by anyone; that which completes the quorum decides.
+   * Submits one member's vote. Anyone may send it, and the case is decided at the quorum.
    *
    * @param member the signer's index in {@link #members}
    */
@@ -323,7 +323,7 @@ public final class PanelCalls {
         .orElse(BigInteger.ZERO);
   }
 
-  /** Settles a bond of an ended case, which settled only its first eight. Anyone may call. */
+  /** Settles a bond beyond the eight that ending a case settles itself. Anyone may call. */
   public TxIntent settleBond(String id, long jobId, long number) {
     return TxIntent.call(id, court, DisputeCourtAbi.settleBond(jobId, number).data());
   }

@@ -18,8 +18,8 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TopUp;
 
 /**
- * RateMarket: a metered job's life. Writes are intents for a TransactionSender; {@code id} is the
- * caller's idempotency key.
+ * Calls the RateMarket, which holds metered jobs. Methods that change state return an intent for a
+ * TransactionSender, with {@code id} as the caller's idempotency key.
  */
 public final class RateCalls extends JobCalls {
 
@@ -32,10 +32,10 @@ public final class RateCalls extends JobCalls {
             RateMarketAbi::isBoundTo, RateMarketAbi::liableUntil, RateMarketAbi::releaseLocks));
   }
 
-  /** What a device has here: offers below the floor are void; the volume sums all escrows. */
+  /** A device's lowest valid offer nonce, active job count and total escrow in this market. */
   public record DeviceUse(long nonceFloor, long active, BigInteger volume) {}
 
-  /** The job; state NONE where there is none of this id. */
+  /** Reads a job. Its state is NONE if no job has this id. */
   public RateFacts job(long jobId) {
     var job = readJob(jobId, RateMarketAbi.job(jobId));
     return new RateFacts(
@@ -72,12 +72,12 @@ public final class RateCalls extends JobCalls {
     return new DeviceUse(use.nonceFloor(), use.active(), use.volume());
   }
 
-  /** Chain time until which no new jobs begin; 0 where they never paused. */
+  /** Returns the chain time until which new jobs are paused, or 0 if they never were. */
   public long pausedUntil() {
     return reader.read(market, RateMarketAbi.pausedUntil());
   }
 
-  /** Pays for an Order and begins it with the device's Accept. */
+  /** Funds an Order and starts its job with the device's Accept. */
   public TxIntent open(
       String id,
       Order order,
@@ -90,9 +90,9 @@ public final class RateCalls extends JobCalls {
   }
 
   /**
-   * Adds to a running job.
+   * Adds funds to a running job's escrow.
    *
-   * @param payment binds the TopUp as an opening's binds the Order
+   * @param payment signed for the TopUp, in the same way as the first payment is for the Order
    */
   public TxIntent topUp(String id, TopUp topUp, JobCard card, int lane, Payment payment) {
     return intent(
@@ -101,24 +101,24 @@ public final class RateCalls extends JobCalls {
             topUp.jobId(), card, topUp.funded(), topUp.amount(), lane, payment.abi()));
   }
 
-  /** What a session's consumer owes by his own word. */
+  /** A consumer's signed voucher for a session, with the job's card. */
   public record Claim(long jobId, JobCard card, BigInteger cumulative, Signature signature) {
     private Structs.VoucherClaim abi() {
       return new Structs.VoucherClaim(jobId, card, cumulative, signature.toArray());
     }
   }
 
-  /** Hands in vouchers of many sessions at once; those of which nothing is left are skipped. */
+  /** Redeems several vouchers at once, skipping those that have nothing left to pay. */
   public TxIntent claimBatch(String id, List<Claim> vouchers) {
     return intent(id, RateMarketAbi.claimBatch(vouchers.stream().map(Claim::abi).toList()));
   }
 
-  /** Ends the job's time: after a notice for its consumer, at once for its provider. */
+  /** Stops a job: after a notice period if the consumer sends it, at once if the provider does. */
   public TxIntent stop(String id, long jobId, JobCard card) {
     return intent(id, RateMarketAbi.stop(jobId, card));
   }
 
-  /** The default after closesAt, by anyone: the rest of the escrow is refunded. */
+  /** Closes a job after closesAt and refunds its remaining escrow. Anyone may send it. */
   public TxIntent close(String id, long jobId, JobCard card) {
     return intent(id, RateMarketAbi.close(List.of(new Structs.ShownJob(jobId, card))));
   }

@@ -4,16 +4,16 @@ import java.math.BigInteger;
 import network.assay.contracts.protocol.JobState;
 
 /**
- * A metered job as its market keeps it; see IRateBook.RateView. Amounts are token base units, times
- * chain time in seconds.
+ * A metered job as the RateMarket stores it (see IRateBook.RateView). Amounts are in token base
+ * units, and times in seconds of chain time.
  *
- * @param state with FINAL where it is that
- * @param session paid by the request, on vouchers alone
- * @param stopping somebody stopped it: {@code runUntil} only falls
- * @param closesAt after it anyone may close the job
- * @param funded all that ever came in, less what went back
- * @param paid by vouchers and verdicts
- * @param locked of the provider's stake
+ * @param state the current state, including FINAL, which is derived from the time
+ * @param session whether the job is paid per request, by vouchers only
+ * @param stopping whether a stop was requested, after which {@code runUntil} can only decrease
+ * @param closesAt the time after which anyone may close the job
+ * @param funded the total paid into escrow, minus refunds
+ * @param paid the total paid by vouchers and verdicts
+ * @param locked the part of the provider's stake that is locked for the job
  */
 public record RateFacts(
     JobState state,

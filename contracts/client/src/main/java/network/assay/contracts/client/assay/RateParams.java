@@ -3,7 +3,7 @@ package network.assay.contracts.client.assay;
 import java.math.BigInteger;
 
 /**
- * The numbers of the market for metered jobs, fixed at deployment; see IRateBook.Params.
+ * The RateMarket's parameters, fixed at deployment (see IRateBook.Params).
  *
  * @param closeValue token base units
  */
@@ -18,12 +18,12 @@ public record RateParams(
     long orderWindowMaxS) {
   private static final BigInteger DOLLAR = BigInteger.valueOf(1_000_000);
 
-  /** Windows of seconds. */
+  /** Returns parameters for development chains, with windows as short as a few seconds. */
   public static RateParams development() {
     return new RateParams(0, 5, 30, 60, DOLLAR.multiply(BigInteger.valueOf(100)), 1, 3_600, 3_600);
   }
 
-  /** The same parameters with another longest job. */
+  /** Returns a copy with the given maximum job duration. */
   public RateParams withWindowMax(long seconds) {
     return new RateParams(
         feeBps,

@@ -13,7 +13,7 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.QuorumSignatures;
 import network.assay.contracts.protocol.Report;
 
-/** Settlement: reports in, pay and slashes out. */
+/** Calls the Settlement contract, which accepts reports, releases pay and slashes stake. */
 public final class SettlementCalls {
   private static final int VERDICTS_BYTES_MAX = 256 * 53;
   private static final int CARDS_BYTES_MAX = 256 * JobCard.SIZE;
@@ -27,20 +27,20 @@ public final class SettlementCalls {
     this.contract = contract;
   }
 
-  /** Pay and stake of an account that a bucket holds. */
+  /** An account's funds and locked stake that the Settlement contract holds. */
   public record Holding(BigInteger amount, BigInteger lock) {
     public boolean isZero() {
       return amount.signum() == 0 && lock.signum() == 0;
     }
   }
 
-  /** What {@code claim} would move now. */
+  /** Returns the funds and stake that {@code claim} would release now. */
   public Holding claimable(Address account) {
     var held = reader.read(contract, SettlementAbi.claimableOf(account));
     return new Holding(held.amount(), held.lock());
   }
 
-  /** What still waits for its challenge window. */
+  /** Returns the funds and stake that are held until their challenge window ends. */
   public Holding pending(Address account) {
     var held = reader.read(contract, SettlementAbi.pendingOf(account));
     return new Holding(held.amount(), held.lock());
@@ -49,8 +49,8 @@ public final class SettlementCalls {
   /**
    * Settles a report.
    *
-   * @param cards one for each verdict, in their order; a wrong one only postpones its own verdict,
-   *     and none at all postpones every one
+   * @param cards one for each verdict, in the same order. A wrong card postpones only its own
+   *     verdict, and an empty list postpones all of them.
    */
   public TxIntent settle(
       String id, Report report, byte[] verdicts, List<JobCard> cards, QuorumSignatures quorum) {
@@ -80,7 +80,7 @@ public final class SettlementCalls {
     return TxIntent.call(id, contract, SettlementAbi.slash(jobId, card, outcome).data());
   }
 
-  /** What a settle transaction carried; enough for a receipt. */
+  /** The arguments of a settle transaction that a receipt needs. */
   public record Settled(Report report, byte[] verdicts, QuorumSignatures quorum) {}
 
   /** Reads a settle transaction's input. */

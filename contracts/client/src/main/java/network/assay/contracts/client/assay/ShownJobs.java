@@ -19,8 +19,8 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.cache.BoundedMap;
 
 /**
- * A job's events from its market's logs, for callers that follow nothing. The search runs backwards
- * to the job's first event. For an old job, the market's state tells where to start.
+ * Finds a job's events in its market's logs, for callers that do not follow the chain. The search
+ * runs backwards to the job's first event. For an old job, the market's state gives the start.
  */
 final class ShownJobs {
   /** Searching this many blocks costs less than locating a job by its time. */
@@ -37,9 +37,7 @@ final class ShownJobs {
   private final Map<Long, List<JobEvent>> remembered =
       Collections.synchronizedMap(BoundedMap.lru(REMEMBERED_MAX));
 
-  /**
-   * @param market whose logs are read
-   */
+  /** Creates a reader for the logs of the contract at {@code market}. */
   ShownJobs(RpcEndpoints rpc, AssayEvents events, Deployment at, Address market) {
     this.rpc = rpc;
     this.events = events;
@@ -59,7 +57,7 @@ final class ShownJobs {
             .orElseGet(() -> events(jobId)));
   }
 
-  /** All that the market said of a job, oldest first. */
+  /** Returns all of the job's market events, oldest first. */
   List<JobEvent> events(long jobId) {
     Optional<List<JobEvent>> found =
         state(jobId) == JobState.NONE
@@ -83,7 +81,7 @@ final class ShownJobs {
         .orElseThrow(() -> unknown(jobId));
   }
 
-  /** The search stops at the last verdict, or at the job's start. */
+  /** Returns the job's latest outcome, searching back only to that verdict or the job's start. */
   Optional<JobOutcome> lastOutcome(long jobId) {
     if (state(jobId) == JobState.NONE) {
       return Optional.empty();
@@ -107,7 +105,7 @@ final class ShownJobs {
     return search(jobId, Math.max(at.deployBlock(), head - RECENT_BLOCKS), head);
   }
 
-  /** A verdict came one challenge window before the job's deadline. */
+  /** Finds the events up to the verdict, which is one challenge window before the deadline. */
   private Optional<List<JobEvent>> upToVerdict(long jobId) {
     JobFacts job = fixed().job(jobId);
     if (job.state() != JobState.REPORTED && job.state() != JobState.FINAL) {
@@ -137,7 +135,7 @@ final class ShownJobs {
         && fixed().isReportedAs(jobId, fold.card().get(), fold.outcome().get());
   }
 
-  /** Empty unless the job began within these blocks. */
+  /** Returns the job's events in a block range, or empty unless the job began in that range. */
   private Optional<List<JobEvent>> search(long jobId, long from, long to) {
     List<JobEvent> found = newest(jobId, from, to, ShownJobs::isBeginning);
     return !found.isEmpty() && isBeginning(found.getFirst())

@@ -5,17 +5,17 @@ import network.assay.contracts.bindings.UptoProxyStandIn;
 import network.assay.contracts.client.deploy.Bytecode;
 
 /**
- * Runtime code that a development chain has from its start at the addresses of others' contracts.
- * No deployment of ours ever creates it: {@link Bytecode} does not know it.
+ * Runtime code of mock third-party contracts, which a development chain has from genesis at the
+ * real contracts' addresses. A deployment never creates them, so {@link Bytecode} omits them.
  */
 public final class StandIns {
-  /** The last words of a constructor without arguments: refuse coins, and INVALID. */
+  /** The last opcodes of an empty constructor: the revert that rejects ETH, then INVALID. */
   private static final String CONSTRUCTOR_END = "5f80fdfe";
 
-  /** Permit2, as far as a payment with a witness goes. */
+  /** A mock of Permit2 that supports only payments with a witness. */
   public static final String PERMIT2 = runtime(Permit2StandIn.BINARY);
 
-  /** x402's UptoPermit2Proxy. */
+  /** A mock of x402's UptoPermit2Proxy. */
   public static final String UPTO_PROXY = runtime(UptoProxyStandIn.BINARY);
 
   private StandIns() {}

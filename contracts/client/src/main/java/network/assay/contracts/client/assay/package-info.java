@@ -1,6 +1,4 @@
-/**
- * Our contracts as typed reads, writes and events: the only way in which the nodes speak to them.
- */
+/** Typed reads, transactions and events of Assay's contracts, through which nodes use them. */
 @NullMarked
 package network.assay.contracts.client.assay;
 

@@ -18,9 +18,9 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.protocol.Address;
 
-/** Who would judge again what the committee has judged, were it challenged now. */
+/** Checks that a panel could decide an appeal against the current committee's verdicts. */
 final class AppealChecks {
-  /** Where a chain keeps the hashes of 8,191 blocks. Source: EIP-2935. */
+  /** The address of EIP-2935's contract, which stores the last 8,191 block hashes. */
   private static final String HISTORY = "0x0000f90827f1c53a10cb7a02335b175320002935";
 
   private static final String DELAY = "delay before a draw";
@@ -55,7 +55,7 @@ final class AppealChecks {
     ChainPreset.of(rpc.chainId()).ifPresent(chain -> findings.ask(DELAY, () -> delay(chain)));
   }
 
-  /** Which of the two panels it would be; neither is no mistake, but nobody should overlook it. */
+  /** Reports whether a drawn or the appointed panel would decide, with a note if neither can. */
   private CheckResult way() {
 
     long epoch = contracts.committee().currentEpoch();
@@ -93,7 +93,7 @@ final class AppealChecks {
             + " must agree. Matrix work can be challenged all the same");
   }
 
-  /** The chain does not show whether a member's node runs, but it shows one that cannot vote. */
+  /** Checks that members can pay gas to vote. The chain cannot show whether their nodes run. */
   private CheckResult withGas(String panel) {
     String found = panel + ". The members' nodes were not contacted";
     List<Address> unfunded =
@@ -108,7 +108,7 @@ final class AppealChecks {
                 .formatted(found, unfunded, Units.eth(VOTE_WEI)));
   }
 
-  /** The seed's block must be over before half of the time to vote is. */
+  /** Checks that the block that seeds a draw arrives well within half of the voting window. */
   private CheckResult time() {
     CourtParams court = contracts.panel().params();
     long delayBlocks = court.draw().delayBlocks();
