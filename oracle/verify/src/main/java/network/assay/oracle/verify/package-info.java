@@ -1,7 +1,7 @@
 /**
- * Evidence, trust anchors and time in; findings and a verdict out. Pure: no clock, no network, no
- * file, no randomness, so that a whole committee runs in one deterministic simulation and anyone
- * may check a verdict again for himself.
+ * Computes findings and verdicts from evidence, trust anchors and a time. The code is pure: it
+ * reads no clock, network, file or random source. A whole committee can therefore run in one
+ * deterministic simulation, and anyone can reproduce a verdict.
  */
 @NullMarked
 package network.assay.oracle.verify;

@@ -24,12 +24,11 @@ import network.assay.oracle.verify.work.Band;
 import network.assay.oracle.verify.work.ModelRunner;
 
 /**
- * A job of one passage with its whole result, and so with its only right verdict.
+ * A one-passage embedding job whose full result, and therefore correct verdict, is known.
  *
- * <p>One passage has one embedding under the root that the device signed: an oracle that was shown
- * any row was shown this embedding. So whoever signed OK over a wrong one did not verify, whatever
- * the device did to whom. The reverse is no proof: a device can withhold openings from one oracle,
- * which then rightly says FRAUD of work that is right.
+ * <p>The device's signed root commits to a single embedding, so every sample includes it. An oracle
+ * that signed OK for a wrong embedding therefore did not verify the job. FRAUD on correct work
+ * proves nothing, because a device can withhold its openings from one oracle.
  */
 public final class KnownJob {
   private final long jobId;
@@ -43,12 +42,12 @@ public final class KnownJob {
   }
 
   /**
-   * Runs the job again.
+   * Re-runs the job to determine its correct verdict.
    *
-   * @param bundle hostile
-   * @param result the one result leaf, hostile
-   * @param market whose domain the terms were signed in
-   * @throws ProtocolException where it is no such job, or this machine cannot tell what is right
+   * @param bundle the untrusted evidence bundle
+   * @param result the untrusted result, which is a single leaf
+   * @param market the EIP-712 domain in which the Order and the Offer were signed
+   * @throws ProtocolException if the job is unsuitable, or its verdict cannot be determined here
    */
   public static KnownJob of(byte[] bundle, byte[] result, Eip712Domain market, ModelRunner models) {
     BundleIntake.Usable usable = usable(bundle, market);
@@ -83,7 +82,7 @@ public final class KnownJob {
     return new KnownJob(commit.jobId(), right, ok);
   }
 
-  /** Whatever an oracle would not have acknowledged binds nobody. */
+  /** Applies the oracles' intake checks, since a bundle that they would refuse proves nothing. */
   private static BundleIntake.Usable usable(byte[] bytes, Eip712Domain market) {
     EvidenceBundle bundle = EvidenceBundle.parse(bytes);
     Bytes32 orderHash = bundle.order().digest(market);
@@ -120,12 +119,12 @@ public final class KnownJob {
     return jobId;
   }
 
-  /** OK or FRAUD. */
+  /** Returns the correct verdict, OK or FRAUD. */
   public VerdictCode right() {
     return right;
   }
 
-  /** Which verdict an observation is of; empty where it pays something else, or names no result. */
+  /** Returns the verdict with this hash, or empty if the hash is for another payment or result. */
   public Optional<VerdictCode> said(Bytes32 verdictHash) {
     return Arrays.stream(VerdictCode.values())
         .filter(code -> verdict(code).hash().equals(verdictHash))
@@ -138,7 +137,7 @@ public final class KnownJob {
         : new PackedVerdict(jobId, code, BigInteger.ZERO, Bytes32.ZERO);
   }
 
-  /** Whether only somebody who did not verify can have signed this. */
+  /** Whether signing this verdict proves that an oracle did not verify: OK for a wrong result. */
   public boolean isProof(Bytes32 verdictHash) {
     return right == VerdictCode.FRAUD && verdictHash.equals(ok.hash());
   }

@@ -1,4 +1,4 @@
-/** Jobs whose right verdict is known: who signed another did not verify. */
+/** Canary jobs, whose correct verdict is known and which expose oracles that do not verify. */
 @NullMarked
 package network.assay.oracle.verify.canary;
 

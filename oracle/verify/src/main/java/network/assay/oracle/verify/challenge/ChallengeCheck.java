@@ -13,8 +13,8 @@ import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.work.gemm.GemmCheck;
 
 /**
- * Whether what was committed in a challenge is the work of its seed. Bytes of an opening: labels of
- * the memory first ({@code MemoryOpening}), since they are timed, then the rows ({@code
+ * Checks that a device's commitment in a GPU challenge is the work that its seed defines. An
+ * opening has the timed memory labels ({@code MemoryOpening}) first, then the matrix rows ({@code
  * MatrixOpening}).
  */
 public final class ChallengeCheck {
@@ -23,10 +23,9 @@ public final class ChallengeCheck {
   /**
    * Checks an opening.
    *
-   * @param randomness of the draw, from all oracles that gave nonces; unknown when the device
-   *     committed
-   * @param own a secure source of this oracle's secrets, used after the commitment came
-   * @param memoryShown is told when the last label has been read
+   * @param randomness the sample's seed from the oracles' nonces, unknown when the device committed
+   * @param own this oracle's secure random generator, used only after the commitment
+   * @param memoryShown called when the last memory label has been read
    */
   public static Finding check(
       ClassProfile profile,
@@ -54,7 +53,7 @@ public final class ChallengeCheck {
         asWork(profile, commit), ChallengeDraws.rows(randomness, commit, profile), own, in);
   }
 
-  /** The same claim in the form of a job's; nobody signed it, and nobody is shown it. */
+  /** Builds an unsigned, internal WorkCommit so that the matrix check for jobs can be reused. */
   private static WorkCommit asWork(ClassProfile profile, ChallengeCommit commit) {
     return new WorkCommit(
         commit.slot(),

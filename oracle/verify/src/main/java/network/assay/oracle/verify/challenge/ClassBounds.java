@@ -5,20 +5,20 @@ import java.util.List;
 import network.assay.contracts.protocol.ClassProfile;
 
 /**
- * What a challenge's time says of a card. The median of 2f+1 oracles' clocks lies between two
- * honest ones, whatever f of them say.
+ * How a GPU's time in a challenge compares with its class. The time is the median measured by 2f+1
+ * oracles, which f faulty oracles cannot move outside the range of honest measurements.
  */
 public enum ClassBounds {
-  /** At most 1.15 times the class's median and a round trip. */
+  /** Full rate: at most 1.15 times the class's median time, plus a round trip. */
   FULL,
-  /** At most 1.5 times: the class at a reduced rate. */
+  /** Reduced rate: at most 1.5 times the class's median time, plus a round trip. */
   REDUCED,
   /** Slower than the class. */
   TOO_SLOW,
-  /** Below 0.8 times the median: another card than it says. */
+  /** Below 0.8 times the class's median time, so the GPU is not of the claimed class. */
   TOO_FAST;
 
-  /** The median; of an even number the higher one of the two. */
+  /** Returns the median, using the higher middle value for an even count. */
   public static long median(List<Long> timesMs) {
     if (timesMs.isEmpty()) {
       throw new IllegalArgumentException("expected at least one clock");
@@ -27,7 +27,7 @@ public enum ClassBounds {
     return Arrays.stream(sorted).skip(sorted.length / 2).findFirst().orElseThrow();
   }
 
-  /** What this time, the median of the oracles' clocks, says. */
+  /** Classifies the median of the times that the oracles measured. */
   public static ClassBounds of(ClassProfile profile, long medianMs) {
     long hundredfold = medianMs * 100;
     long trip = profile.roundTripMs() * 100;

@@ -13,20 +13,20 @@ import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
 import network.assay.oracle.verify.Finding;
 
-/** Whether oracles' signed results confirm a device's class: anybody judges the same. */
+/** Checks whether oracles' signed results confirm a device's GPU class. Anyone can run it. */
 public final class ClassConfirmation {
 
-  /** An oracle's signed word. */
+  /** A challenge result with an oracle's signature. */
   public record SignedResult(ChallengeResult result, Signature signature) {}
 
   private ClassConfirmation() {}
 
   /**
-   * Judges results of one challenge.
+   * Evaluates the results of one challenge.
    *
-   * @param domain of the OracleCommittee
-   * @param results of this committee's oracles, one each, all about one commitment
-   * @return accepted with the rate it was confirmed for; inconclusive where fewer than 2f+1 hold
+   * @param domain the EIP-712 domain of the OracleCommittee
+   * @param results at most one result per oracle of the committee, all for the same commitment
+   * @return accepted with the confirmed rate, rejected, or inconclusive if fewer than 2f+1 passed
    */
   public static Finding judge(
       Committee committee,

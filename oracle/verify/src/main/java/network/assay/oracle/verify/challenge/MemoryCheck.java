@@ -12,18 +12,18 @@ import network.assay.contracts.protocol.challenge.MemoryOpening;
 import network.assay.oracle.verify.Finding;
 
 /**
- * Whether the drawn labels of filled memory follow from their parents, all of them under the
- * committed root. Of a memory with a part f of its labels wrong, a part (1−f)^64 escapes: 3.8 % at
- * f = 5 %; what it costs to answer without the memory is time.
+ * Checks that sampled memory labels derive from their parents under the committed root. If a
+ * fraction f of the labels is wrong, the check passes with probability (1−f)^64, or 3.8 % at f = 5
+ * %. A device without the memory must recompute labels, which takes measurable time.
  */
 public final class MemoryCheck {
   private MemoryCheck() {}
 
   /**
-   * Checks the labels, and leaves the stream behind the last of them.
+   * Checks the labels, and leaves the stream positioned after the last one.
    *
-   * @param seed of the challenge
-   * @param width of the fill, a valid one
+   * @param seed the challenge's seed
+   * @param width the width of the memory fill, which must be valid
    */
   public static Finding check(
       Bytes32 seed, long width, Bytes32 root, long[] drawn, DataInputStream in) throws IOException {

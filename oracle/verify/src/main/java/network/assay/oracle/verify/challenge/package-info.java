@@ -1,6 +1,6 @@
 /**
- * GPU challenges: whether a card of this class, with this memory, answers for this device key;
- * docs/PROTOCOL.md, 17.
+ * Verifies GPU challenges, which test whether a device has a GPU of the claimed class and memory.
+ * See docs/PROTOCOL.md, 17.
  */
 @NullMarked
 package network.assay.oracle.verify.challenge;

@@ -1,4 +1,4 @@
-/** A job's matrix work, by the rows that oracles drew. */
+/** Verifies a job's matrix products by checking the rows that the oracles sampled. */
 @NullMarked
 package network.assay.oracle.verify.matrix;
 

@@ -476,7 +476,7 @@ public final class ReceiptVerifier {
     return null;
   }
 
-  /** The names of the checks of every receipt, in order. */
+  /** Returns the names of the checks that run on every receipt, in order. */
   public static List<String> checkNames() {
     return List.of(
         "deployment",

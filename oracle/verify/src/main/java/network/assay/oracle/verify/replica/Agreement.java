@@ -12,37 +12,37 @@ import java.util.function.BiPredicate;
 import network.assay.contracts.protocol.Address;
 
 /**
- * Whether answers agree enough to be believed.
+ * Decides whether the results of replicated work agree well enough to be accepted.
  *
- * <p>Answers that are alike form a group. Given each member's credibility, a group is right with
- * the probability that all of it is right and all others are wrong, among everything that could
- * have led to these groups. Wrong answers are assumed to be the same: cheats collude.
+ * <p>Matching results form a group. From the members' credibility, the class computes the
+ * conditional probability that one group is right and all others are wrong. Wrong results are
+ * assumed to match each other, because cheating providers may collude.
  */
 public final class Agreement {
   private Agreement() {}
 
-  /** What is to be done. */
+  /** The outcome of comparing the results. */
   public sealed interface Decision {}
 
   /**
-   * Believed.
+   * One group's result is accepted.
    *
-   * @param group whose answer it is
-   * @param others who answered something else
+   * @param group the devices that returned the accepted result
+   * @param others the devices that returned a different result
    */
   public record Agreed(Set<Address> group, Set<Address> others, double probability)
       implements Decision {}
 
-  /** Not yet: another operator is to be drawn. */
+  /** No group is probable enough yet, so another replica is needed. */
   public record Undecided(double probability) implements Decision {}
 
   /**
-   * Judges.
+   * Selects the most probable group, and accepts it if it reaches the threshold.
    *
-   * @param answers by device
+   * @param answers the results by device
    * @param alike equality, or the tolerance that the job declares
-   * @param credibility of each device's operator
-   * @param wanted probability from which on a group is believed
+   * @param credibility the credibility of each device's provider
+   * @param wanted the minimum probability at which a group is accepted
    */
   public static <T> Decision judge(
       Map<Address, T> answers,
@@ -78,10 +78,10 @@ public final class Agreement {
   }
 
   /**
-   * Those whose answers are alike, where there are enough of them. Says by numbers alone what every
-   * oracle must say alike; credibility is for who chooses how many to ask.
+   * Returns a group of at least {@code least} devices with matching results. It only counts and
+   * ignores credibility, so that every oracle reaches the same decision.
    *
-   * @param least more than half of all that were asked, so that there is one such group at most
+   * @param least more than half of the replicas, so that at most one group qualifies
    */
   public static <T> Optional<Set<Address>> majority(
       Map<Address, T> answers, BiPredicate<T, T> alike, int least) {
@@ -89,8 +89,8 @@ public final class Agreement {
   }
 
   /**
-   * With a tolerance alikeness need not be transitive: a group is whoever is like the answer that
-   * most are like.
+   * Groups the results. Matching within a tolerance is not transitive, so each group is formed
+   * around the remaining result that matches the most others.
    */
   private static <T> List<Set<Address>> groups(Map<Address, T> answers, BiPredicate<T, T> alike) {
     Set<Address> left = new TreeSet<>(answers.keySet());

@@ -3,12 +3,12 @@ package network.assay.oracle.verify.replica;
 import java.math.BigInteger;
 
 /**
- * How many of an operator's jobs must be tested so that cheating does not pay, from what he has at
- * stake and what he could gain: the standing bond's rule (docs/PROTOCOL.md §11), solved for the
- * rate: bond ≥ 1.5 · price / (rate · detection).
+ * Computes the share of a provider's jobs that must be tested so that cheating does not pay. It
+ * solves the bond rule of docs/PROTOCOL.md §11 for the rate: bond ≥ 1.5 · price / (rate ·
+ * detection).
  */
 public final class AuditRate {
-  /** One. */
+  /** A rate of 100 %, in parts per million. */
   public static final int PPM = 1_000_000;
 
   private static final BigInteger MARGIN_PPM = BigInteger.valueOf(1_500_000);
@@ -16,13 +16,13 @@ public final class AuditRate {
   private AuditRate() {}
 
   /**
-   * The rate, rounded up.
+   * Returns the required audit rate, rounded up.
    *
-   * @param price of a job, which is more than anybody saves by not doing it; token base units
-   * @param bond all of which one detection costs
+   * @param price a job's price in base units, an upper bound on what cheating can save
+   * @param bond the stake that the provider loses on one detection
    * @param detectionPpm share of tests that a cheat fails, in parts per million
-   * @return parts per million; {@link #PPM} where even testing everything is not enough, too: see
-   *     {@link #isCovered}
+   * @return the rate in parts per million, capped at {@link #PPM} even if testing every job is not
+   *     enough; see {@link #isCovered}
    */
   public static int ppm(BigInteger price, BigInteger bond, int detectionPpm) {
     if (price.signum() <= 0 || detectionPpm <= 0 || detectionPpm > PPM) {
@@ -37,7 +37,7 @@ public final class AuditRate {
         : PPM;
   }
 
-  /** Whether there is a rate at which cheating does not pay: else he gets no such job. */
+  /** Returns whether the bond is large enough for some audit rate to make cheating unprofitable. */
   public static boolean isCovered(BigInteger price, BigInteger bond, int detectionPpm) {
     return bond.signum() > 0
         && rate(price, bond, detectionPpm).compareTo(BigInteger.valueOf(PPM)) <= 0;

@@ -14,16 +14,16 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * Jobs whose answer is known, given out among the others. They are jobs that were agreed on before:
- * nothing tells them from new ones, as long as nobody gets one twice, or one that he answered when
- * it was new.
+ * A pool of canaries: jobs with a known result that are mixed in with real jobs to test providers.
+ * They are earlier jobs whose replicas agreed. A provider cannot tell them from new jobs, because
+ * it never receives one that it has already seen.
  */
 public final class Canaries {
 
   /**
-   * A job with its answer.
+   * A job with its known result.
    *
-   * @param resultRoot what was agreed on
+   * @param resultRoot the root of the result on which the replicas agreed
    */
   public record Canary(Bytes32 specHash, Bytes32 resultRoot) {}
 
@@ -32,18 +32,18 @@ public final class Canaries {
   private final Map<Address, Set<Bytes32>> known = new HashMap<>();
 
   /**
-   * An empty pool.
+   * Creates an empty pool.
    *
-   * @param most that are kept; the oldest go first
+   * @param most the maximum number of canaries; the oldest are evicted first
    */
   public Canaries(int most) {
     this.most = most;
   }
 
   /**
-   * Keeps an agreed job.
+   * Adds a job whose replicas agreed to the pool.
    *
-   * @param answeredBy operators who know it
+   * @param answeredBy the providers that ran the job and must not receive it again
    */
   public void learn(Canary canary, Set<Address> answeredBy) {
     answeredBy.forEach(operator -> remember(operator, canary.specHash()));
@@ -59,10 +59,10 @@ public final class Canaries {
   }
 
   /**
-   * Whether an operator's next job is to be a canary, and which; from then on he knows it.
+   * Decides whether a provider's next job is a canary. If so, returns one and marks it as seen.
    *
-   * @param seed secret, and another each time
-   * @param ratePpm {@link AuditRate}
+   * @param seed a secret random value, fresh for each call
+   * @param ratePpm the rate from {@link AuditRate}
    */
   public Optional<Canary> next(Address operator, Bytes32 seed, int ratePpm) {
     Set<Bytes32> his = known.getOrDefault(operator, Set.of());
@@ -76,15 +76,15 @@ public final class Canaries {
   }
 
   /**
-   * Whether the next job is to be a test.
+   * Decides at random, at the given rate, whether the next job is a test.
    *
-   * @param seed secret, and another each time
+   * @param seed a secret random value, fresh for each call
    */
   public static boolean isDue(Bytes32 seed, int ratePpm) {
     return number(seed, 0, AuditRate.PPM) < ratePpm;
   }
 
-  /** Below 2^20 of 2^256: no remainder is favoured noticeably. */
+  /** Derives a number from the seed. Modulo bias is negligible for bounds below 2^20. */
   private static int number(Bytes32 seed, int which, int below) {
     return Keccak.hash(Bytes.start().utf8("assay/canary/v1").raw(seed).u8(which).toArray())
         .toUnsigned()

@@ -1,11 +1,11 @@
 package network.assay.oracle.verify.replica;
 
 /**
- * How likely an operator's next answer is right, from the tests that he passed. One failed test
- * ends it: he gets no more work, which is what makes passed ones worth so much.
+ * The probability that a provider's next result is right, given the tests that it has passed. The
+ * estimate assumes that a provider gets no more work after one failed test.
  *
- * @param faulty share of operators that is assumed to cheat, from 0 to below 1
- * @param passed canaries and audits, none failed
+ * @param faulty the assumed share of cheating providers, from 0 to below 1
+ * @param passed the number of canaries and audits passed, with none failed
  */
 public record Credibility(double faulty, int passed) {
   public Credibility {
@@ -15,7 +15,7 @@ public record Credibility(double faulty, int passed) {
     }
   }
 
-  /** 1 − f untested; after k tests 1 − f / ((1 − f)·k·e), where that is more. */
+  /** Returns max(1 − f, 1 − f / ((1 − f)·k·e)) for f = faulty and k = passed, or 1 − f if k = 0. */
   public double value() {
     double untested = 1 - faulty;
     return passed == 0

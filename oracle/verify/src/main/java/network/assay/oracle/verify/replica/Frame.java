@@ -11,13 +11,13 @@ import javax.imageio.stream.MemoryCacheImageInputStream;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * A rendered picture as brightness, row by row, 0 to 255 (ITU-R BT.601).
+ * A rendered image reduced to its luma (ITU-R BT.601).
  *
- * @param luma width × height of them
+ * @param luma width × height brightness values from 0 to 255, row by row
  */
-@SuppressWarnings("ArrayRecordComponent") // compared by likeness, never with equals
+@SuppressWarnings("ArrayRecordComponent") // compared by similarity, never with equals
 public record Frame(int width, int height, float[] luma) {
-  /** 4K; hostile files may claim more, and a kilobyte of them would fill an oracle's memory. */
+  /** The limit (4K), so that a small malicious file cannot exhaust an oracle's memory. */
   public static final int PIXELS_MAX = 3_840 * 2_160;
 
   public Frame {
@@ -27,12 +27,11 @@ public record Frame(int width, int height, float[] luma) {
     }
   }
 
-  /** How large it is. */
   public long pixels() {
     return luma.length;
   }
 
-  /** The picture in these hostile bytes; empty where they hold none that is read here. */
+  /** Decodes an untrusted PNG or PPM file. Returns empty if it is invalid or too large. */
   public static Optional<Frame> of(byte[] file) {
     try {
       boolean pixmap = file.length > 2 && file[0] == 'P' && (file[1] == '3' || file[1] == '6');
@@ -42,15 +41,15 @@ public record Frame(int width, int height, float[] luma) {
     }
   }
 
-  /** Brightness of a colour of 0 to 255 each. */
+  /** Returns the luma of a colour whose channels range from 0 to 255. */
   static float luma(int red, int green, int blue) {
     return 0.299f * red + 0.587f * green + 0.114f * blue;
   }
 
   /**
-   * Reads hostile bytes; the size is bounded before a pixel is decoded.
+   * Decodes an untrusted PNG file. Its dimensions are checked before any pixel is decoded.
    *
-   * @param png one picture
+   * @param png the file's content
    */
   public static Frame png(byte[] png) {
     Iterator<ImageReader> readers = ImageIO.getImageReadersByFormatName("png");

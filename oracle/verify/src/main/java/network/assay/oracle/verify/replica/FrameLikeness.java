@@ -4,13 +4,12 @@ import java.util.Arrays;
 import java.util.function.BiPredicate;
 
 /**
- * Whether two pictures show the same to a person: structural similarity (Z. Wang et al., "Image
- * quality assessment", 2004) in windows of 8 × 8 pixels, every fourth. Renderers of different cards
- * differ in noise, never in what is there.
+ * Compares two images by structural similarity, or SSIM (Z. Wang et al., "Image quality
+ * assessment", 2004), in 8 × 8 windows with a stride of 4 pixels. Honest renders on different GPUs
+ * differ in noise but not in content.
  *
- * @param meanMin of all windows, in thousandths: noise and blur lower it
- * @param worstMin mean of the worst hundredth of the windows: what is missing in a corner lowers
- *     only this
+ * @param meanMin the minimum mean SSIM of all windows, in thousandths; detects noise and blur
+ * @param worstMin the minimum mean SSIM of the worst 1 % of windows; detects local omissions
  */
 public record FrameLikeness(int meanMin, int worstMin) implements BiPredicate<Frame, Frame> {
   private static final int WINDOW = 8;
@@ -18,7 +17,7 @@ public record FrameLikeness(int meanMin, int worstMin) implements BiPredicate<Fr
   private static final double C1 = 0.01 * 255 * 0.01 * 255;
   private static final double C2 = 0.03 * 255 * 0.03 * 255;
 
-  /** Both from 0 to 1,000. */
+  /** Requires both thresholds to be from 0 to 1,000. */
   public FrameLikeness {
     if (meanMin < 0 || meanMin > 1_000 || worstMin < 0 || worstMin > 1_000) {
       throw new IllegalArgumentException(
@@ -26,7 +25,7 @@ public record FrameLikeness(int meanMin, int worstMin) implements BiPredicate<Fr
     }
   }
 
-  /** How alike two pictures are, each 1 for equal ones. */
+  /** The mean SSIM of all windows and of the worst 1 %. Both are 1 for identical images. */
   public record Similarity(double mean, double worst) {}
 
   @Override
@@ -38,7 +37,7 @@ public record FrameLikeness(int meanMin, int worstMin) implements BiPredicate<Fr
     return got.mean() * 1_000 >= meanMin && got.worst() * 1_000 >= worstMin;
   }
 
-  /** Compares pictures of one size, at least 8 × 8. */
+  /** Compares two images of the same size, which must be at least 8 × 8 pixels. */
   public static Similarity similarity(Frame one, Frame other) {
     int across = (one.width() - WINDOW) / STEP + 1;
     int down = (one.height() - WINDOW) / STEP + 1;

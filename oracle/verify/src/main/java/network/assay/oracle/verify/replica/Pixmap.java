@@ -3,15 +3,15 @@ package network.assay.oracle.verify.replica;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * Reads portable pixmaps, plain (P3) and raw (P6), of up to 255 a colour (netpbm, ppm(5)): what
- * renderers write that know no compression. Bytes are hostile.
+ * Parses untrusted PPM images (netpbm, ppm(5)), which simple renderers write. It supports the plain
+ * (P3) and raw (P6) formats with channel values up to 255.
  */
 final class Pixmap {
   private static final int COLOUR_MAX = 255;
 
   private final byte[] file;
 
-  /** Behind the two letters that say what it is. */
+  /** The read position, which starts after the two-byte magic number. */
   private int at = 2;
 
   private Pixmap(byte[] file) {
@@ -31,7 +31,7 @@ final class Pixmap {
     if (pixels == 0 || most == 0 || file.length - in.at < (plain ? 6 : 3) * pixels) {
       throw new ProtocolException("NO_PICTURE", "three colours for each pixel", "fewer");
     }
-    in.at += plain ? 0 : 1; // one space goes before raw colours
+    in.at += plain ? 0 : 1; // skip the separator before the raw pixel data
     float[] luma = new float[width * height];
     for (int i = 0; i < luma.length; i++) {
       luma[i] = Frame.luma(in.colour(plain, most), in.colour(plain, most), in.colour(plain, most));
@@ -51,7 +51,7 @@ final class Pixmap {
     return file[at++] & 0xff;
   }
 
-  /** The next number in digits; what follows it is left. */
+  /** Reads the next decimal number, without consuming the white space after it. */
   private int number(int max) {
     int c = next();
     while (c == '#' || Character.isWhitespace(c)) {

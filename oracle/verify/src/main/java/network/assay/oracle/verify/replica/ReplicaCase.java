@@ -6,9 +6,9 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.verify.work.SignedOpening;
 
 /**
- * All replicas of one work, by seat.
+ * The evidence of all replicas of a job, ordered by seat.
  *
- * @param drawBlock hash of the block that drew their owners
+ * @param drawBlock the hash of the block that seeded the selection of the providers
  */
 public record ReplicaCase(Bytes32 drawBlock, List<Seat> seats) {
   public ReplicaCase {
@@ -16,10 +16,10 @@ public record ReplicaCase(Bytes32 drawBlock, List<Seat> seats) {
   }
 
   /**
-   * One of them.
+   * The evidence of one replica.
    *
-   * @param bundle the one with a certificate; empty where there is none
-   * @param openings as received
+   * @param bundle the certified evidence bundle, or empty if there is none
+   * @param openings the openings received from the device
    */
   public record Seat(SeatOnChain onChain, Optional<byte[]> bundle, List<SignedOpening> openings) {
     public Seat {

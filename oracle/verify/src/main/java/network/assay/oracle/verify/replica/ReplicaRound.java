@@ -6,17 +6,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * When answers may be shown: once nobody can commit to one any more. An oracle that says so by its
- * draw acknowledges no further answer, and a device shows its own only when a quorum said so; since
- * two quorums share an honest oracle, whatever is certified was fixed before anything was shown.
+ * Decides when the commit phase of replicated work ends, so that no device can copy a result. An
+ * oracle acknowledges no more commitments once it has revealed its draw, and a device opens its
+ * result only after a quorum has done so. Any two quorums share an honest oracle, so every
+ * certified commitment was made before any result was opened.
  *
- * @param seats as the chain has them
- * @param runWindowS of each Order
+ * @param seats the on-chain state of each replica
+ * @param runWindowS the run window of each Order
  */
 public record ReplicaRound(List<SeatOnChain> seats, long runWindowS) {
   /**
-   * So long before the first device's run window ends nobody is waited for any more: it must still
-   * show its answer, and have its verdict.
+   * The commit phase ends this long before the earliest run window does, so that the first device
+   * still has time to open its result and get a verdict.
    */
   public static final long MARGIN_S = 30;
 

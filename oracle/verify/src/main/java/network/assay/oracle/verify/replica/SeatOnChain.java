@@ -5,13 +5,13 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobState;
 
 /**
- * One replica's job as the chain has it; NONE and zeros where it has none.
+ * The on-chain state of one replica's job, or NONE and zeros if the job does not exist.
  *
- * @param fundedBlock in which its Order was paid
- * @param provider who owns the device that was joined
- * @param offerHash that was joined
- * @param acceptedAtS chain time; 0 before
- * @param deadlineS of the state, chain time
+ * @param fundedBlock the block in which its Order was funded
+ * @param provider the owner of the assigned device
+ * @param offerHash the hash of the assigned offer
+ * @param acceptedAtS the chain time at which the device accepted the job, or 0 until then
+ * @param deadlineS the current state's deadline, in chain time
  */
 public record SeatOnChain(
     long jobId,

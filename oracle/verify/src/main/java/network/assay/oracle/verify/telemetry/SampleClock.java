@@ -7,15 +7,14 @@ import network.assay.contracts.protocol.TelemetrySample;
 import network.assay.oracle.verify.Finding;
 
 /**
- * Follows samples in order: clocks and counters that only ever grow, and readings that a real
- * device can have. All 64-bit values are unsigned; an unknown reading says nothing and is held
- * against nobody.
+ * Checks a sequence of telemetry samples: clocks and counters must never decrease, and readings
+ * must be physically possible. All 64-bit values are unsigned. Unknown readings are ignored.
  */
 final class SampleClock {
 
   private static final int PERMILLE_MAX = 1_000;
 
-  /** Zero before the first batch, which then starts the clock like any new boot. */
+  /** Zero until the first batch, which is therefore treated as a new boot. */
   private Bytes32 bootId = Bytes32.ZERO;
 
   private long wallMs;
@@ -23,7 +22,7 @@ final class SampleClock {
   private long processCpuMs;
   private final Map<Bytes32, Long> energyMj = new HashMap<>();
 
-  /** A new boot starts its monotonic clock and counters again; the wall clock goes on. */
+  /** Resets the monotonic clock and the counters, but not the wall clock, on a new boot id. */
   void boot(Bytes32 id) {
     if (!id.equals(bootId)) {
       bootId = id;
@@ -33,7 +32,7 @@ final class SampleClock {
     }
   }
 
-  /** Judges the next sample. */
+  /** Checks the next sample against the previous ones. */
   Finding tick(TelemetrySample sample) {
     if (Long.compareUnsigned(sample.wallMs(), wallMs) < 0) {
       return backwards("wallMs", sample.wallMs(), wallMs);

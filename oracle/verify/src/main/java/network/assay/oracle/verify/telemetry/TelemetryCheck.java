@@ -21,10 +21,10 @@ import network.assay.oracle.verify.Domains;
 import network.assay.oracle.verify.Finding;
 
 /**
- * Sections 10 and 11 of the bundle; docs/PROTOCOL.md §5, Telemetry. What comes out is a digest for
- * the leaf: of the last batch where the chain is valid, "void" otherwise. Every oracle must come to
- * the same digest, so this looks at nothing but the bundle, the chain's job, and conflicting
- * batches that were exchanged.
+ * Checks a job's telemetry (sections 10 and 11 of the bundle; docs/PROTOCOL.md §5, Telemetry). The
+ * evidence leaf gets the last batch's digest if the hash chain is valid, and "void" otherwise. All
+ * oracles must compute the same digest, so the check uses only the bundle, the on-chain job, and
+ * the conflicting batches that oracles have exchanged.
  */
 public final class TelemetryCheck {
 
@@ -40,18 +40,18 @@ public final class TelemetryCheck {
   }
 
   /**
-   * What the telemetry came to.
+   * The result of the telemetry check.
    *
    * @param digest the leaf's telemetryDigest
    */
   public record Result(Finding finding, Bytes32 digest) {}
 
   /**
-   * Judges the bundle's telemetry.
+   * Checks the bundle's telemetry.
    *
-   * @param committee of the job's epoch
-   * @param seenElsewhere batches heard outside the bundle: validly signed and different at one
-   *     sequence number, one of them voids the chain; anything else in here is passed over
+   * @param committee the committee of the job's epoch
+   * @param seenElsewhere batches received outside the bundle. Two different, validly signed batches
+   *     with the same sequence number void the telemetry; all others are ignored.
    */
   public static Result judge(
       EvidenceBundle bundle,
@@ -75,8 +75,8 @@ public final class TelemetryCheck {
   }
 
   /**
-   * At least f+1 nonces from this committee, after Accept: then one honest oracle says that nothing
-   * was made before.
+   * Requires nonces from f+1 oracles of the committee, issued after the Accept. At least one is
+   * then from an honest oracle, which proves that the telemetry was not prepared in advance.
    */
   public static Finding nonces(
       EvidenceBundle bundle, ChainJob job, Committee committee, Domains domains) {

@@ -1,6 +1,6 @@
 /**
- * The chain of telemetry: signed, hash-chained and made after the oracles' nonces. It moves no
- * money.
+ * Verifies that a job's telemetry is signed, hash-chained and newer than the oracles' nonces. The
+ * result does not affect payment.
  */
 @NullMarked
 package network.assay.oracle.verify.telemetry;

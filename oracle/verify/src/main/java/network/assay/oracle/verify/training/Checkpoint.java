@@ -8,18 +8,18 @@ import network.assay.contracts.protocol.Merkle;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * A training after some steps, with all that it takes to go on: {@code u32 step ‖ weights ‖ means ‖
- * squares}, each a float64 for every parameter.
+ * The complete state of a training run after some steps. It is encoded as {@code u32 step ‖ weights
+ * ‖ means ‖ squares}, where each array has one float64 per parameter.
  *
- * @param step steps done
- * @param weights of the hidden layer by its units, each with its bias last, then of the classes
- * @param means of the gradients, as AdamW keeps them
- * @param squares of the gradients, likewise
+ * @param step the number of completed steps
+ * @param weights each hidden unit's weights followed by its bias, then those of each class
+ * @param means AdamW's moving averages of the gradients
+ * @param squares AdamW's moving averages of the squared gradients
  */
-@SuppressWarnings("ArrayRecordComponent") // worked on in place by the trainer alone
+@SuppressWarnings("ArrayRecordComponent") // only the trainer modifies the arrays
 public record Checkpoint(int step, double[] weights, double[] means, double[] squares) {
 
-  /** Of what is committed to and sealed as the result. */
+  /** Returns the size in bytes of an encoded checkpoint, which is also the size of the result. */
   public static int bytes(TrainingInput.Plan plan) {
     return Integer.BYTES + 3 * Double.BYTES * plan.parameters();
   }
@@ -29,13 +29,13 @@ public record Checkpoint(int step, double[] weights, double[] means, double[] sq
         ByteBuffer.allocate(Integer.BYTES + 3 * Double.BYTES * weights.length).putInt(step);
     for (double[] part : new double[][] {weights, means, squares}) {
       for (double value : part) {
-        out.putLong(Double.doubleToLongBits(value)); // one NaN for all
+        out.putLong(Double.doubleToLongBits(value)); // canonicalises NaN
       }
     }
     return out.array();
   }
 
-  /** Parses hostile bytes. */
+  /** Parses untrusted bytes. */
   public static Checkpoint parse(byte[] bytes, TrainingInput.Plan plan) {
     if (bytes.length != bytes(plan)) {
       throw new ProtocolException("WRONG_LENGTH", bytes(plan), bytes.length);
@@ -62,7 +62,7 @@ public record Checkpoint(int step, double[] weights, double[] means, double[] sq
         .allMatch(Double::isFinite);
   }
 
-  /** As it stands under the workRoot. */
+  /** Returns this checkpoint's leaf hash in the Merkle tree of the workRoot. */
   public Bytes32 leaf() {
     return Merkle.leaf(toBytes());
   }

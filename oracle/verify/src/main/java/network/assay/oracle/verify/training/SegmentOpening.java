@@ -17,12 +17,12 @@ import network.assay.oracle.verify.Finding;
  * {@code u32 length ‖ checkpoint ‖ path ‖ next leaf 32 ‖ path ‖ path of the last checkpoint}. Each
  * Merkle path is {@code u8 count ‖ hashes}. The oracle's draw seed determines the segment.
  */
-@SuppressWarnings("ArrayRecordComponent") // most of a megabyte, read once
+@SuppressWarnings("ArrayRecordComponent") // almost a megabyte, so not copied
 public record SegmentOpening(
     byte[] start, List<Bytes32> startPath, Bytes32 end, List<Bytes32> endPath, List<Bytes32> last) {
   private static final int PATH_MAX = 13;
 
-  /** The segment that an oracle's seed draws, each equally likely. */
+  /** Returns the index of the segment that an oracle's draw seed selects, uniformly at random. */
   public static int drawn(WorkCommit commit, Bytes32 drawSeed) {
     return Draw.first(drawSeed, commit.jobId(), commit.workRoot(), Math.toIntExact(commit.units()));
   }

@@ -12,12 +12,12 @@ import network.assay.oracle.verify.attest.AttestException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Canonical XML 1.0 and 1.1 (inclusive; they differ only in xml: attributes of left-out ancestors,
- * which are refused) and exclusive canonical XML 1.0, all without comments.
+ * Writes inclusive (1.0, 1.1) and exclusive (1.0) canonical XML, without comments. Versions 1.0 and
+ * 1.1 differ only in how they treat xml: attributes of omitted ancestors, which are refused.
  */
 public final class CanonicalXml {
 
-  /** Which of the two ways namespaces are written. */
+  /** Selects which namespace declarations are written. */
   public enum Method {
     /** Every namespace in scope. */
     INCLUSIVE,
@@ -38,7 +38,7 @@ public final class CanonicalXml {
   }
 
   /**
-   * The canonical bytes of an element with all below it.
+   * Returns the canonical bytes of an element and its descendants.
    *
    * @param leftOut a descendant that is not written (the enveloped signature), or null
    */
@@ -54,7 +54,7 @@ public final class CanonicalXml {
     return canonical.out.toString().getBytes(UTF_8);
   }
 
-  /** Recursion is as deep as the parser allows documents to be. */
+  /** Writes an element recursively. The parser's depth limit bounds the recursion. */
   private void write(XmlElement element, Map<String, String> written) {
     SortedMap<String, String> now = new TreeMap<>(written);
     out.append('<').append(element.qualified());
@@ -93,7 +93,7 @@ public final class CanonicalXml {
     });
   }
 
-  /** Below the apex only what an element declares itself can differ from what is written. */
+  /** Returns all namespaces in scope for the top element, and only new declarations below it. */
   private static SortedMap<String, String> inclusive(
       XmlElement element, Map<String, String> written) {
     return written.isEmpty() ? element.inScope() : new TreeMap<>(element.declared());

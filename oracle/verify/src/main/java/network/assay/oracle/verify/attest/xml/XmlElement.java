@@ -10,15 +10,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One element of a parsed document. Children are elements and text in document order; comments are
- * gone, since no signature here covers them.
+ * An element of a parsed XML document. Its children are elements and text in document order.
+ * Comments are dropped, because no supported signature covers them.
  */
 public final class XmlElement {
 
   /**
-   * One attribute that is no namespace declaration.
+   * An attribute other than a namespace declaration.
    *
-   * @param uri namespace of a prefixed name, empty for a bare one (a bare attribute is in none)
+   * @param uri the namespace of a prefixed name, or empty for a name without a prefix
    */
   public record Attribute(String prefix, String local, String uri, String value) {
     String qualified() {
@@ -56,7 +56,9 @@ public final class XmlElement {
     children.add(text);
   }
 
-  /** The namespace that a prefix is bound to here, or empty for the unbound default. */
+  /**
+   * Returns a prefix's namespace. An unbound prefix gives null, and an unbound default gives "".
+   */
   @Nullable String resolve(String wanted) {
     for (XmlElement at = this; at != null; at = at.parent) {
       String uri = at.declared.get(wanted);
@@ -67,12 +69,12 @@ public final class XmlElement {
     return wanted.isEmpty() ? "" : null;
   }
 
-  /** Prefix to namespace, declared on this very element. */
+  /** Returns the namespaces that this element itself declares, by prefix. */
   Map<String, String> declared() {
     return declared;
   }
 
-  /** Every prefix in scope here with its namespace, the default under the empty prefix. */
+  /** Returns all namespaces in scope, by prefix. The default namespace has the empty prefix. */
   SortedMap<String, String> inScope() {
     SortedMap<String, String> scope = parent == null ? new TreeMap<>() : parent.inScope();
     scope.putAll(declared);
@@ -107,12 +109,12 @@ public final class XmlElement {
     return local.equals(name) && uri().equals(uri);
   }
 
-  /** Attributes as they stand in the document. */
+  /** Returns the attributes, excluding namespace declarations. */
   public List<Attribute> attributes() {
     return Collections.unmodifiableList(attributes);
   }
 
-  /** The value of an attribute; {@code uri} empty for a bare name. */
+  /** Returns an attribute's value. Pass an empty {@code uri} for a name without a prefix. */
   public Optional<String> attribute(String uri, String name) {
     for (Attribute attribute : attributes) {
       if (attribute.local().equals(name) && attribute.uri().equals(uri)) {
@@ -144,7 +146,7 @@ public final class XmlElement {
     return found;
   }
 
-  /** The text directly inside. */
+  /** Returns this element's own text, without that of its descendants. */
   public String text() {
     StringBuilder text = new StringBuilder();
     for (Object child : children) {

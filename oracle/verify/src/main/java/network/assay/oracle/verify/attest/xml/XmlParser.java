@@ -14,12 +14,12 @@ import network.assay.oracle.verify.attest.AttestException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a UTF-8 document of elements, attributes, text, CDATA and comments. Document types,
- * entities beyond the five predefined ones, and processing instructions are refused: there is
- * nothing to fetch and nothing to expand. ASCII names only.
+ * Parses UTF-8 XML with elements, attributes, text, CDATA and comments. Names must be ASCII. DTDs,
+ * processing instructions and all but the five predefined entities are refused, which rules out
+ * external entities and entity expansion.
  */
 public final class XmlParser {
-  /** NVIDIA's manifests have 20 kB; a hundred times that is still quick to read. */
+  /** The size limit, a hundred times the 20 kB of a typical NVIDIA manifest. */
   public static final int BYTES_MAX = 2 << 20;
 
   private static final Pattern DECLARATION =
@@ -43,9 +43,9 @@ public final class XmlParser {
   }
 
   /**
-   * Parses one document.
+   * Parses a document and returns its root element.
    *
-   * @throws AttestException named MALFORMED_XML
+   * @throws AttestException with the reason MALFORMED_XML if the document is invalid
    */
   public static XmlElement parse(byte[] utf8) {
     if (utf8.length > BYTES_MAX) {
@@ -73,7 +73,7 @@ public final class XmlParser {
     }
   }
 
-  /** Line ends become one line feed before anything else sees them (XML 1.0, 2.11). */
+  /** Normalises line endings to a line feed before parsing (XML 1.0, 2.11). */
   private static String normalised(String text) {
     if (text.indexOf('\r') < 0) {
       return text;
@@ -103,7 +103,7 @@ public final class XmlParser {
     at = declaration.end();
   }
 
-  /** White space and comments around the root; neither is in the canonical form. */
+  /** Skips white space and comments outside the root element. */
   private void outside() {
     while (at < text.length()) {
       if (isSpace(text.charAt(at))) {
@@ -116,7 +116,7 @@ public final class XmlParser {
     }
   }
 
-  /** Depth is bounded, and kept in {@code parent} links, not on the machine's stack. */
+  /** Parses the root element iteratively, so that deep nesting cannot overflow the stack. */
   private XmlElement element() {
     XmlElement root = null;
     @Nullable XmlElement open = null;
@@ -340,7 +340,7 @@ public final class XmlParser {
         return code;
       }
     } catch (NumberFormatException e) {
-      // Falls through to the one refusal.
+      // Reported by the exception below.
     }
     throw malformed("one of the five predefined entities, or a character's number");
   }

@@ -10,15 +10,15 @@ import network.assay.oracle.verify.attest.Hashes;
 import network.assay.oracle.verify.attest.xml.CanonicalXml.Method;
 
 /**
- * The one enveloped signature of a document: a child of the root, over the whole document
- * (reference URI ""), so that there is nothing to wrap or to move. What is then read from the
- * document is read from the same tree.
+ * A document's single enveloped XML signature. It must be a child of the root and cover the whole
+ * document (reference URI ""), which prevents signature wrapping attacks. Callers must read their
+ * data from the same tree.
  *
- * @param digestHolds whether the document is what the signature's reference says
+ * @param digestHolds whether the document matches the digest in the signature's reference
  * @param signed the canonical bytes that the signature value covers
- * @param hash name of the hash of the signature: SHA-256, SHA-384 or SHA-512
- * @param value r and s, each half of it (ECDSA)
- * @param certificates DER, as the signature's KeyInfo has them, the signer's first
+ * @param hash the signature's hash algorithm: SHA-256, SHA-384 or SHA-512
+ * @param value the ECDSA signature, r followed by s
+ * @param certificates the DER certificates from KeyInfo, the signer's first
  */
 public record XmlSignature(
     boolean digestHolds, byte[] signed, String hash, byte[] value, List<byte[]> certificates) {
@@ -48,10 +48,10 @@ public record XmlSignature(
           "http://www.w3.org/2001/04/xmlenc#sha512", "SHA-512");
 
   /**
-   * Reads the signature and compares the document with its digest. The signature value itself is
-   * for the caller to check, with the key that he trusts.
+   * Reads the signature and checks the document's digest. The caller must still verify the
+   * signature value with a trusted key.
    *
-   * @throws AttestException MALFORMED_XML_SIGNATURE where it is not of that one form
+   * @throws AttestException MALFORMED_XML_SIGNATURE if the signature's structure is unsupported
    */
   public static XmlSignature of(XmlElement root) {
     XmlElement signature = only(root, "Signature");
@@ -156,7 +156,7 @@ public record XmlSignature(
     }
   }
 
-  /** The hash of that name over these bytes. */
+  /** Hashes the bytes with the named algorithm: SHA-256, SHA-384 or SHA-512. */
   public static byte[] digest(String hash, byte[] bytes) {
     if (!DIGESTS.containsValue(hash)) {
       throw malformed(hash, "SHA-256, SHA-384 or SHA-512");

@@ -1,6 +1,6 @@
 /**
- * Just as much XML as a signed manifest needs, bounded and without document types or entities:
- * parser, canonical form, enveloped signature. What it does not know it refuses.
+ * The subset of XML that signed manifests need: a bounded parser without DTDs or custom entities,
+ * canonicalisation, and enveloped signatures. Unsupported input is refused.
  */
 @NullMarked
 package network.assay.oracle.verify.attest.xml;
