@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code assay coordinator}: runs a coordinator, and asks one how it does. */
+/** The {@code assay coordinator} command, which runs a coordinator or checks its health. */
 @Command(
     name = "assay",
     version = AssayVersion.TEXT,
@@ -44,7 +44,7 @@ public final class CoordinatorCommand {
   private CoordinatorCommand() {}
 
   public static void main(String[] args) {
-    // Log lines would spoil the output of --json. The command up starts its own log.
+    // Log lines would corrupt --json output. The "up" command enables logging itself.
     LoggingSystem.get(CoordinatorCommand.class.getClassLoader()).setLogLevel("ROOT", LogLevel.OFF);
     System.exit(commandLine().execute(args));
   }
@@ -57,7 +57,7 @@ public final class CoordinatorCommand {
         });
   }
 
-  /** Bad input and an unreachable server get one sentence; a bug also gets its stack trace. */
+  /** Returns the error message, and also prints the stack trace of an unexpected exception. */
   private static String sentence(Exception problem) {
     boolean expected =
         problem instanceof ConfigProblem
@@ -77,7 +77,7 @@ public final class CoordinatorCommand {
         + problem.getMessage();
   }
 
-  /** The group. */
+  /** The {@code coordinator} command group, which prints its usage if run alone. */
   @Command(
       name = "coordinator",
       mixinStandardHelpOptions = true,
@@ -101,13 +101,13 @@ public final class CoordinatorCommand {
     }
   }
 
-  /** {@code up}. */
+  /** The {@code up} command, which runs the coordinator. */
   @Command(
       name = "up",
       mixinStandardHelpOptions = true,
       description = "Run the coordinator until it is stopped.")
   public static final class Up implements Callable<Integer> {
-    /** Below the minute that the service managers allow after the drain. */
+    /** The shutdown timeout. Service managers kill the process one minute after the drain. */
     private static final Duration STOP_MAX = Duration.ofSeconds(35);
 
     @Option(
@@ -130,13 +130,13 @@ public final class CoordinatorCommand {
       System.out.printf(
           "coordinator %s%n  consumers  http port %d%n  agents     gRPC port %d, pin %s%n",
           node.address(), node.httpPort(), node.grpcPort(), node.tlsPin());
-      new CountDownLatch(1).await(); // the shutdown hook ends it
+      new CountDownLatch(1).await(); // Block until the JVM shuts down.
       return 0;
     }
 
     /**
-     * With a frozen database, each part waits for its own timeout in turn. Leaving them unfinished
-     * is as safe as a crash, and the JVM exits when this hook returns.
+     * Closes the node within a timeout, because a frozen database makes every component wait in
+     * turn. The JVM exits when this hook returns, which is as safe as a crash.
      */
     private static void stop(CoordinatorNode node) {
       try {
@@ -163,7 +163,7 @@ public final class CoordinatorCommand {
     }
   }
 
-  /** {@code status}. */
+  /** The {@code status} command, which prints a running coordinator's health. */
   @Command(
       name = "status",
       mixinStandardHelpOptions = true,

@@ -16,19 +16,19 @@ import network.assay.coordinator.app.store.Database;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Where large files lie, and how many. Coordinators on one database need one store: a bucket, or a
- * folder that all see.
+ * The location and size limits of the store for large files. Coordinators that share a database
+ * must also share this store: an S3 bucket, or a folder that all of them can access.
  *
- * @param folder on a local disk; default {@code objects} in the data folder
- * @param s3Endpoint a store that speaks S3, in place of the folder
- * @param s3Bucket made by the operator, used by nobody else
+ * @param folder the store's folder; default {@code objects} in the data folder
+ * @param s3Endpoint an S3-compatible service to use instead of the folder
+ * @param s3Bucket an existing bucket that nothing else uses
  * @param s3Region default us-east-1
- * @param s3KeyId with the right to read, write and delete there
- * @param s3SecretFile the key's secret, readable by its owner only
- * @param bytesMax of everything; default 20 GiB
- * @param consumerBytesMax of one consumer's inputs and results; default 10 GiB
- * @param objectBytesMax of one file, sealed; default 4 GiB, at most 5 GiB
- * @param volumeBytesPerDollar how far a dollar of rent lets its volume grow; default 1 TiB
+ * @param s3KeyId an access key that may read, write and delete in the bucket
+ * @param s3SecretFile the file with the key's secret, readable by its owner only
+ * @param bytesMax the limit for the whole store; default 20 GiB
+ * @param consumerBytesMax the limit for one consumer's inputs and results; default 10 GiB
+ * @param objectBytesMax the limit for one encrypted file; default 4 GiB, at most 5 GiB
+ * @param volumeBytesPerDollar how far a dollar of rent lets a rental's volume grow; default 1 TiB
  */
 public record ObjectsConfig(
     Optional<Path> folder,
@@ -41,7 +41,7 @@ public record ObjectsConfig(
     @DefaultValue("10737418240") long consumerBytesMax,
     @DefaultValue("4294967296") long objectBytesMax,
     @DefaultValue("1099511627776") long volumeBytesPerDollar) {
-  /** More than this, S3 takes no object in one request. */
+  /** The largest object that S3 accepts in a single request. */
   private static final long OBJECT_BYTES_MAX = 5L << 30;
 
   private static final Duration UNORDERED = Duration.ofHours(6);
@@ -50,7 +50,7 @@ public record ObjectsConfig(
     CoordinatorConfig.requireAtMost("objectBytesMax", objectBytesMax, OBJECT_BYTES_MAX);
   }
 
-  /** Opens the store; throws {@link ConfigProblem} where it does not answer. */
+  /** Opens the store, or throws {@link ConfigProblem} if it cannot be used. */
   StoredObjects open(Database database, Path dataFolder, boolean mayHaveReplicas) {
     var limits =
         new StoredObjects.Limits(

@@ -31,7 +31,7 @@ import network.assay.coordinator.app.vouchers.SessionCounter;
 import network.assay.coordinator.app.vouchers.SessionDevices;
 import network.assay.coordinator.app.vouchers.SessionKeeper;
 
-/** All that takes money over HTTP, put together. */
+/** Wires together the components that accept payments over HTTP 402. */
 public final class PaymentModule {
   private final PaymentFollower payments;
   private final ResultChecks results;
@@ -40,7 +40,7 @@ public final class PaymentModule {
   private final Optional<PaidSessions> vouchers;
 
   /**
-   * What it sells by.
+   * The module's dependencies.
    *
    * @param sessionDepositMin base units that a session must put into escrow
    */
@@ -55,12 +55,12 @@ public final class PaymentModule {
       BigInteger sessionDepositMin) {}
 
   /**
-   * A coordinator's till.
+   * Creates the payment components.
    *
-   * @param key the coordinator's: those of one database have the same, and so open each other's
-   *     results
-   * @param hashes under which a transaction was sent, by its key in the outbox, newest last
-   * @param wake called when a transaction is owed
+   * @param key the coordinator's key; replicas share it, so they can decrypt each other's results
+   * @param hashes maps an outbox key to the hashes under which its transaction was sent, newest
+   *     last
+   * @param wake called when a transaction has been queued
    */
   public PaymentModule(
       Parts parts,
@@ -105,22 +105,22 @@ public final class PaymentModule {
             .map(_ -> new PaidRequests(paymentDesk, payments, vouchers, facilitator));
   }
 
-  /** What answers requests; empty in a deployment without deposit addresses. */
+  /** Returns the handler of paid requests; empty if the deployment has no deposit addresses. */
   public Optional<PaidRequests> requests() {
     return requests;
   }
 
-  /** Empty in a deployment without a metered market. */
+  /** Returns the handler of voucher sessions; empty if the deployment has no metered market. */
   Optional<PaidSessions> vouchers() {
     return vouchers;
   }
 
-  /** The checks of results, with the result keys that this till derives. */
+  /** Returns the result checks, which use the result keys that this module derives. */
   public ResultChecks results() {
     return results;
   }
 
-  /** Settles what nobody waits for. */
+  /** Advances pending payments and sessions in the background, independently of requests. */
   public void step() {
     payments.step();
     sessions.ifPresent(SessionKeeper::step);

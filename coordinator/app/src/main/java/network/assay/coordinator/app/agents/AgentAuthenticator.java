@@ -26,7 +26,7 @@ import network.assay.coordinator.app.store.Jobs.Attempt;
 import network.assay.coordinator.app.store.Offers;
 import network.assay.coordinator.app.store.Results;
 
-/** Who an agent is, and what it may ask of a job. Every refusal is a {@link ProtocolException}. */
+/** Authenticates agents and authorizes their calls. Rejects with a {@link ProtocolException}. */
 public final class AgentAuthenticator {
   private static final long HELLO_AGE_MAX_MS = 60_000;
   private static final Set<String> REPORTS = Set.of("JobReported", "RateVerdict");
@@ -41,7 +41,7 @@ public final class AgentAuthenticator {
     this.clockMs = clockMs;
   }
 
-  /** The device that signed the hello, not longer than a minute ago. */
+  /** Verifies the hello's signature and age (at most a minute), and returns its device. */
   public Address greet(byte[] words, byte[] signature) {
     AgentHello hello = AgentHello.fromWords(words);
     Optional<Address> signer = Secp256k1.recover(hello.digest(domain), Signature.of(signature));
@@ -57,7 +57,7 @@ public final class AgentAuthenticator {
     return hello.device();
   }
 
-  /** The attempt, which must be this device's. */
+  /** Returns the attempt, or throws if it is not assigned to this device. */
   public Attempt own(long jobId, Address device) {
     Attempt attempt =
         database
@@ -72,7 +72,7 @@ public final class AgentAuthenticator {
     return attempt;
   }
 
-  /** Checks the commitment before its content is read. */
+  /** Validates a result's commitment before the result's content is received. */
   void admit(WorkCommit commit, byte[] signature, long jobId, int totalBytes) {
     Optional<Address> signer = Secp256k1.recover(commit.digest(domain), Signature.of(signature));
     if (!signer.equals(Optional.of(commit.device()))) {
@@ -114,7 +114,7 @@ public final class AgentAuthenticator {
         .orElse(Bytes32.ZERO);
   }
 
-  /** Keeps a result whose content is what the commitment names. */
+  /** Stores a result after checking that its ciphertext matches the committed root. */
   void keep(WorkCommit commit, byte[] signature, byte[] ciphertext) {
     Bytes32 root = ContentRoot.of(ciphertext);
     if (!root.equals(commit.ciphertextRoot())) {
@@ -129,8 +129,8 @@ public final class AgentAuthenticator {
   }
 
   /**
-   * Keeps a device's key for sealed inputs, with the evidence for consumers, who judge it. Only of
-   * devices with an offer: these cost their owners something.
+   * Stores a device's key for sealed inputs, with evidence for consumers to verify. The device must
+   * have an offer, which requires a paid registration and so limits spam.
    */
   void keep(InputKey key, Signature signature, int family, byte[] evidence) {
     Bytes32 digest = key.digest(domain);

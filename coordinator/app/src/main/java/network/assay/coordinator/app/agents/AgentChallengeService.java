@@ -18,7 +18,7 @@ import network.assay.coordinator.app.offers.DeviceConfirmations;
 import network.assay.coordinator.app.store.Database;
 import network.assay.oracle.verify.challenge.ClassConfirmation.SignedResult;
 
-/** Takes what oracles found in a device's GPU challenge, from its agent; see coordinator.proto. */
+/** Receives the oracles' results of a GPU challenge from the agent; see coordinator.proto. */
 public final class AgentChallengeService extends AgentChallengesGrpc.AgentChallengesImplBase {
   private final DeviceConfirmations confirmations;
   private final AgentAuthenticator door;

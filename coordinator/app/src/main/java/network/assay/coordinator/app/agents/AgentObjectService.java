@@ -25,7 +25,7 @@ import network.assay.coordinator.app.store.Deletions;
 import network.assay.coordinator.app.store.Jobs;
 import network.assay.coordinator.app.store.Jobs.Attempt;
 
-/** Large files of the jobs of agents; see coordinator.proto. Memory is constant in both ways. */
+/** Streams jobs' large files to and from agents in constant memory; see coordinator.proto. */
 public final class AgentObjectService extends AgentObjectsGrpc.AgentObjectsImplBase {
   private static final int CHUNK_BYTES = 256 * 1024;
 
@@ -66,7 +66,7 @@ public final class AgentObjectService extends AgentObjectsGrpc.AgentObjectsImplB
     }
   }
 
-  /** Sends as fast as the agent takes, and holds one chunk. */
+  /** Streams a file under gRPC flow control, with one chunk in memory at a time. */
   private static final class Sending {
     private final InputStream in;
     private final ServerCallStreamObserver<DataChunk> reply;
@@ -104,12 +104,12 @@ public final class AgentObjectService extends AgentObjectsGrpc.AgentObjectsImplB
       try {
         in.close();
       } catch (IOException e) {
-        // it was only read
+        // Closing a stream that was only read loses no data.
       }
     }
   }
 
-  /** A device may deliver what the order's outputs allow, while the job is not over. */
+  /** Authorizes an upload: the job must be active or paid, and the file within its limit. */
   private Claim claim(ObjectQuery query) {
     Attempt attempt = own(query);
     // A program's result is delivered once it is paid, which may outlast a short challenge window.

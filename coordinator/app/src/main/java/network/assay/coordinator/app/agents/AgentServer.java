@@ -16,7 +16,7 @@ import network.assay.contracts.service.Tls;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
-/** Serves agents over TLS with a key that they pin. */
+/** The gRPC server for agents. It uses TLS with a key whose hash the agents pin. */
 public final class AgentServer implements SmartLifecycle, AutoCloseable {
 
   private static final int CALLS_PER_CONNECTION_MAX = 16;
@@ -25,7 +25,7 @@ public final class AgentServer implements SmartLifecycle, AutoCloseable {
   private final NodeCertificate certificate;
   private final String host;
 
-  /** The last one listens. Earlier ones only finish their calls. */
+  /** Only the last server listens. Earlier ones are finishing their running calls. */
   private final List<Server> servers = new CopyOnWriteArrayList<>();
 
   private final int port;
@@ -46,14 +46,14 @@ public final class AgentServer implements SmartLifecycle, AutoCloseable {
     try {
       Server server =
           NettyServerBuilder.forAddress(new InetSocketAddress(host, wanted))
-              // Agents show no certificate: their device key signs inside.
+              // Agents send no client certificate. They sign their messages instead.
               .sslContext(Tls.serverForAll(certificate, pin -> false))
               .executor(executor)
               .maxInboundMessageSize(MessageLimits.RESULT_BYTES_MAX)
               .addStreamTracerFactory(new MessageLimits())
               .addStreamTracerFactory(new StreamResets())
               .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
-              // A machine that vanished without a word must not be given work for long.
+              // Detect dead machines quickly, so that they stop getting work.
               .keepAliveTime(10, TimeUnit.SECONDS)
               .keepAliveTimeout(5, TimeUnit.SECONDS)
               .permitKeepAliveTime(5, TimeUnit.SECONDS)
@@ -92,7 +92,7 @@ public final class AgentServer implements SmartLifecycle, AutoCloseable {
     return WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE - 1;
   }
 
-  /** The constructor has started it. */
+  /** Does nothing, because the constructor starts the server. */
   @Override
   public void start() {}
 

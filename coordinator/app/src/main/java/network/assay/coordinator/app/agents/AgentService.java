@@ -69,14 +69,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 
-/** The agents' interface; see coordinator.proto. What is refused says its name in the status. */
+/** The gRPC service for agents; see coordinator.proto. A rejection's status names its cause. */
 public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(AgentService.class);
   private static final int CHUNK_BYTES = 256 * 1024;
   private static final int MESSAGE_CHARS_MAX = 512;
   private static final int LINES_AT_ONCE_MAX = 500;
 
-  /** Browsers read the number of a rotating log's line exactly up to here. */
+  /** The highest log line number, which JavaScript in browsers can still represent exactly. */
   private static final long LOG_SEQ_MAX = 1L << 53;
 
   private static final Set<String> LOG_KINDS = Set.of("stdout", "stderr", "metric");
@@ -209,7 +209,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
     try {
       Address device = greet(request.getHello());
       ServerCallStreamObserver<Assignment> stream = (ServerCallStreamObserver<Assignment>) reply;
-      // Without a handler a late onNext would throw.
+      // Without a cancel handler, onNext would throw after the agent has disconnected.
       stream.setOnCancelHandler(() -> hub.hungUp(device, stream));
       hub.watch(device, stream);
     } catch (RuntimeException e) {
@@ -331,8 +331,8 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
   }
 
   /**
-   * A job that closes while its volume is being saved also counts as failed. Its rental keeps the
-   * note about that snapshot, and its device may still send it.
+   * Ends the rental of a failed job, unless it is saving its volume. A job that closes during the
+   * save also reports FAILED, but its device may still send the snapshot.
    */
   private static void endRental(Transaction tx, long jobId, String cause) {
     boolean isSaving = Rentals.find(tx, jobId).filter(Rentals.Row::isGone).isPresent();
@@ -341,7 +341,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
     }
   }
 
-  /** A rental that has freed its GPUs is billed no more. */
+  /** Ends the billing of a rental that has freed its GPUs, and refreshes the offer. */
   private Accepted vacate(Attempt attempt) {
     database.run(tx -> Rentals.report(tx, attempt.jobId(), RentalStage.RENTAL_STAGE_DONE, ""));
     if (database.transaction(tx -> Jobs.vacate(tx, attempt.jobId()))) {
@@ -420,7 +420,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
     return new Line(line.getSeq(), line.getAtMs(), line.getKind(), printable(line.getText()));
   }
 
-  /** PostgreSQL takes no NUL, and no terminal should take what an agent sends as commands. */
+  /** Removes control characters, which PostgreSQL rejects (NUL) or a terminal could execute. */
   public static String printable(String text) {
     return PrintableText.ofProse(text, " ", "");
   }

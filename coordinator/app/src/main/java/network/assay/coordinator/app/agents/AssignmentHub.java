@@ -27,16 +27,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Streams to each connected agent what it has to do. A stream begins with all that is open, so an
- * agent that was away misses nothing; within a stream each job is sent once.
+ * Streams job assignments to the connected agents. A stream starts with all of the device's open
+ * jobs, so a reconnecting agent misses nothing. Each job is sent once per stream.
  */
 public final class AssignmentHub implements Agents, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AssignmentHub.class);
 
-  /** Finished jobs that a stream may remember before they are dropped from its set. */
+  /** The number of finished jobs in a stream's sent set above which the set is pruned. */
   private static final int FINISHED_MAX = 256;
 
-  /** One stream a device; beyond this an agent is told to come back later. */
+  /** The most streams, at one per device. Further agents are rejected and must retry later. */
   private static final int STREAMS_MAX = 10_000;
 
   private static final Set<String> JOININGS = Set.of("JobAssigned", "JobOpened", "RateJobOpened");
@@ -72,13 +72,13 @@ public final class AssignmentHub implements Agents, AutoCloseable {
     }
   }
 
-  /** Whoever wants to know at once which agents come and hang up. */
+  /** Sets the listeners that are called when an agent connects or disconnects. */
   public void onPresence(Consumer<Address> cameHere, Consumer<Address> hungUp) {
     this.here = cameHere;
     this.gone = hungUp;
   }
 
-  /** The agent ended this stream, or its connection broke. */
+  /** Handles a stream that the agent has cancelled, or whose connection has broken. */
   void hungUp(Address device, ServerCallStreamObserver<Assignment> stream) {
     Watch watch = watches.get(device);
     if (watch != null && watch.stream.equals(stream) && watches.remove(device, watch)) {
@@ -86,7 +86,7 @@ public final class AssignmentHub implements Agents, AutoCloseable {
     }
   }
 
-  /** Effects: the device's earlier stream ends, this one takes its place. */
+  /** Registers the device's stream, ends its earlier one, and sends its open jobs. */
   void watch(Address device, ServerCallStreamObserver<Assignment> stream) {
     if (watches.size() >= STREAMS_MAX && !watches.containsKey(device)) {
       stream.onError(
@@ -107,7 +107,7 @@ public final class AssignmentHub implements Agents, AutoCloseable {
     }
   }
 
-  /** Tells the devices' agents what is new for them. */
+  /** Sends new assignments to the agents of these devices. */
   public void changed(Set<Address> devices) {
     devices.forEach(device -> {
       Watch watch = watches.get(device);
@@ -117,7 +117,7 @@ public final class AssignmentHub implements Agents, AutoCloseable {
     });
   }
 
-  /** Also what a lost wake-up left behind; called now and then. */
+  /** Sends new assignments to all agents. It runs periodically to cover lost notifications. */
   public void sweep() {
     watches.forEach(this::deliver);
   }
@@ -135,7 +135,7 @@ public final class AssignmentHub implements Agents, AutoCloseable {
           return out;
         });
     if (watch.stream.isCancelled()) {
-      hungUp(device, watch.stream); // before it was watched: then its handler found nothing
+      hungUp(device, watch.stream); // The cancel handler may have run before registration.
       return;
     }
     synchronized (watch) {
@@ -143,7 +143,7 @@ public final class AssignmentHub implements Agents, AutoCloseable {
         return;
       }
       for (Assignment assignment : open) {
-        // What we lost is asked for until it comes.
+        // A request for a lost specification has no order, and is repeated until answered.
         if (!assignment.hasOrder() || watch.sent.add(assignment.getJobId())) {
           watch.stream.onNext(assignment);
         }
@@ -188,7 +188,7 @@ public final class AssignmentHub implements Agents, AutoCloseable {
     return watch != null && watch.isOpen();
   }
 
-  /** Sent beside the assignments: the same job is assigned once it is on chain. */
+  /** Asks the device to accept a job early. The job is sent again once it is on chain. */
   @Override
   public void ask(long jobId) {
     Optional<Attempt> attempt = database.transaction(tx -> Jobs.attempt(tx, jobId));
@@ -205,17 +205,17 @@ public final class AssignmentHub implements Agents, AutoCloseable {
     }
   }
 
-  /** Whose agents are connected now. */
+  /** Returns the devices whose agents are connected. */
   public Set<Address> devices() {
     return Set.copyOf(watches.keySet());
   }
 
-  /** Agents connected now. */
+  /** Returns the number of connected agents. */
   public int connected() {
     return watches.size();
   }
 
-  /** Ends all streams; agents come back to whoever serves them next. */
+  /** Ends all streams, so that the agents reconnect to another or a restarted coordinator. */
   @Override
   public void close() {
     for (Watch watch : watches.values()) {

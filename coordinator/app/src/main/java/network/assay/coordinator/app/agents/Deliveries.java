@@ -11,11 +11,11 @@ import network.assay.coordinator.app.offers.OfferService;
 import network.assay.coordinator.app.store.ChangeNotifier;
 
 /**
- * Brings what changed, here or at another coordinator, to the book and to the agents that are
- * connected here.
+ * Applies change notifications from any coordinator to the offer book, and forwards new assignments
+ * to the agents that are connected to this one.
  */
 public final class Deliveries {
-  /** A lost ring is made up for after as long at most. */
+  /** The interval of the full sweep that makes up for lost notifications. */
   private static final long SWEEP_EVERY_NANOS = 2_000_000_000L;
 
   private final OfferService desk;
@@ -33,7 +33,7 @@ public final class Deliveries {
     this.hub = hub;
   }
 
-  /** One round. */
+  /** Processes the changes collected since the last step, and sweeps if that is due. */
   public void step() {
     for (Long jobId = asked.poll(); jobId != null; jobId = asked.poll()) {
       hub.ask(jobId);
@@ -50,7 +50,7 @@ public final class Deliveries {
     held.forEach(desk::hear);
     Set<Address> now = Set.copyOf(changed);
     changed.removeAll(now);
-    hub.changed(now); // first: an agent waits
+    hub.changed(now); // Assignments go first, because agents are waiting for them.
     now.forEach(desk::refresh);
     if (all || System.nanoTime() - sweptAtNanos > SWEEP_EVERY_NANOS) {
       all = false;
@@ -59,7 +59,7 @@ public final class Deliveries {
     }
   }
 
-  /** Listens for a loop that is woken. */
+  /** Returns a listener that collects changes, and calls {@code wake} to trigger a step. */
   public ChangeNotifier.Listener listener(Runnable wake) {
     return new ChangeNotifier.Listener() {
       @Override

@@ -15,8 +15,8 @@ import network.assay.coordinator.match.Hardware;
 import network.assay.coordinator.match.Tee;
 
 /**
- * What an agent says of its machine, bounded. Where cards differ, the largest group of equal ones
- * is what the node sells; of equal groups the one with more memory.
+ * Validates the hardware that an agent declares. A node with different GPUs sells only its largest
+ * group of identical ones. A tie goes to the group with more memory.
  */
 final class HardwareClaims {
   private static final int CARD_CHARS_MAX = 96;
@@ -30,7 +30,7 @@ final class HardwareClaims {
 
   private HardwareClaims() {}
 
-  /** Refuses by a {@link ProtocolException} what is out of bounds. */
+  /** Converts the claims, or throws {@link ProtocolException} if a value is out of range. */
   static NodeClaims of(NodeHardware told) {
     bound("cards", told.getCardsCount(), Hardware.CARDS_MAX);
     bound("a TEE level", told.getTee(), 2);

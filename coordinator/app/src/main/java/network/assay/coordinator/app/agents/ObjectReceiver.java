@@ -12,7 +12,7 @@ import network.assay.coordinator.app.objects.Claim;
 import network.assay.coordinator.app.objects.StoredObjects;
 import org.jspecify.annotations.Nullable;
 
-/** Takes one part of an object. What came counts, however it ends. */
+/** Receives one part of an object's upload. Received bytes are kept even if the call fails. */
 final class ObjectReceiver implements StreamObserver<ObjectPart> {
   private final StoredObjects objects;
   private final Function<ObjectQuery, Claim> door;
@@ -62,14 +62,14 @@ final class ObjectReceiver implements StreamObserver<ObjectPart> {
     onError(e);
   }
 
-  /** The agent went away, or was sent away. */
+  /** Closes the part after the agent has disconnected or its upload was rejected. */
   @Override
   public void onError(Throwable problem) {
     over = true;
     try {
       close();
     } catch (IOException | RuntimeException e) {
-      // nobody is there to be told; the next part begins where this one counts
+      // The call has ended, so nobody can be told. The agent resumes at the stored offset.
     }
   }
 

@@ -22,15 +22,15 @@ import network.assay.contracts.protocol.VerdictCode;
 import network.assay.coordinator.match.HardwareAsk;
 import org.jspecify.annotations.Nullable;
 
-/** Orders that we took, and their attempts. */
+/** Stores the orders that the coordinator accepted, and their attempts. */
 public final class Jobs {
   private Jobs() {}
 
   /**
-   * An order that we took.
+   * An accepted order.
    *
-   * @param spec the exact bytes that the order's specHash is of
-   * @param attempt the current one, from 1
+   * @param spec the specification's exact bytes, which hash to the order's specHash
+   * @param attempt the number of the current attempt, starting at 1
    * @param unit {@code Offer.FIXED} or {@code Offer.RATE}
    */
   public record Job(
@@ -41,7 +41,7 @@ public final class Jobs {
       int attempt,
       long createdAtMs,
       int unit) {
-    /** One with a fixed price. */
+    /** Creates a fixed-price job. */
     public Job(
         Bytes32 orderHash,
         Order order,
@@ -60,25 +60,25 @@ public final class Jobs {
       return unit == Offer.RATE;
     }
 
-    /** False for a recovered order until its specification is restored. */
+    /** Returns whether the job can be interrupted; false while its specification is missing. */
     public boolean isInterruptible() {
       return isMeteredWith(ContainerFeature.INTERRUPTIBLE);
     }
 
-    /** False once its specification is deleted. */
+    /** Returns whether the job is metered and has the feature; false without a specification. */
     public boolean isMeteredWith(ContainerFeature feature) {
       return isMetered() && spec.length > 0 && JobSpec.parse(spec).has(feature);
     }
   }
 
   /**
-   * One attempt, as the chain's events tell it.
+   * One attempt at an order, with the state derived from the chain's events.
    *
-   * @param offerHash the offer that we chose or that was joined
-   * @param deadlineS of the state, chain time
+   * @param offerHash the offer that the coordinator chose, or that was assigned on chain
+   * @param deadlineS the deadline of the current state, in chain time
    * @param verdictCode 0 before a report
-   * @param settled nothing is left for us to do
-   * @param unplaced why it never will have an offer
+   * @param settled whether the coordinator has nothing left to do for the attempt
+   * @param unplaced the reason why the coordinator gave up finding an offer, or null
    * @param stalled whether the oracles have long been waiting for the provider
    */
   public record Attempt(
@@ -104,7 +104,7 @@ public final class Jobs {
       return verdictCode == VerdictCode.OK.code() || verdictCode == VerdictCode.PARTIAL.code();
     }
 
-    /** Whether the job ended, or has a verdict, that pays for no result. */
+    /** Whether the job has a verdict that pays for no result, or was refunded without one. */
     public boolean isRefunded() {
       return verdictCode == 0 ? state == JobState.REFUNDED : !isPaid();
     }
@@ -157,7 +157,7 @@ public final class Jobs {
     return value.toBigIntegerExact();
   }
 
-  /** Stores an order with its input and first attempt; false where it is already there. */
+  /** Stores an order with its input and first attempt. Returns false if it already exists. */
   public static boolean insert(Transaction tx, Job job, byte[] input) {
     return insert(tx, job, input, HardwareAsk.ANY);
   }
@@ -171,7 +171,7 @@ public final class Jobs {
     return true;
   }
 
-  /** Adds an attempt at a fixed price in state NONE; nothing where it is there. */
+  /** Adds a fixed-price attempt in state NONE, unless it already exists. */
   public static void insertAttempt(Transaction tx, Bytes32 orderHash, int attempt) {
     insertAttempt(tx, JobIds.of(orderHash, attempt), orderHash, attempt);
   }
@@ -203,7 +203,7 @@ public final class Jobs {
         .optional();
   }
 
-  /** The newest orders, of one consumer or of all. */
+  /** Returns the newest orders of one consumer, or of all if the consumer is null. */
   public static List<Job> newest(Transaction tx, @Nullable Address consumer, int max) {
     return page(tx, new Filter(Optional.ofNullable(consumer), false, Optional.empty()), max);
   }
@@ -244,12 +244,12 @@ public final class Jobs {
     return tx.sql(ATTEMPT + "WHERE job_id=?", jobId).query((row, _) -> attempt(row)).optional();
   }
 
-  /** Locks an attempt until the transaction ends: decisions about it come one after the other. */
+  /** Locks the attempt until the transaction ends, to serialise decisions about it. */
   public static void lock(Transaction tx, long jobId) {
     tx.sql("SELECT 1 FROM attempts WHERE job_id=? FOR UPDATE", jobId).query((_, _) -> true).list();
   }
 
-  /** Those of the ids that are attempts of ours. */
+  /** Returns the subset of the ids that belong to stored attempts. */
   public static Set<Long> known(Transaction tx, Set<Long> jobIds) {
     return Set.copyOf(
         tx.sql("SELECT job_id FROM attempts WHERE job_id=ANY(?)")
@@ -258,7 +258,7 @@ public final class Jobs {
             .list());
   }
 
-  /** The devices of those attempts. */
+  /** Returns the devices assigned to the given attempts. */
   public static Set<Address> devices(Transaction tx, Set<Long> jobIds) {
     return Set.copyOf(
         tx.sql("SELECT DISTINCT device FROM attempts WHERE job_id=ANY(?) AND device IS NOT NULL")
@@ -273,7 +273,7 @@ public final class Jobs {
         .list();
   }
 
-  /** Attempts for which something may still have to be done, oldest id first. */
+  /** Returns unsettled attempts, earliest deadline first. */
   public static List<Attempt> open(Transaction tx, int max) {
     return tx.sql(ATTEMPT + "WHERE NOT settled ORDER BY chain_deadline_s LIMIT ?", max)
         .query((row, _) -> attempt(row))
@@ -281,8 +281,8 @@ public final class Jobs {
   }
 
   /**
-   * Refunded attempts that still hold a stake lock, although their liability ended before this
-   * time.
+   * Returns refunded attempts whose stake is still locked, although their liability window ended
+   * before this time.
    */
   public static List<Attempt> locked(Transaction tx, long beforeS, int max) {
     return tx.sql(
@@ -302,8 +302,8 @@ public final class Jobs {
   }
 
   public static int setChecked(Transaction tx, List<Long> jobIds) {
-    // Rows that the follower is changing are skipped, which avoids a deadlock. They are checked
-    // again.
+    // Skip rows that the chain follower has locked, to avoid a deadlock. They are checked again
+    // later.
     return tx.sql(
             "UPDATE attempts SET result_checked=true WHERE job_id IN (SELECT job_id FROM attempts WHERE job_id=ANY(?) FOR UPDATE SKIP LOCKED)")
         .param(jobIds.toArray(Long[]::new))
@@ -327,7 +327,7 @@ public final class Jobs {
     return tx.sql("UPDATE attempts SET stalled=? WHERE job_id=?", stalled, jobId).update() == 1;
   }
 
-  /** A device's attempts that it has to work on. */
+  /** Returns the attempts that are assigned to the device and have no verdict yet. */
   public static List<Attempt> assigned(Transaction tx, Address device) {
     return tx.sql(
             ATTEMPT + "WHERE device=? AND NOT settled AND chain_state IN (?,?,?) ORDER BY job_id",
@@ -339,7 +339,7 @@ public final class Jobs {
         .list();
   }
 
-  /** Attempts that chose an offer of the device and are not yet joined on chain. */
+  /** Returns the attempts that were matched with the device, but not yet assigned on chain. */
   public static List<Attempt> pending(Transaction tx, Address device) {
     return tx.sql(
             ATTEMPT + "WHERE device=? AND NOT settled AND chain_state IN (?,?)",
@@ -350,7 +350,7 @@ public final class Jobs {
         .list();
   }
 
-  /** Effects: nothing more is begun for the order; the first word counts. */
+  /** Marks the order as stopped, so that no new work starts. The first stop time is kept. */
   public static void stop(Transaction tx, Bytes32 orderHash, long nowMs) {
     tx.sql(
             "UPDATE jobs SET stopped_at_ms=coalesce(stopped_at_ms, ?) WHERE order_hash=?",
@@ -366,7 +366,7 @@ public final class Jobs {
         .orElse(false);
   }
 
-  /** What the order's consumer asks of the hardware. */
+  /** Returns the order's hardware requirements. */
   public static HardwareAsk hardware(Transaction tx, Bytes32 orderHash) {
     return tx.sql("SELECT hardware FROM jobs WHERE order_hash=?", orderHash)
         .query((row, _) -> HardwareText.ask(row.getString(1)))
@@ -375,9 +375,9 @@ public final class Jobs {
   }
 
   /**
-   * Cards that jobs have, or are promised, of a device that shares none.
+   * Counts the GPUs of an unshared device that jobs use or have been promised.
    *
-   * @param unit of the offer; interruptible rentals yield only to orders by the second
+   * @param unit the offer's unit; interruptible rentals count as free only for per-second offers
    */
   public static int cardsTaken(Transaction tx, Address device, int unit) {
     return tx.sql(
@@ -404,14 +404,14 @@ public final class Jobs {
         .orElse(false);
   }
 
-  /** Notes that a metered job has left its machine, and returns whether that is new. */
+  /** Records that a metered job has left its machine. Returns true only the first time. */
   public static boolean vacate(Transaction tx, long jobId) {
     return JobIds.isMetered(jobId)
         && tx.sql("UPDATE attempts SET vacated=true WHERE job_id=? AND NOT vacated", jobId).update()
             > 0;
   }
 
-  /** The device's jobs that have left its machine, and that the market still counts. */
+  /** Counts the jobs that have left the device's machine but are still running on chain. */
   public static int vacated(Transaction tx, Address device) {
     return tx.sql(
             "SELECT count(*) FROM attempts WHERE device=? AND NOT settled AND vacated AND chain_state=?",
@@ -431,7 +431,7 @@ public final class Jobs {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Notes which offer we chose; null for none. */
+  /** Records the offer and device chosen for the attempt. Null clears the choice. */
   public static void choose(
       Transaction tx, long jobId, @Nullable Bytes32 offerHash, @Nullable Address device) {
     tx.sql("UPDATE attempts SET offer_hash=?, device=? WHERE job_id=?", offerHash, device, jobId)
@@ -442,7 +442,7 @@ public final class Jobs {
     tx.sql("UPDATE attempts SET settled=true WHERE job_id=?", jobId).update();
   }
 
-  /** The attempt gets no offer and no money was taken for it. */
+  /** Settles an attempt that found no offer and was not charged, and records the reason. */
   public static void giveUp(Transaction tx, long jobId, String reason) {
     tx.sql("UPDATE attempts SET settled=true, unplaced=? WHERE job_id=?", clip(reason), jobId)
         .update();

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One lease as one coordinator sees it. {@link #held} is a guess that saves vain work; what must
- * happen once runs in {@link #fenced}, which asks the database.
+ * One coordinator's handle on a lease. {@link #held} is only a hint that avoids wasted work. Work
+ * that must not run twice belongs in {@link #fenced}, which checks the lease in the database.
  */
 public final class Lease implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
@@ -24,8 +24,8 @@ public final class Lease implements AutoCloseable {
   private volatile boolean held;
 
   /**
-   * @param holder one of this process's life, never used again by a later one
-   * @param term after which a holder that does not renew is taken over
+   * @param holder an id of this process, which no later process reuses
+   * @param term the time after which another coordinator may take over an unrenewed lease
    */
   public Lease(Database database, String name, String holder, Duration term) {
     this.database = database;
@@ -34,12 +34,12 @@ public final class Lease implements AutoCloseable {
     this.term = term;
   }
 
-  /** Takes or renews the lease; to be called several times a term. */
+  /** Acquires or renews the lease. Call it several times per term. */
   public void renew() {
     long askedAtNanos = System.nanoTime();
     Optional<Long> got =
         database.transaction(tx -> {
-          // Whatever depends on the lease is written, and flushed, after it.
+          // No flush is needed: any later write that depends on the lease flushes this one too.
           tx.sql("SET LOCAL synchronous_commit=off").update();
           return Leases.take(tx, name, holder, term);
         });
@@ -62,12 +62,12 @@ public final class Lease implements AutoCloseable {
     held = false;
   }
 
-  /** Whether we hold it as far as we know, until the term we were given ends by our own clock. */
+  /** Returns whether the lease was acquired and its term has not ended by the local clock. */
   public boolean held() {
     return held && System.nanoTime() - validUntilNanos < 0;
   }
 
-  /** The step, skipped while another coordinator holds this lease. */
+  /** Wraps the step so that it runs only while this coordinator holds the lease. */
   public Runnable whileHeld(Runnable step) {
     return () -> {
       if (held()) {
@@ -76,7 +76,7 @@ public final class Lease implements AutoCloseable {
     };
   }
 
-  /** Grows with every change of the holder; means something while {@link #held}. */
+  /** Returns the fencing token, which grows with each new holder. Valid while {@link #held}. */
   public long fence() {
     return fence;
   }
@@ -86,9 +86,9 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Runs work that commits only while the lease is ours.
+   * Runs work in a transaction that commits only if this coordinator holds the lease.
    *
-   * @throws Leases.Lost where it is not
+   * @throws Leases.Lost if another coordinator has taken the lease
    */
   public <T extends @Nullable Object> T fenced(Function<Transaction, T> work) {
     long mine = fence;
@@ -103,7 +103,7 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /** The same for contracts/client. */
+  /** Adapts {@link #fenced} to the transaction interface of the contracts/client module. */
   public Transactions transactions() {
     return new Transactions() {
       @Override
@@ -113,7 +113,7 @@ public final class Lease implements AutoCloseable {
     };
   }
 
-  /** Gives the lease back, so that another takes it at once. */
+  /** Releases the lease, so that another coordinator can take it at once. */
   @Override
   public void close() {
     if (!held) {

@@ -8,8 +8,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** One coordinator's leases on the tasks that only one coordinator may run at a time. */
 public final class LeaseManager implements AutoCloseable {
   /**
-   * How long a dead coordinator is waited for. Longer than the pauses of a loaded machine; a living
-   * one that is taken over does no harm, it only stands by.
+   * The time until a dead coordinator's leases can be taken over. It is longer than the pauses of a
+   * loaded machine. A mistaken takeover is harmless: the old holder becomes a standby.
    */
   public static final Duration TERM = Duration.ofSeconds(5);
 
@@ -42,7 +42,7 @@ public final class LeaseManager implements AutoCloseable {
     return lease;
   }
 
-  /** Takes what is free, renews what is ours. */
+  /** Acquires free leases and renews held ones, or releases them if there is a successor. */
   public synchronized void renew() {
     if (resigned) {
       findSuccessor();
@@ -52,7 +52,7 @@ public final class LeaseManager implements AutoCloseable {
     leases.forEach(hasSuccessor ? Lease::close : Lease::renew);
   }
 
-  /** From now on, a stopping coordinator may hand over to this one. Its ports must be open. */
+  /** Announces that this coordinator can take over leases. Its ports must already be open. */
   public synchronized void volunteer() {
     isReady = true;
     presence.renew();
@@ -75,7 +75,7 @@ public final class LeaseManager implements AutoCloseable {
     return hasSuccessor;
   }
 
-  /** Gives everything back, so that another goes on at once. */
+  /** Releases all leases, so that another coordinator can take over at once. */
   @Override
   public void close() {
     presence.close();

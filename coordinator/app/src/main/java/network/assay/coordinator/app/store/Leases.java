@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Who does what only one coordinator may do at a time. A lease runs by the database's clock, so
- * that no machine's own clock matters; its fence grows with every new holder.
+ * Stores the leases on tasks that only one coordinator may run at a time. Expiry uses the
+ * database's clock, so clock skew is harmless. The fencing token grows with every new holder.
  */
 public final class Leases {
   private Leases() {}
 
-  /** The lease is another's by now; nothing of the transaction may be kept. */
+  /** Thrown when another coordinator has taken the lease. The transaction must roll back. */
   public static final class Lost extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -20,9 +20,9 @@ public final class Leases {
   }
 
   /**
-   * Takes a lease that is free or expired, or renews our own.
+   * Acquires a free or expired lease, or renews the holder's own.
    *
-   * @return our fence; empty where another holds it
+   * @return the fencing token, or empty if another holder has the lease
    */
   public static Optional<Long> take(Transaction tx, String name, String holder, Duration term) {
     return tx.sql(
@@ -40,9 +40,9 @@ public final class Leases {
   }
 
   /**
-   * Locks the lease for the rest of the transaction: nobody takes it over before the commit.
+   * Locks the lease for the rest of the transaction, so that it cannot be taken over meanwhile.
    *
-   * @throws Lost where it was taken over before
+   * @throws Lost if it has already been taken over
    */
   public static void check(Transaction tx, String name, String holder, long fence) {
     boolean held =
@@ -69,7 +69,7 @@ public final class Leases {
         .single();
   }
 
-  /** Only for leases whose fences guard nothing, because they start again at 1. */
+  /** Deletes expired leases. This resets their fencing tokens, so nothing may rely on those. */
   public static void deleteExpired(Transaction tx, String namePrefix) {
     tx.sql(
             "DELETE FROM leases WHERE starts_with(name, ?) AND expires_at<clock_timestamp()",
@@ -77,7 +77,7 @@ public final class Leases {
         .update();
   }
 
-  /** Gives a lease back before its time, so that the next takes it at once. */
+  /** Releases a lease early, so that another holder can take it at once. */
   public static void release(Transaction tx, String name, String holder) {
     tx.sql(
             "UPDATE leases SET expires_at=clock_timestamp() - interval '1 second'"

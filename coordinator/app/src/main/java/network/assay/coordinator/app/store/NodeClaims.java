@@ -4,16 +4,16 @@ import java.util.List;
 import network.assay.coordinator.match.Hardware;
 
 /**
- * What a node says of itself beside its offer; claims.
+ * The unverified description of itself that a node sends with its offer.
  *
- * @param hardware what the matcher filters by
- * @param uuids of its cards, the driver's
- * @param driver version; empty for none
- * @param engines what runs containers there
+ * @param hardware the properties by which offers are matched
+ * @param uuids the UUIDs of its GPUs, as the driver reports them
+ * @param driver the GPU driver's version; empty for none
+ * @param engines the node's container engines
  */
 public record NodeClaims(
     Hardware hardware, List<String> uuids, String driver, List<String> engines) {
-  /** An older agent says nothing. */
+  /** The claims assumed for an older agent that sends none. */
   public static final NodeClaims NOTHING =
       new NodeClaims(Hardware.UNKNOWN, List.of(), "", List.of());
 

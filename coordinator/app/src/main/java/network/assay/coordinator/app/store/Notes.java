@@ -2,14 +2,14 @@ package network.assay.coordinator.app.store;
 
 import java.util.List;
 
-/** What we and the agents say about a job, for people. */
+/** Stores human-readable progress notes on a job, from the coordinator and from agents. */
 public final class Notes {
-  /** A job that goes well has about ten; an agent that talks on is not heard. */
+  /** The most notes kept per job; later ones are dropped. A normal job has about ten. */
   private static final int NOTES_MAX = 200;
 
   private Notes() {}
 
-  /** One line of the time line; {@code source} is coordinator or agent. */
+  /** One entry in a job's timeline. Its {@code source} is "coordinator" or "agent". */
   public record Note(long atMs, String source, String phase, String text) {}
 
   public static void add(Transaction tx, long jobId, Note note) {
@@ -33,7 +33,7 @@ public final class Notes {
         .list();
   }
 
-  /** Which of two phases the coordinators noted last; empty where neither was. */
+  /** Returns whichever of the two phases a coordinator noted last, or "" for neither. */
   public static String last(Transaction tx, long jobId, String one, String other) {
     List<String> newest =
         tx.sql(

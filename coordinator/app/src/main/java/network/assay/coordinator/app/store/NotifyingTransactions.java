@@ -4,14 +4,14 @@ import network.assay.contracts.client.store.Transactions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions with a word to whoever waits.
+ * Wraps transactions so that a callback runs after each commit.
  *
- * @param committed runs once what a transaction wrote is durable
+ * @param committed runs once the transaction's writes are durable
  */
 public record NotifyingTransactions(Transactions transactions, Runnable committed)
     implements Transactions {
 
-  /** A database's transactions, for contracts/client. */
+  /** Adapts the database for the contracts/client module, without a callback. */
   public NotifyingTransactions(Database database) {
     this(
         new Transactions() {

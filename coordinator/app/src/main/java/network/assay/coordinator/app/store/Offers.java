@@ -14,11 +14,11 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Signature;
 
-/** Signed offers: the standing one of each device, and those that jobs joined. */
+/** Stores signed offers: each device's current ones, and those that jobs were matched with. */
 public final class Offers {
   private Offers() {}
 
-  /** A standing offer; name, models and what the node says are hints. */
+  /** A device's current offer. The name, models and node claims are unverified. */
   public record Standing(
       Bytes32 offerHash,
       Offer offer,
@@ -30,7 +30,7 @@ public final class Offers {
       models = Set.copyOf(models);
     }
 
-    /** An offer of a node that says nothing of its hardware. */
+    /** Creates the offer of a node that declares no hardware. */
     public Standing(
         Bytes32 offerHash, Offer offer, Signature signature, String name, Set<Bytes32> models) {
       this(offerHash, offer, signature, name, models, NodeClaims.NOTHING);
@@ -60,7 +60,7 @@ public final class Offers {
         .list();
   }
 
-  /** The standing offer of a device in this unit. */
+  /** Returns the device's current offer for this unit. */
   public static Optional<Standing> of(Transaction tx, Address device, int unit) {
     return tx.sql(
             "SELECT offer_hash, words, signature, name, models, hardware FROM offers"
@@ -72,9 +72,9 @@ public final class Offers {
   }
 
   /**
-   * Keeps the offer where its device has none of its unit with a higher nonce.
+   * Stores the offer, replacing the device's previous offer of the same unit.
    *
-   * @return false where it has
+   * @return false if the stored offer has a higher nonce, and is therefore kept
    */
   public static boolean put(Transaction tx, Standing standing, long nowMs) {
     byte[][] models =
@@ -102,7 +102,7 @@ public final class Offers {
         == 1;
   }
 
-  /** Removes what of a unit expired before the given chain time; returns the hashes. */
+  /** Deletes the unit's offers that expired before this chain time; returns their hashes. */
   public static List<Bytes32> dropExpired(Transaction tx, int unit, long nowS) {
     return tx.sql("DELETE FROM offers WHERE expiry_s<? AND unit=? RETURNING offer_hash", nowS, unit)
         .query((row, _) -> Bytes32.of(row.getBytes(1)))
@@ -113,7 +113,7 @@ public final class Offers {
     tx.sql("DELETE FROM offers WHERE offer_hash=?", offerHash).update();
   }
 
-  /** Keeps an offer that a job joins for as long as the job. */
+  /** Stores a copy of a job's offer, which remains after the device replaces the offer. */
   public static void keepJoined(
       Transaction tx, Bytes32 offerHash, Offer offer, Signature signature) {
     tx.sql(

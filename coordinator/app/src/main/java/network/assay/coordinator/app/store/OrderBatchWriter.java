@@ -15,13 +15,13 @@ public final class OrderBatchWriter {
   private OrderBatchWriter() {}
 
   /**
-   * One order.
+   * An accepted order to be written.
    *
-   * @param offer chosen for its first attempt
-   * @param note for the time line
-   * @param open the transaction that is owed from now on
-   * @param hardware what later attempts ask for, too
-   * @param openAfter for which {@link Outbox#replace} may still change it; zero: not at all
+   * @param offer the offer chosen for its first attempt
+   * @param note the first entry of its timeline
+   * @param open the outbox entry of the transaction that opens the job
+   * @param hardware the hardware requirements, which also apply to later attempts
+   * @param openAfter how long that transaction waits for {@link Outbox#replace}; zero for no wait
    */
   public record NewOrder(
       Job job,
@@ -32,20 +32,20 @@ public final class OrderBatchWriter {
       Duration openAfter,
       HardwareAsk hardware,
       Optional<Backups.Backup> backup) {
-    /** One whose transaction goes as it is, and that asks nothing of the hardware. */
+    /** Creates an order that is opened at once and has no hardware requirements. */
     public NewOrder(
         Job job, byte[] input, Offers.Standing offer, Notes.Note note, Outbox.Entry open) {
       this(job, input, offer, note, open, Duration.ZERO, HardwareAsk.ANY, Optional.empty());
     }
   }
 
-  /** Writes several; answers for each whether it was new. */
+  /** Writes the orders, and returns for each whether it was new. */
   public static List<Boolean> put(Transaction tx, List<NewOrder> all) {
     Set<Bytes32> fresh = new HashSet<>(jobs(tx, all));
     List<Boolean> answers = new ArrayList<>();
     List<NewOrder> taken = new ArrayList<>();
     for (NewOrder order : all) {
-      boolean isFresh = fresh.remove(order.job().orderHash()); // the same may come twice at once
+      boolean isFresh = fresh.remove(order.job().orderHash()); // A batch may contain duplicates.
       answers.add(isFresh);
       if (isFresh) {
         taken.add(order);
@@ -89,7 +89,7 @@ public final class OrderBatchWriter {
             });
   }
 
-  /** In one order everywhere, so that two coordinators never wait for each other in a circle. */
+  /** Inserts the offers in hash order, so that two coordinators cannot deadlock. */
   private static void offers(Transaction tx, List<NewOrder> taken) {
     List<NewOrder> sorted = new ArrayList<>(taken);
     sorted.sort(java.util.Comparator.comparing(t -> t.offer().offerHash().hex()));

@@ -10,9 +10,9 @@ import network.assay.contracts.protocol.Address;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions that we owe. A row is written in the transaction that decides it, its calldata with
- * it; whoever sends it gives its key to the sender, whose journal sends a key once. So a crash at
- * any moment neither loses nor doubles one.
+ * The durable queue of chain transactions to send. An entry and its calldata are written in the
+ * same database transaction as the decision to send it. The sender's journal sends each key only
+ * once, so a crash neither loses nor duplicates a transaction.
  */
 public final class Outbox {
   private Outbox() {}
@@ -29,7 +29,7 @@ public final class Outbox {
     TOP_UP,
     /** A transfer that a client signed. */
     PAY,
-    /** What nobody took from a deposit address, back to its payer. */
+    /** The refund to the payer of unused funds at a deposit address. */
     GIVE_BACK,
     OPEN_SESSION,
     CLAIM_VOUCHERS,
@@ -42,7 +42,7 @@ public final class Outbox {
     RELEASE_LOCK
   }
 
-  /** One transaction; {@code key} is unique for ever. */
+  /** A transaction to send. Its {@code key} is never reused. */
   public record Entry(String key, Kind kind, long jobId, Call call) {}
 
   private static Entry read(ResultSet row) throws SQLException {
@@ -53,15 +53,15 @@ public final class Outbox {
         new Call(Address.of(row.getBytes(4)), row.getBytes(5)));
   }
 
-  /** Owes a transaction; false where the key is already there, done or not. */
+  /** Queues a transaction. Returns false if its key already exists, in any state. */
   public static boolean add(Transaction tx, Entry entry, long nowMs) {
     return add(tx, entry, nowMs, Duration.ZERO);
   }
 
   /**
-   * The same.
+   * Queues a transaction with a delay. Returns false if its key already exists.
    *
-   * @param after for which {@link #replace} may still change it; zero: not at all
+   * @param after how long it waits for {@link #replace}; zero for no wait
    */
   public static boolean add(Transaction tx, Entry entry, long nowMs, Duration after) {
     return tx.sql(
@@ -81,19 +81,18 @@ public final class Outbox {
   }
 
   /**
-   * Gives the transaction of this kind that waits and that nobody ever claimed another content, and
-   * ends its wait.
+   * Replaces the call of the job's delayed transaction of this kind, and makes it due at once.
    *
-   * @return false where none waits: what a sender may have stays as it is
+   * @return false if there is none, or if a sender has ever claimed it
    */
   public static boolean replace(Transaction tx, long jobId, Kind kind, Call call) {
     return replace(tx, jobId, kind, call, Duration.ZERO);
   }
 
   /**
-   * The same, with another wait from now.
+   * Replaces the call of a delayed, never claimed transaction, and restarts its delay.
    *
-   * @param wait zero for none
+   * @param wait the new delay; zero for none
    */
   public static boolean replace(Transaction tx, long jobId, Kind kind, Call call, Duration wait) {
     return tx.sql(
@@ -111,9 +110,9 @@ public final class Outbox {
   }
 
   /**
-   * Takes back what nobody ever claimed.
+   * Cancels the job's transactions of this kind that no sender has ever claimed.
    *
-   * @return false where a sender may have it: then it goes its way
+   * @return false if there were none; a claimed transaction may still be sent
    */
   public static boolean withdraw(Transaction tx, long jobId, Kind kind, String reason, long nowMs) {
     return tx.sql(
@@ -127,7 +126,7 @@ public final class Outbox {
         > 0;
   }
 
-  /** Takes back only what {@link #replace} could still change. */
+  /** Like {@link #withdraw}, but only for transactions that {@link #replace} could change. */
   public static boolean withdrawWaiting(
       Transaction tx, long jobId, Kind kind, String reason, long nowMs) {
     return tx.sql(
@@ -141,14 +140,14 @@ public final class Outbox {
         > 0;
   }
 
-  /** A claimed transaction; {@code claim} fences what follows from its end. */
+  /** A claimed transaction. {@code claim} is the fencing token for recording its outcome. */
   public record Claimed(Entry entry, long claim) {}
 
   /**
-   * Claims what is owed and nobody works on, oldest first. A claim that is not renewed in time is
-   * another's to take.
+   * Claims due transactions that have no active claim, oldest first. Another coordinator can take
+   * over a claim that is not renewed within its term.
    *
-   * @param holder of this process's life
+   * @param holder the unique id of this process
    */
   public static List<Claimed> claim(Transaction tx, String holder, Duration term, int max) {
     return tx.sql(
@@ -166,7 +165,7 @@ public final class Outbox {
         .list();
   }
 
-  /** Keeps those of our claims for another term. */
+  /** Extends the holder's claims on these keys by another term. */
   public static void renew(Transaction tx, String holder, Duration term, Collection<String> keys) {
     tx.sql(
             "UPDATE outbox SET claimed_until=clock_timestamp() + ? * interval '1 millisecond'"
@@ -177,7 +176,7 @@ public final class Outbox {
         .update();
   }
 
-  /** Gives all our claims back. */
+  /** Releases all claims of the holder. */
   public static void release(Transaction tx, String holder) {
     tx.sql(
             "UPDATE outbox SET claimed_by=NULL, claimed_until=NULL WHERE state='DUE' AND claimed_by=?",
@@ -186,13 +185,13 @@ public final class Outbox {
   }
 
   /**
-   * What became of a transaction.
+   * The outcome of a transaction so far.
    *
    * @param state DUE, DONE or FAILED
    */
   public record End(String state, @Nullable String txHash, @Nullable String reason) {}
 
-  /** What was ever owed under a key. */
+  /** Returns the entry with this key, in any state. */
   public static Optional<Entry> find(Transaction tx, String key) {
     return tx.sql("SELECT key, kind, job_id, target, calldata FROM outbox WHERE key=?", key)
         .query((row, _) -> read(row))
@@ -205,7 +204,7 @@ public final class Outbox {
         .optional();
   }
 
-  /** Whether a transaction of this kind is still owed for the job. */
+  /** Returns whether the job has a transaction of this kind in state DUE. */
   public static boolean owes(Transaction tx, long jobId, Kind kind) {
     return !tx.sql(
             "SELECT 1 FROM outbox WHERE job_id=? AND kind=? AND state='DUE'", jobId, kind.name())
@@ -227,7 +226,7 @@ public final class Outbox {
         .list();
   }
 
-  /** How many of this kind failed for the job. */
+  /** Counts the job's failed transactions of this kind. */
   public static int failures(Transaction tx, long jobId, Kind kind) {
     return tx.sql(
             "SELECT 1 FROM outbox WHERE job_id=? AND kind=? AND state='FAILED'", jobId, kind.name())
@@ -236,7 +235,7 @@ public final class Outbox {
         .size();
   }
 
-  /** How many of this kind were ever owed for the job: numbers the next key. */
+  /** Counts the job's transactions of this kind in any state, to number the next key. */
   public static int count(Transaction tx, long jobId, Kind kind) {
     return tx.sql("SELECT 1 FROM outbox WHERE job_id=? AND kind=?", jobId, kind.name())
         .query((_, _) -> true)
@@ -244,10 +243,10 @@ public final class Outbox {
         .size();
   }
 
-  /** A claimed transaction and where it was mined. */
+  /** A claimed entry and the hash of its mined transaction. */
   public record Done(Claimed claimed, String txHash) {}
 
-  /** Marks what was mined; those whose claim was taken over meanwhile stay as they are. */
+  /** Marks mined transactions as DONE, except those whose claim was taken over meanwhile. */
   public static void done(Transaction tx, List<Done> all, long nowMs) {
     tx.batch(
         "UPDATE outbox SET state='DONE', tx_hash=?, done_at_ms=?"
@@ -259,7 +258,7 @@ public final class Outbox {
             });
   }
 
-  /** Marks what was refused; false where the claim was taken over meanwhile. */
+  /** Marks a transaction as FAILED. Returns false if its claim was taken over meanwhile. */
   public static boolean failed(
       Transaction tx, Claimed claimed, @Nullable String txHash, String reason, long nowMs) {
     return tx.sql(

@@ -9,7 +9,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Order;
 import org.jspecify.annotations.Nullable;
 
-/** Payments over HTTP 402 that go to an order's deposit address. */
+/** Stores the HTTP 402 payments that are sent to an order's deposit address. */
 public final class Payments {
   private static final String ROW =
       "SELECT order_hash, payer, payload_hash, identifier, order_words, spec, input, quote,"
@@ -17,24 +17,24 @@ public final class Payments {
 
   private Payments() {}
 
-  /** Where one stands. */
+  /** The progress of a payment. */
   public enum State {
-    /** Its transfer is owed, or the order is not taken yet. */
+    /** The transfer is pending, or the order has not been accepted yet. */
     PAYING,
-    /** Its order is taken. */
+    /** The order has been accepted. */
     ORDERED,
-    /** The transfer or the order was refused; what waits at the address goes back. */
+    /** The transfer or the order was rejected. Funds at the address will be refunded. */
     REFUSED,
-    /** Nothing waits at the address any more, and nothing will be done. */
+    /** No funds remain at the deposit address, and no further action is needed. */
     CLOSED
   }
 
   /**
-   * One payment.
+   * A payment for one order.
    *
-   * @param quote digest of the quote whose room is taken; zero for none
-   * @param refundableAt chain time in seconds
-   * @param reason why it was refused, or is not ordered yet
+   * @param quote the digest of the quote whose hold the order uses; zero for none
+   * @param refundableAt the chain time in seconds after which unused funds can be refunded
+   * @param reason why the payment was rejected, or why its order has not been accepted yet
    */
   public record Payment(
       Bytes32 orderHash,
@@ -48,7 +48,7 @@ public final class Payments {
       long refundableAt,
       State state,
       @Nullable String reason) {
-    /** Only what a refund needs. The payer can use its identifier again. */
+    /** Returns a refused copy with only the data for a refund, which frees the identifier. */
     public Payment refused(String why) {
       return new Payment(
           orderHash,
@@ -80,7 +80,7 @@ public final class Payments {
         row.getString(11));
   }
 
-  /** Keeps a new one; false where its order, or the payer's identifier, has one already. */
+  /** Stores a payment. Returns false if its order or its payer's identifier already has one. */
   public static boolean add(Transaction tx, Payment payment, long nowMs) {
     return tx.sql(
                 "INSERT INTO payments(order_hash, payer, payload_hash, identifier, order_words, spec,"
@@ -102,7 +102,7 @@ public final class Payments {
         == 1;
   }
 
-  /** Forgets a payment that was refused for this reason, so that it can be taken after all. */
+  /** Deletes a payment that was refused for this reason, so that it can be retried. */
   public static void removeRefused(Transaction tx, Bytes32 orderHash, String reason) {
     tx.sql(
             "DELETE FROM payments WHERE order_hash=? AND state='REFUSED' AND reason=?",
@@ -115,26 +115,26 @@ public final class Payments {
     return tx.sql(ROW + "WHERE order_hash=?", orderHash).query((row, _) -> read(row)).optional();
   }
 
-  /** By the payer's own name for it. */
+  /** Finds a payment by the identifier that its payer gave it. */
   public static Optional<Payment> named(Transaction tx, Address payer, String identifier) {
     return tx.sql(ROW + "WHERE payer=? AND identifier=?", payer, identifier)
         .query((row, _) -> read(row))
         .optional();
   }
 
-  /** Those whose order nobody may have handed in yet. */
+  /** Returns the payments in state PAYING, oldest first. */
   public static List<Payment> paying(Transaction tx, int max) {
     return tx.sql(ROW + "WHERE state='PAYING' ORDER BY created_at_ms LIMIT ?", max)
         .query((row, _) -> read(row))
         .list();
   }
 
-  /** Those whose money may go back by now, except those that were refused for this reason. */
+  /** Returns the payments that are refundable now, except those refused for this reason. */
   public static List<Payment> refundableExcept(Transaction tx, String reason, long nowS, int max) {
     return refundable(tx, "(state<>'REFUSED' OR reason IS DISTINCT FROM ?)", reason, nowS, max);
   }
 
-  /** Those that were refused for this reason, and became refundable before this time. */
+  /** Returns the payments refused for this reason that became refundable before this time. */
   public static List<Payment> refundableRefused(
       Transaction tx, String reason, long beforeS, int max) {
     return refundable(tx, "state='REFUSED' AND reason=?", reason, beforeS, max);
@@ -154,7 +154,7 @@ public final class Payments {
         .list();
   }
 
-  /** Moves one on; a later state stays. */
+  /** Changes the payment's state to {@code to}, but only if it is still {@code from}. */
   public static void set(
       Transaction tx, Bytes32 orderHash, State from, State to, @Nullable String reason) {
     tx.sql(

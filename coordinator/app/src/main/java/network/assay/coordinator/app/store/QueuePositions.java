@@ -2,22 +2,22 @@ package network.assay.coordinator.app.store;
 
 import java.util.List;
 
-/** Where attempts stand that wait for a node: as the one keeper's queue has them. */
+/** Stores the queue positions of attempts that wait for a node, as the keeper reports them. */
 public final class QueuePositions {
   private QueuePositions() {}
 
   /**
-   * Where an attempt stands.
+   * An attempt's position in the queue.
    *
-   * @param position how many come before it; 0 for the next one, and for one that has its node
-   * @param estimateMs until a node has it; -1 where nothing tells
+   * @param position the number of attempts ahead of it; 0 if it is next or already has a node
+   * @param estimateMs the estimated wait for a node; -1 if unknown
    */
   public record Place(long position, long estimateMs) {}
 
   /** An attempt in the queue. */
   public record Queued(long jobId, Place place) {}
 
-  /** Effects: the queue is this one; it is told anew after each change. */
+  /** Replaces the stored queue. It is rewritten after each change, so it is not flushed. */
   public static void put(Transaction tx, List<Queued> queue) {
     tx.sql("SET LOCAL synchronous_commit=off").update();
     tx.sql("DELETE FROM queue").update();
@@ -29,8 +29,8 @@ public final class QueuePositions {
   }
 
   /**
-   * An attempt's place. One that is in no queue has its node, and waits for its transaction as long
-   * as the last ones did.
+   * Returns an attempt's position. An attempt outside the queue has a node and waits only for its
+   * transaction, so its estimate is the median wait of recent orders.
    */
   public static Place place(Transaction tx, long jobId) {
     return tx.sql("SELECT position, estimate_ms FROM queue WHERE job_id=?", jobId)
@@ -39,7 +39,7 @@ public final class QueuePositions {
         .orElse(new Place(0, lately(tx)));
   }
 
-  /** How long half of the last orders waited at most; -1 where there were none. */
+  /** Returns the median wait of the last 50 orders in milliseconds, or -1 if there are none. */
   public static long lately(Transaction tx) {
     return tx.sql(
             "SELECT coalesce(percentile_disc(0.5) WITHIN GROUP (ORDER BY waited), -1) FROM"

@@ -9,16 +9,16 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * What unpaid quotes hold, as coordinators on one database tell each other. Hints: who pays is
- * served without them, so they need not survive the server's crash.
+ * Stores the holds of unpaid quotes, which coordinators on one database share. A paid order does
+ * not depend on its hold, so these rows need not survive a database crash.
  */
 public final class QuoteRows {
   private QuoteRows() {}
 
   /**
-   * A quote that holds room.
+   * A quote's hold on a device's capacity.
    *
-   * @param leftMs until it ends by itself, by the database's clock
+   * @param leftMs the time until the hold expires, by the database's clock
    */
   public record Row(Bytes32 digest, Address device, String holder, int places, long leftMs) {}
 
@@ -36,7 +36,7 @@ public final class QuoteRows {
         row.getLong(5));
   }
 
-  /** Effects: others may read it; what ended is swept. */
+  /** Stores a hold for other coordinators to read, unless it already exists. */
   public static void put(Transaction tx, Row row) {
     quick(tx);
     tx.sql(
@@ -54,7 +54,7 @@ public final class QuoteRows {
     return tx.sql(ROW + " AND digest=?", digest).query((row, _) -> read(row)).optional();
   }
 
-  /** All that hold something now. */
+  /** Returns unexpired holds, earliest expiry first. */
   public static List<Row> all(Transaction tx, int max) {
     return tx.sql(ROW + " ORDER BY until_at LIMIT ?", max).query((row, _) -> read(row)).list();
   }

@@ -18,7 +18,7 @@ public final class Recovery {
     tx.sql("UPDATE served SET rebuild_to=greatest(rebuild_to, ?)", head).update();
   }
 
-  /** The last block from which orders are taken up; -1 for none. */
+  /** Returns the last block whose unknown orders are adopted, or -1 for none. */
   public static long rebuildTo(Transaction tx) {
     return tx.sql("SELECT rebuild_to FROM served")
         .query((row, _) -> row.getLong(1))
@@ -26,13 +26,13 @@ public final class Recovery {
         .orElse(-1L);
   }
 
-  /** Takes up an order without specification and input. */
+  /** Stores an order found on chain, without its specification and input. */
   public static void adopt(Transaction tx, Job job) {
     var _ = JobRows.insert(tx, List.of(new JobRows.Row(job, HardwareAsk.ANY)));
     Jobs.insertAttempt(tx, job.jobId(), job.orderHash(), job.attempt());
   }
 
-  /** The device's jobs whose specification is missing: its agent has it. */
+  /** Returns the device's jobs whose specification is missing, which its agent can supply. */
   public static List<Long> wanted(Transaction tx, Address device) {
     return tx.sql(
             "SELECT job_id FROM attempts JOIN jobs USING (order_hash)"
@@ -47,7 +47,7 @@ public final class Recovery {
     return job.spec().length == 0;
   }
 
-  /** Gives an order back what it is about; the caller has checked both against the order. */
+  /** Restores an order's specification and input. The caller must have verified both. */
   public static void restore(Transaction tx, Bytes32 orderHash, byte[] spec, byte[] input) {
     tx.sql("UPDATE jobs SET spec=? WHERE order_hash=? AND length(spec)=0", spec, orderHash)
         .update();

@@ -7,16 +7,16 @@ import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.WorkCommit;
 
-/** Sealed results and receipts. */
+/** Stores jobs' encrypted results and their receipts. */
 public final class Results {
   private Results() {}
 
-  /** A sealed result with the commitment that names its root. */
+  /** An encrypted result and the device's signed commitment to its root. */
   public record Result(WorkCommit commit, Signature signature, byte[] ciphertext) {}
 
   /**
-   * Keeps a job's result. A later one replaces it: before the report a device may think better of
-   * it, after the report only the reported one is let in.
+   * Stores a job's result, replacing an earlier one. A device may revise its result before the
+   * report. After the report, the caller must accept only the reported result.
    */
   public static void put(Transaction tx, Result result, Bytes32 root, long nowMs) {
     tx.sql(
@@ -45,12 +45,12 @@ public final class Results {
         .optional();
   }
 
-  /** The hash by which a verdict names the result of a commitment. */
+  /** Returns the result hash that a verdict on this commitment contains. */
   public static Bytes32 hash(WorkCommit commit) {
     return PackedVerdict.resultHash(commit.ciphertextRoot(), commit.plaintextRoot());
   }
 
-  /** A result without its content. */
+  /** A result's commitment and size, without its content. */
   public record Head(WorkCommit commit, long bytes) {}
 
   public static Optional<Head> head(Transaction tx, long jobId) {
@@ -60,7 +60,7 @@ public final class Results {
         .optional();
   }
 
-  /** So many bytes of the content of that root; empty where it was replaced meanwhile. */
+  /** Reads a byte range of the ciphertext, or returns empty if its root has changed. */
   public static Optional<byte[]> slice(
       Transaction tx, long jobId, Bytes32 root, long from, int length) {
     return tx.sql(
@@ -96,7 +96,7 @@ public final class Results {
         .optional();
   }
 
-  /** Reported attempts that have no receipt, newest deadline first. */
+  /** Returns the reported attempts that have no receipt, latest deadline first. */
   public static List<Long> wanting(Transaction tx, int max) {
     return tx.sql(
             "SELECT job_id FROM attempts a WHERE report_tx IS NOT NULL AND NOT EXISTS"
@@ -107,7 +107,7 @@ public final class Results {
         .list();
   }
 
-  /** After a reorganisation dropped the report. */
+  /** Deletes a receipt whose report was removed by a chain reorganisation. */
   public static void dropReceipt(Transaction tx, long jobId) {
     tx.sql("DELETE FROM receipts WHERE job_id=?", jobId).update();
   }

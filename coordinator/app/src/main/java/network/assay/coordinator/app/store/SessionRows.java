@@ -15,7 +15,7 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.coordinator.pay.Tickets;
 import org.jspecify.annotations.Nullable;
 
-/** Sessions, and which of their vouchers bought something. */
+/** Stores pay-per-request sessions, and which of their vouchers have been spent. */
 public final class SessionRows {
   private static final String ROW =
       "SELECT job_id, consumer, device, acceptor, model, price, funded, expires_at_s, state,"
@@ -23,7 +23,7 @@ public final class SessionRows {
 
   private SessionRows() {}
 
-  /** Where one stands. */
+  /** The stage of a session's life cycle. */
   public enum State {
     OPENING,
     OPEN,
@@ -32,12 +32,12 @@ public final class SessionRows {
   }
 
   /**
-   * One session.
+   * A session with a fixed price per request.
    *
-   * @param price of a request, base units
+   * @param price the price of one request, in base units
    * @param expiresAt chain time in seconds
    * @param voucher the consumer's signature over the highest ticket; null before the first
-   * @param claimed highest ticket that a transaction was owed for
+   * @param claimed the highest ticket for which a claim transaction was queued
    */
   public record Session(
       long jobId,
@@ -72,7 +72,7 @@ public final class SessionRows {
         row.getLong(14));
   }
 
-  /** Keeps a new one; false where it is there. */
+  /** Stores a new session. Returns false if it already exists. */
   public static boolean add(Transaction tx, Session s, long nowMs) {
     return tx.sql(
                 "INSERT INTO sessions(job_id, consumer, device, acceptor, model, price, funded,"
@@ -96,7 +96,7 @@ public final class SessionRows {
     return tx.sql(ROW + "WHERE job_id=?", jobId).query((row, _) -> read(row)).optional();
   }
 
-  /** Those that are not over, and those of which something is not claimed yet. */
+  /** Returns the sessions that are open or being opened, earliest expiry first. */
   public static List<Session> live(Transaction tx, int max) {
     return tx.sql(ROW + "WHERE state IN ('OPENING', 'OPEN') ORDER BY expires_at_s LIMIT ?", max)
         .query((row, _) -> read(row))
@@ -111,7 +111,7 @@ public final class SessionRows {
         .single();
   }
 
-  /** Moves one on. */
+  /** Sets the session's state and expiry time. */
   public static void set(Transaction tx, long jobId, State to, long expiresAt) {
     tx.sql(
             "UPDATE sessions SET state=?, expires_at_s=? WHERE job_id=?",
@@ -121,22 +121,22 @@ public final class SessionRows {
         .update();
   }
 
-  /** Notes for which voucher a transaction is owed. */
+  /** Records that a claim transaction was queued for the vouchers up to this ticket. */
   public static void claimed(Transaction tx, long jobId, long ticket) {
     tx.sql("UPDATE sessions SET claimed=greatest(claimed, ?) WHERE job_id=?", ticket, jobId)
         .update();
   }
 
   /**
-   * A voucher that is to buy one request, or gives it back.
+   * An operation that spends a voucher on one request, or releases it again.
    *
-   * @param ticket its number: cumulative / price
-   * @param voucher null to give it back: nothing was served for it
-   * @param nowS time, Unix seconds: nothing is sold when the session is over
+   * @param ticket the voucher's number: its cumulative amount divided by the price
+   * @param voucher the signature, or null to release a ticket whose request was not served
+   * @param nowS the current Unix time in seconds, to reject vouchers of an expired session
    */
   public record Taking(long jobId, long ticket, @Nullable Signature voucher, long nowS) {}
 
-  /** Takes several, durable when this returns; answers for each whether it buys its request. */
+  /** Applies the operations durably, and returns for each whether it succeeded. */
   public static List<Boolean> take(Database database, List<Taking> all) {
     Taking only = all.getFirst();
     return all.size() == 1 && only.voucher() != null
@@ -145,8 +145,8 @@ public final class SessionRows {
   }
 
   /**
-   * Rows are locked in one order, so that coordinators on one database never sell a ticket twice
-   * nor wait in a circle.
+   * Locks the sessions in id order and applies the operations, so that coordinators on one database
+   * neither accept a ticket twice nor deadlock.
    */
   private static List<Boolean> takeAll(Transaction tx, List<Taking> all) {
     Map<Long, Session> rows = new LinkedHashMap<>();
@@ -169,7 +169,7 @@ public final class SessionRows {
     return answers;
   }
 
-  /** {@link Tickets#take} as one statement: who buys one request at a time waits for no other. */
+  /** Does {@link Tickets#take} in one SQL statement, as a fast path for a single request. */
   private static boolean takeOne(Transaction tx, Taking taking) {
     return tx.sql(
                 "UPDATE sessions SET highest=greatest(highest, n), served=served+1,"

@@ -2,7 +2,7 @@ package network.assay.coordinator.app.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** The database does not do what it must; the message is for the operator. */
+/** Thrown when the database fails. The message is written for the coordinator's operator. */
 public final class StoreException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -6,15 +6,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a job used so far, as its agent says: a hint, of which the newest alone is kept.
+ * A job's resource usage so far, as last reported by its agent. Any value is null if unknown.
  *
- * @param cpuMs processor time, milliseconds; null for unknown, as all of them
- * @param memoryPeakBytes most memory at a time, page cache included
- * @param ioBytes read and written on block devices
+ * @param cpuMs the CPU time in milliseconds
+ * @param memoryPeakBytes the peak memory use, including the page cache
+ * @param ioBytes the bytes read from and written to block devices
  */
 public record Usage(@Nullable Long cpuMs, @Nullable Long memoryPeakBytes, @Nullable Long ioBytes) {
 
-  /** Takes the place of what was said before. */
+  /** Stores this usage for the job, replacing the previous report. */
   public void put(Transaction tx, long jobId, long atMs) {
     tx.sql(
             "INSERT INTO usage(job_id, cpu_ms, memory_peak_bytes, io_bytes, at_ms) VALUES (?,?,?,?,?)"
@@ -29,14 +29,14 @@ public record Usage(@Nullable Long cpuMs, @Nullable Long memoryPeakBytes, @Nulla
         .update();
   }
 
-  /** The newest word about a job. */
+  /** Returns the latest usage reported for the job. */
   public static Optional<Usage> of(Transaction tx, long jobId) {
     return tx.sql("SELECT cpu_ms, memory_peak_bytes, io_bytes FROM usage WHERE job_id=?", jobId)
         .query((row, _) -> new Usage(number(row, 1), number(row, 2), number(row, 3)))
         .optional();
   }
 
-  /** Forgets a job that is over, and jobs of which nothing was heard for a day. */
+  /** Deletes the usage of this job, and of all jobs without a report for a day. */
   public static void drop(Transaction tx, long jobId, long nowMs) {
     tx.sql("DELETE FROM usage WHERE job_id=? OR at_ms<?", jobId, nowMs - 86_400_000L).update();
   }

@@ -11,13 +11,13 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Whom to tell what happens to an order, and what is still to be told. */
+/** Stores the orders' webhooks, and the queue of messages to deliver to them. */
 public final class Webhooks {
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
   private Webhooks() {}
 
-  /** Keeps where an order's events go; a later one takes the earlier one's place. */
+  /** Sets the order's webhook, replacing any earlier one. */
   public static void put(Transaction tx, Bytes32 orderHash, String url, byte[] secret) {
     tx.sql(
             "INSERT INTO webhooks(order_hash, url, secret) VALUES (?,?,?) ON CONFLICT (order_hash)"
@@ -28,7 +28,7 @@ public final class Webhooks {
         .update();
   }
 
-  /** Owes a message for each event of an order that somebody wants to hear of. */
+  /** Queues a message for each event whose order has a webhook. */
   static void owe(Transaction tx, List<JobEvent> events, long atS) {
     Set<Long> named = events.stream().map(JobEvent::jobId).collect(Collectors.toSet());
     Map<Long, byte[]> wanted = new LinkedHashMap<>();
@@ -66,7 +66,7 @@ public final class Webhooks {
     return JSON.writeValueAsString(out);
   }
 
-  /** JobFunded becomes job.funded, WorkCommitted work.committed. */
+  /** Converts an event's name to a message type, such as JobFunded to job.funded. */
   private static String type(String event) {
     return event.replaceAll("(?<!^)([A-Z])", ".$1").toLowerCase(Locale.ROOT);
   }
@@ -76,9 +76,9 @@ public final class Webhooks {
       long id, Bytes32 orderHash, String url, byte[] secret, String body, int tries) {}
 
   /**
-   * Claims what is due for as long as {@code term}; if we die, another sends it after that.
+   * Claims due messages for {@code term}, after which any coordinator may send them again.
    *
-   * @return with {@code tries} counting this one
+   * @return the messages, whose {@code tries} includes this attempt
    */
   public static List<Delivery> claim(Transaction tx, Duration term, int max) {
     return tx.sql(
@@ -101,12 +101,12 @@ public final class Webhooks {
         .list();
   }
 
-  /** It was taken. */
+  /** Marks a message as delivered. */
   public static void done(Transaction tx, long id, String answer) {
     tx.sql("UPDATE deliveries SET state='DONE', answer=? WHERE id=?", answer, id).update();
   }
 
-  /** It was not taken: again after a while. */
+  /** Records a failed delivery, and schedules a retry after the given delay. */
   public static void again(Transaction tx, long id, Duration after, String answer) {
     tx.sql(
             "UPDATE deliveries SET next_at=clock_timestamp() + ? * interval '1 millisecond', answer=?"
@@ -117,7 +117,7 @@ public final class Webhooks {
         .update();
   }
 
-  /** It never will be taken. */
+  /** Marks a message as undeliverable, which ends its retries. */
   public static void giveUp(Transaction tx, long id, String answer) {
     tx.sql(
             "UPDATE deliveries SET state='GIVEN_UP', answer=? WHERE id=? AND state='DUE'",

@@ -1,4 +1,4 @@
-/** What the coordinator must not forget: embedded or external PostgreSQL, and one class a table. */
+/** The coordinator's persistent state in PostgreSQL, with about one class for each table. */
 @NullMarked
 package network.assay.coordinator.app.store;
 
