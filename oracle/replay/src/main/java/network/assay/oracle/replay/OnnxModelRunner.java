@@ -10,8 +10,8 @@ import network.assay.contracts.protocol.work.Conversation;
 import network.assay.oracle.verify.work.ModelRunner;
 
 /**
- * Re-runs the registered models on this machine's processor with ONNX Runtime. A model is loaded
- * when it is first asked for and kept until this runner is closed.
+ * Re-runs the registered models on the CPU with ONNX Runtime. A model is loaded on first use, and
+ * is kept until this runner is closed.
  */
 public final class OnnxModelRunner implements ModelRunner, AutoCloseable {
 
@@ -50,7 +50,7 @@ public final class OnnxModelRunner implements ModelRunner, AutoCloseable {
         .filter(ModelFiles::areThere);
   }
 
-  /** Frees every model, after runs under way. */
+  /** Waits for runs in progress and frees every model. */
   @Override
   public synchronized void close() {
     closed = true;

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** A BERT-like network in ONNX Runtime: token ids in, last hidden rows out. For many threads. */
+/** A thread-safe BERT-like ONNX network that maps token ids to its last hidden layer. */
 final class OnnxNetwork implements AutoCloseable {
   private final OrtEnvironment environment;
   private final OrtSession session;
@@ -20,7 +20,7 @@ final class OnnxNetwork implements AutoCloseable {
 
   /**
    * @param onnx the model file's bytes
-   * @param options the caller closes them
+   * @param options the session options, which the caller must close
    */
   OnnxNetwork(byte[] onnx, OrtSession.SessionOptions options) throws OrtException {
     this.environment =
@@ -32,8 +32,8 @@ final class OnnxNetwork implements AutoCloseable {
   /**
    * Runs one passage alone, without padding.
    *
-   * @return [tokens][{@link EmbeddingModel#DIMENSIONS}], finite
-   * @throws IllegalStateException if the network gives anything else
+   * @return the finite last hidden layer, [tokens][{@link EmbeddingModel#DIMENSIONS}]
+   * @throws IllegalStateException if the output has another shape or is not finite
    */
   float[][] lastHidden(int[] tokens) throws OrtException {
     long[] mask = new long[tokens.length];

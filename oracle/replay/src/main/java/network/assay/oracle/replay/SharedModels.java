@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * One session per model and process, counted: a devnet runs four oracles and three agents in one
- * process, and seven copies of 90 MB of weights would serve nobody. A session runs from many
- * threads at once.
+ * Keeps one reference-counted session per model and process, which many threads can use at once. A
+ * devnet runs four oracles and three agents in one process, and would otherwise hold seven copies
+ * of 90 MB of weights.
  */
 final class SharedModels {
 
@@ -28,12 +28,12 @@ final class SharedModels {
     }
   }
 
-  /** Profiles of one model have the same files, and so the same session. */
+  /** Returns the cache key. A model's precision profiles share their files and their session. */
   private static String files(ModelId model) {
     return model.weightsSha256() + model.tokenizerSha256();
   }
 
-  /** Loads the model or joins the one loaded; a second caller waits for the first one's load. */
+  /** Returns the shared model, loading it if necessary. Other callers wait for the load. */
   static synchronized Shared acquire(ModelId model) {
     Shared shared = LOADED.get(files(model));
     if (shared == null) {
@@ -44,7 +44,7 @@ final class SharedModels {
     return shared;
   }
 
-  /** Gives one handle back; the last one frees the weights. */
+  /** Releases one handle. Releasing the last one frees the weights. */
   static synchronized void release(ModelId model, Shared shared) {
     if (--shared.handles > 0) {
       return;
@@ -73,9 +73,9 @@ final class SharedModels {
   }
 
   /**
-   * Everything that could change the order of float operations is fixed: one thread, one operator
-   * after another, and the BASIC level, whose rewrites do not depend on the processor. EXTENDED and
-   * ALL fuse operators differently from release to release and machine to machine.
+   * Returns options that fix the order of float operations: one thread, sequential execution, and
+   * the BASIC optimisation level, whose rewrites do not depend on the CPU. EXTENDED and ALL fuse
+   * operators differently across releases and machines.
    */
   static OrtSession.SessionOptions options() throws OrtException {
     OrtSession.SessionOptions options = new OrtSession.SessionOptions();
@@ -83,7 +83,7 @@ final class SharedModels {
     options.setInterOpNumThreads(1);
     options.setExecutionMode(OrtSession.SessionOptions.ExecutionMode.SEQUENTIAL);
     options.setOptimizationLevel(OrtSession.SessionOptions.OptLevel.BASIC_OPT);
-    // Passages differ in length: a pattern remembered per shape would only pile up.
+    // Passages differ in length, so memory patterns cached per shape would accumulate.
     options.setMemoryPatternOptimization(false);
     options.setDeterministicCompute(true);
     return options;

@@ -13,14 +13,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads what we need of a Hugging Face tokenizer.json, bounded, and refuses any tokenizer that is
- * neither BERT uncased nor the one form of byte-level BPE that we know.
+ * Parses the needed parts of a Hugging Face tokenizer.json, within size limits. It rejects all
+ * tokenizers except uncased BERT and one supported form of byte-level BPE.
  */
 final class TokenizerJson {
 
   /**
-   * Ours has 0.7 MB and 30,522 entries; the limits leave room for a larger vocabulary, not for a
-   * bomb.
+   * The file size limit. MiniLM's tokenizer has 0.7 MB and 30,522 entries, so the limits allow a
+   * larger vocabulary but prevent memory exhaustion.
    */
   static final int BYTES_MAX = 4 << 20;
 
@@ -44,7 +44,7 @@ final class TokenizerJson {
 
   private TokenizerJson() {}
 
-  /** Piece → id. Ids are exactly 0..size-1. */
+  /** Parses a WordPiece vocabulary into a map from piece to id. Ids are exactly 0..size-1. */
   static Map<String, Integer> vocabulary(byte[] json) {
     JsonNode root = parse(json);
     expect(root, "/model/type", "\"WordPiece\"");
@@ -61,17 +61,17 @@ final class TokenizerJson {
   }
 
   /**
-   * Byte-level BPE.
+   * The tables of a byte-level BPE tokenizer.
    *
-   * @param merges pairs of pieces with a space between them, what is merged first at the front
-   * @param special pieces that stand for no text
+   * @param merges space-separated pairs of pieces, in the order in which they are merged
+   * @param special the special tokens, which decode to no text
    */
   record BytePairs(Map<String, Integer> vocabulary, List<String> merges, Set<String> special) {}
 
   /**
-   * Byte-level BPE without a normalizer.
+   * Parses a byte-level BPE tokenizer without a normalizer.
    *
-   * @param words the pattern that must cut text into words
+   * @param words the word-splitting regex that the file must declare
    */
   static BytePairs bytePairs(byte[] json, String words) {
     JsonNode root = parse(json);
@@ -112,7 +112,7 @@ final class TokenizerJson {
     }
   }
 
-  /** A rule we do not implement must be refused, not silently replaced by ours. */
+  /** Requires a setting's exact value, so that an unsupported rule is never silently ignored. */
   private static void expect(JsonNode root, String pointer, String want) {
     JsonNode got = root.at(pointer);
     if (got.isMissingNode() || !got.toString().equals(want)) {

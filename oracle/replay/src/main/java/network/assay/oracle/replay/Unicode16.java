@@ -8,16 +8,16 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Which code points Unicode 16.0 knows. The running JDK's tables grow with every release; were they
- * used as they are, a consumer could order text with a character so new that agent and oracle cut
- * it into different tokens, and have an honest provider slashed. What 16.0 does not know therefore
- * counts as one and the same unknown letter.
+ * The code points that Unicode 16.0 assigns. The JDK's tables grow with every release. If they were
+ * used directly, a consumer could submit a character so new that agent and oracle tokenize it
+ * differently, and have an honest provider slashed. All code points that 16.0 does not assign are
+ * therefore treated as one unknown letter.
  */
 final class Unicode16 {
 
   /**
-   * A noncharacter: assigned by no future version, in no vocabulary, without case, accent or
-   * decomposition.
+   * The substitute for unassigned code points. As a noncharacter it will never be assigned, is in
+   * no vocabulary, and has no case, accent or decomposition.
    */
   static final int UNKNOWN_LETTER = 0x10FFFF;
 

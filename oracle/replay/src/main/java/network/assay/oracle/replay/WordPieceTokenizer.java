@@ -4,17 +4,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * BERT's uncased WordPiece tokenizer: text in, token ids out, the same on every machine.
+ * BERT's uncased WordPiece tokenizer, which gives the same result on every machine.
  *
- * <p>A word is cut from the left into the longest pieces the vocabulary knows; a word that cannot
- * be cut so, or is longer than 100 characters, becomes [UNK]. The text "[SEP]" is five characters
- * like any others: text can never inject a special token.
+ * <p>Each word is split from the left into the longest pieces in the vocabulary. A word that cannot
+ * be split, or is longer than 100 characters, becomes [UNK]. The text "[SEP]" is treated as
+ * ordinary characters, so text can never inject a special token.
  */
 public final class WordPieceTokenizer {
 
   /**
-   * A passage has at most 600 characters; this leaves room and keeps normalising hostile accents
-   * cheap.
+   * The input limit. It is well above a passage's 600 characters, and keeps the normalisation of
+   * malicious accent sequences cheap.
    */
   public static final int TEXT_CHARS_MAX = 8_192;
 
@@ -35,20 +35,19 @@ public final class WordPieceTokenizer {
   }
 
   /**
-   * Reads the vocabulary out of a Hugging Face tokenizer.json.
+   * Reads the vocabulary from a Hugging Face tokenizer.json.
    *
-   * @throws IllegalArgumentException if it is not a bounded, uncased WordPiece tokenizer with
-   *     [UNK], [CLS], [SEP]
+   * @throws IllegalArgumentException if it is not an uncased WordPiece tokenizer within the size
+   *     limits, with [UNK], [CLS] and [SEP]
    */
   public static WordPieceTokenizer read(byte[] tokenizerJson) {
     return new WordPieceTokenizer(TokenizerJson.vocabulary(tokenizerJson));
   }
 
   /**
-   * Token ids of {@code text}: [CLS], the pieces, [SEP]; what would go past {@code tokensMax} in
-   * all is dropped.
+   * Encodes text as [CLS], its pieces and [SEP], truncating the pieces to fit.
    *
-   * @param tokensMax at least 2
+   * @param tokensMax the limit on all tokens, at least 2
    * @throws IllegalArgumentException if the text is longer than {@link #TEXT_CHARS_MAX} UTF-16
    *     units
    */
@@ -74,7 +73,7 @@ public final class WordPieceTokenizer {
     return pieces.between(first, last);
   }
 
-  /** All pieces of one word, or one [UNK]: half a word is never emitted. */
+  /** Adds a word's pieces, or a single [UNK] if any part of it is not in the vocabulary. */
   private void cut(String word, Pieces pieces) {
     if (word.codePointCount(0, word.length()) > WORD_CHARS_MAX) {
       pieces.add(unknown);
@@ -131,7 +130,6 @@ public final class WordPieceTokenizer {
     return id;
   }
 
-  /** How many tokens the vocabulary knows. */
   public int vocabularySize() {
     return vocabulary.size();
   }

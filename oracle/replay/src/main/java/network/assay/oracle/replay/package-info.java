@@ -1,10 +1,9 @@
 /**
- * Re-running what was sampled: the registered models, their tokenizer and a deterministic runner on
- * ONNX Runtime.
+ * The registered models, their tokenizers and a deterministic runner on ONNX Runtime.
  *
- * <p>Oracles use it to re-run drawn passages, the node agent to do the work in the first place.
- * Both must call the very same code: what differs between them is the machine, and only the
- * declared precision's band may excuse that.
+ * <p>Agents use this package to do the work, and oracles to re-run sampled passages. Both must run
+ * the same code, so that their results differ only because of the hardware, within the tolerance of
+ * the declared precision.
  */
 @NullMarked
 package network.assay.oracle.replay;

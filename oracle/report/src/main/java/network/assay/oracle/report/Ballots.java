@@ -35,7 +35,7 @@ final class Ballots {
    * Signs and persists a vote. Returns empty if a different value was signed for the same kind and
    * round, even before a restart. For the same value, returns the existing vote.
    */
-  @SuppressWarnings("unchecked") // a vote with an equal body has its type
+  @SuppressWarnings("unchecked") // Votes with equal bodies have the same type.
   <T extends TypedStruct> Optional<Signed<T>> cast(T body) {
     Optional<Signed<? extends TypedStruct>> before = of(body.type().name(), round(body));
     if (before.isPresent()) {

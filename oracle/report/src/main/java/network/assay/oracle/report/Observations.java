@@ -109,7 +109,7 @@ public final class Observations {
     Durable.Observed observed =
         new Durable.Observed(view.epoch(), jobId, attempt, verdict, leafHash, salt);
     job.own(observed);
-    newlySupported |= job.supported().isPresent(); // now this node can propose it, too
+    newlySupported |= job.supported().isPresent(); // This node can now propose the job too.
     out.add(new Effect.Persist(observed));
     commit(job, observed);
     changeAttemptIfNeeded(job);

@@ -19,7 +19,7 @@ public interface SignOnce {
   @CheckReturnValue
   Claim claim(long epoch, long seq, Bytes32 digest);
 
-  /** The answer to a claim. */
+  /** The result of a claim. */
   sealed interface Claim {}
 
   /** This digest, and no other, may be signed. */

@@ -1,8 +1,8 @@
 package network.assay.oracle.report;
 
 /**
- * Names of timers. Setting one again replaces it; none is ever cancelled, because a timer that
- * fires too late is recognised and ignored.
+ * Identifies a timer. Setting a timer again replaces it. Timers are never cancelled, because an
+ * obsolete one is ignored when it fires.
  */
 public sealed interface TimerId {
   /** Fires when a consensus round times out. */

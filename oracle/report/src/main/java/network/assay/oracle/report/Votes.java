@@ -35,7 +35,7 @@ final class Votes<T extends TypedStruct> {
         .filter(before -> !before.body().equals(vote.body()));
   }
 
-  /** Keeps the first vote of a member and round. */
+  /** Adds a vote, unless the member already has one in that round. */
   void add(int member, Signed<T> vote) {
     TreeMap<Long, Signed<T>> rounds = byMember.get(member);
     rounds.putIfAbsent(round.applyAsLong(vote.body()), vote);

@@ -4,10 +4,10 @@ import java.util.List;
 import network.assay.oracle.verify.receipt.ReceiptVerdict;
 
 /**
- * What a chain says of a receipt.
+ * The results of checking a receipt against the chain.
  *
  * @param state the job's state on chain, such as REPORTED or FINAL
- * @param complete false where the chain could not be asked
+ * @param complete false if the chain could not be queried
  */
 record ChainFindings(List<ReceiptVerdict.Check> checks, String state, boolean complete) {
   ChainFindings {

@@ -15,7 +15,7 @@ import network.assay.oracle.tools.storage.StorageCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The checker's command line. The first argument is the word that the launcher was called with. */
+/** The command line of the verification tools. The launcher passes the subcommand first. */
 @Command(
     name = "assay",
     mixinStandardHelpOptions = true,
@@ -54,7 +54,7 @@ public final class OracleToolsCommand {
   }
 
   public static void main(String[] args) {
-    // A command line has no log; its library's word about that is not for the user.
+    // These commands have no log, so hide SLF4J's warning about the missing provider.
     System.setProperty("slf4j.internal.verbosity", "ERROR");
     // No option has one of these types, and picocli would load their classes.
     System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");

@@ -89,11 +89,11 @@ final class VerifyCommand implements Callable<Integer> {
   private static final int BOOK_BYTES_MAX = 4 << 20;
   private static final long ANY_CHAIN = 1;
 
-  /** A rejection must not hide behind a file that is no receipt. */
+  /** Exit codes by severity. A rejection must not be masked by an unusable file. */
   private static final List<Integer> WORST_FIRST = List.of(1, 3, 2, 0);
 
   /**
-   * What the user has named.
+   * The trust anchors and RPC endpoints that the user gave.
    *
    * @param endpoints empty for an offline check
    */
@@ -221,7 +221,7 @@ final class VerifyCommand implements Callable<Integer> {
         : unusable("A job's receipt has no prompt. Remove --request.");
   }
 
-  /** An exported receipt contains its proof, and a proxy's own has it in the proxy's folder. */
+  /** Finds the enclave proof: inside an exported receipt, or else in the proxy's folder. */
   private Optional<EnclaveProof> proof(String file, byte[] json, InferenceReceipt receipt)
       throws IOException {
     Optional<EnclaveProof> contained = EnclaveProof.in(JsonMapper.shared().readTree(json));
@@ -285,7 +285,7 @@ final class VerifyCommand implements Callable<Integer> {
         digest, described.map(NetworkDescription::deployment).or(() -> named), endpoints);
   }
 
-  /** Otherwise a mistyped URL would end with the exit code of a rejected receipt. */
+  /** Validates the URLs early, or a typo would exit with the code of a rejected receipt. */
   private static void requireUsable(List<URI> endpoints) {
     try {
       if (!endpoints.isEmpty()) {
@@ -347,7 +347,7 @@ final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  /** What the receipt says of itself, and whether it is of the address book's network. */
+  /** Adds the check that the receipt belongs to the address book's network. */
   private static ReceiptVerdict with(ReceiptNetwork network, ReceiptVerdict verdict) {
     Optional<ReceiptVerdict.Check> check = verdict.accepted() ? network.check() : Optional.empty();
     List<ReceiptVerdict.Check> checks = new ArrayList<>(verdict.checks());
@@ -414,7 +414,7 @@ final class VerifyCommand implements Callable<Integer> {
         .findFirst();
   }
 
-  /** What is proven, in the words of the protocol: REPORTED offline, more only from a chain. */
+  /** Returns the proven job state. Offline that is at most REPORTED; more needs the chain. */
   private static String claim(ReceiptVerdict offline, Optional<ChainFindings> chain) {
     if (!offline.accepted()) {
       return "NOTHING";
@@ -438,7 +438,7 @@ final class VerifyCommand implements Callable<Integer> {
         + leaf.policy();
   }
 
-  /** What the verdict on a container rests on, if not on an acceptance. */
+  /** Describes the basis of a container's verdict, unless it is the consumer's acceptance. */
   private static Optional<String> notRerun(Receipt receipt) {
     JobSpec job = JobSpec.parse(receipt.authenticated().spec().getBytes(StandardCharsets.UTF_8));
     if (job.isAttestedContainer()) {
@@ -509,7 +509,7 @@ final class VerifyCommand implements Callable<Integer> {
                     : "UNDECIDED: " + doubt.orElseThrow());
   }
 
-  /** What the user named to tell the real network from a copy. */
+  /** Describes the network and committee with which the receipt was compared. */
   private String compared() {
     List<String> with = new ArrayList<>();
     trusted
@@ -523,9 +523,7 @@ final class VerifyCommand implements Callable<Integer> {
     return with.isEmpty() ? "compared with NOTHING" : "compared with " + String.join(" and ", with);
   }
 
-  /**
-   * A hint is anybody's words: no control characters reach the terminal, and no more than a line.
-   */
+  /** Strips control characters from untrusted text, and truncates it for the terminal. */
   private static String printable(String text) {
     String clean = PrintableText.of(text, "?");
     return clean.length() <= 200 ? clean : clean.substring(0, 200) + "…";

@@ -32,11 +32,11 @@ import network.assay.oracle.verify.attest.x509.Cert;
 import network.assay.oracle.verify.attest.x509.VerifyKey;
 
 /**
- * Reads what a request names, verifies, judges. Keeps what several requests of one batch share:
- * piles, policies, and signatures that were checked before.
+ * Reads the evidence that a request names, verifies it and applies the policy. It caches the
+ * collateral, policies and trusted roots that the requests of a batch share.
  */
 final class Appraiser {
-  /** What an EAR says of its verifier. */
+  /** The limit on entries in each cache. */
   private static final int KEPT_MAX = 16;
 
   private static final int ROOTS_MAX = 16;
@@ -46,14 +46,14 @@ final class Appraiser {
   private final Map<Path, PolicyDocument> policies = bounded();
   private final Map<List<Path>, Roots> roots = bounded();
 
-  /** Anchors with one's own among them, and a front door that trusts one's own EAR keys. */
+  /** The trust anchors including the user's, and a verifier that trusts the user's EAR keys. */
   private record Roots(TrustAnchors anchors, Attestation attestation, int count) {}
 
   private static <K, V> Map<K, V> bounded() {
     return BoundedMap.lru(KEPT_MAX);
   }
 
-  /** Verifies one request. Never throws: unusable input is a result, too. */
+  /** Verifies one request. It never throws, but reports unusable input in the result. */
   Result appraise(Request request) {
     try {
       return appraise(request, policy(request.policy()));
@@ -62,7 +62,7 @@ final class Appraiser {
     }
   }
 
-  /** The same under this policy instead of the request's. */
+  /** Verifies one request under this policy instead of the request's own. */
   Result appraise(Request request, PolicyDocument policy) {
     Optional<String> family = Optional.empty();
     try {
@@ -78,7 +78,7 @@ final class Appraiser {
     } catch (AttestException e) {
       return Result.unusable(family, e);
     } catch (RuntimeException | StackOverflowError e) {
-      // Whatever a parser did not foresee is a defect of ours, and never an acceptance.
+      // An unexpected failure is a bug in a parser, and must never lead to acceptance.
       return Result.unusable(
           family,
           new AttestException(
@@ -101,7 +101,7 @@ final class Appraiser {
     return request.ear().isEmpty() ? result : result.signed(ear(request, policy, shown));
   }
 
-  /** The whole appraisal as a JWT that others may rely on, whatever it came to. */
+  /** Signs the appraisal, whatever its outcome, as an EAT Attestation Result (EAR) JWT. */
   private static String ear(Request request, PolicyDocument policy, Appraisal shown) {
     EarJwt.SigningKey key = EarJwt.signingKey(SavedFile.content(read(request.ear().orElseThrow())));
     Ear ear =
@@ -114,7 +114,7 @@ final class Appraiser {
     return EarJwt.sign(ear, key.secret(), key.curve());
   }
 
-  /** The result must show added roots, and input that it says nothing about. */
+  /** Adds claims that disclose the user's extra roots, and any input that was not read. */
   private static Appraisal withCaveats(
       Appraisal appraisal, int addedRoots, List<String> notRead, boolean all) {
     Claims claims = new Claims().addAll(appraisal.claims());
