@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks oracles what they know of a job, and how they do. What they say is checked by whoever uses
- * it.
+ * The gRPC clients that query oracles for a job's status and for their health. Callers must verify
+ * the responses.
  */
 public final class OracleClients implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OracleClients.class);
@@ -42,7 +42,7 @@ public final class OracleClients implements AutoCloseable {
   private static final String NONE_SEATED =
       "No oracle in \"oracles\" is in the committee, so consumers get no receipts.";
 
-  /** A leaf, a path and some findings. */
+  /** The response size limit: enough for a Merkle leaf, its proof and some findings. */
   private static final int ANSWER_BYTES_MAX = 256 * 1024;
 
   private volatile Map<OracleTarget, ManagedChannel> channels = Map.of();
@@ -61,13 +61,13 @@ public final class OracleClients implements AutoCloseable {
     this.directory = directory;
   }
 
-  /** Replaces the configured overrides. They are asked first, in this order. */
+  /** Replaces the configured oracle addresses, which are queried first and in this order. */
   public synchronized void ask(List<OracleEntry> entries) {
     connect(entries);
     configured = List.copyOf(entries);
   }
 
-  /** An oracle whose address and pin are unchanged keeps its connection. */
+  /** Updates the channels, keeping those whose address and pin are unchanged. */
   private void connect(List<OracleEntry> entries) {
     List<OracleTarget> targets = directory.targets(entries);
     retired = directory.retired();
@@ -105,7 +105,7 @@ public final class OracleClients implements AutoCloseable {
     return byPin;
   }
 
-  /** The same without the replaced oracles, which count towards no quorum for new work. */
+  /** Like {@link #channels}, but without retired oracles, which judge no new work. */
   public Map<Bytes32, Channel> members() {
     Map<Bytes32, Channel> members = channels();
     members.keySet().removeAll(retired);
@@ -113,8 +113,8 @@ public final class OracleClients implements AutoCloseable {
   }
 
   /**
-   * The committee's size, even if the description omits a member. Without one, the configured
-   * oracles count.
+   * Returns the committee's size, even if the network description omits a member. Without a
+   * description, it returns the number of configured oracles.
    */
   public int seats() {
     return describedSeats > 0 ? describedSeats : members().size();
@@ -128,7 +128,7 @@ public final class OracleClients implements AutoCloseable {
     return configured;
   }
 
-  /** One question to each oracle, in the order of the configuration. */
+  /** Returns one job lookup function for each oracle, in the configured order. */
   public List<Function<Long, Optional<JobView>>> questions() {
     return channels.values().stream()
         .<Function<Long, Optional<JobView>>>map(channel -> id -> ask(channel, id))
@@ -148,8 +148,8 @@ public final class OracleClients implements AutoCloseable {
   }
 
   /**
-   * Asks all of them at once how they do. Without a quorum nobody settles a job: it is computed and
-   * paid back.
+   * Checks the health of all oracles in parallel. Without a healthy quorum, jobs still run but get
+   * no verdict, and are refunded.
    */
   public void look() {
     reconnect();
@@ -194,7 +194,7 @@ public final class OracleClients implements AutoCloseable {
                 .formatted(found, want));
   }
 
-  /** A rotation can change an oracle's pin, or give it its first one. */
+  /** Reloads the oracles' pins, because a rotation can change or add one. */
   private synchronized void reconnect() {
     try {
       connect(configured);
@@ -223,17 +223,17 @@ public final class OracleClients implements AutoCloseable {
     return answering;
   }
 
-  /** UP while a quorum does well, as of the last look. */
+  /** Returns UP if a quorum of oracles was healthy at the last check. */
   public HealthReading health() {
     return health;
   }
 
-  /** Whether each member of the current committee was well at the last look. */
+  /** Returns whether each member of the current committee was healthy at the last check. */
   public Map<Address, Boolean> membersUp() {
     return membersUp;
   }
 
-  /** DEGRADED while the description is unreadable, or an override is stale. */
+  /** Returns DEGRADED if the network description is unreadable, or an override is stale. */
   public HealthReading addressHealth() {
     return addressHealth;
   }

@@ -3,7 +3,7 @@ package network.assay.coordinator.app.agents;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * An oracle's ingress.
+ * The address of an oracle's gRPC endpoint.
  *
  * @param target host:port
  * @param pin SHA-256 of its TLS key, as on chain

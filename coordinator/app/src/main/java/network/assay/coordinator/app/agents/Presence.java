@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What follows where an agent's connection breaks, and where it comes back: no new work for a
- * machine that is gone, and a word to those whose jobs it has.
+ * Handles an agent's disconnection and reconnection. A disconnected device gets no new work, and
+ * the consumers of its jobs are notified of each change.
  */
 public final class Presence {
   private static final Logger LOG = LoggerFactory.getLogger(Presence.class);
@@ -67,8 +67,8 @@ public final class Presence {
   }
 
   /**
-   * Says each thing once. Who heard that a device is away may have been another coordinator, or an
-   * earlier life of this one: only the time line knows.
+   * Adds a note to each of the device's jobs, unless it repeats the last one. The stored timeline
+   * decides this, because another coordinator or an earlier process may have written that note.
    */
   private void tell(Address device, String phase, String text) {
     Note note = new Note(clockMs.getAsLong(), "coordinator", phase, text);

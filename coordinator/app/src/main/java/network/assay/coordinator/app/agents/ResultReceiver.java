@@ -9,7 +9,7 @@ import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.ResultChunk;
 import org.jspecify.annotations.Nullable;
 
-/** Takes one result in chunks. The commitment comes first; no byte more than it names is kept. */
+/** Receives a result in chunks. The first holds the commitment, which limits the size. */
 final class ResultReceiver implements StreamObserver<ResultChunk> {
   private final AgentAuthenticator door;
   private final StreamObserver<Accepted> reply;
@@ -63,7 +63,7 @@ final class ResultReceiver implements StreamObserver<ResultChunk> {
 
   @Override
   public void onError(Throwable problem) {
-    over = true; // the agent went away; it will send the result again
+    over = true; // The agent disconnected, and will send the result again.
   }
 
   @Override

@@ -39,17 +39,17 @@ import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.vouchers.SessionDevices;
 
 /**
- * Streams of devices that serve sessions; see coordinator.proto. A device keeps one stream, so the
- * other replicas reach it through the {@link SessionExchange}.
+ * Manages the streams of devices that serve sessions; see coordinator.proto. A device connects to
+ * one replica, and the other replicas reach it through the {@link SessionExchange}.
  */
 public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBase
     implements SessionDevices {
   private static final int MODELS_MAX = 64;
 
-  /** A device that says nothing for so long has lost the request. */
+  /** The timeout for a device's response, after which the request counts as lost. */
   private static final long ANSWER_S = 60;
 
-  /** A silent device must not hold up the exit. */
+  /** The timeout for forwarded requests at shutdown, so that no device can block the exit. */
   private static final long FINISH_S = 10;
 
   private static final String DEVICES = "session-devices";
@@ -73,7 +73,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     this.exchange = new SessionExchange(database, notifier);
   }
 
-  /** Triggers the tasks that call {@link #shareDevices} and {@link #serveForwarded}. */
+  /** Registers the triggers for {@link #shareDevices} and {@link #serveForwarded}. */
   public void listen(Runnable share, Runnable serve) {
     onStreamsChanged = share;
     notifier.on(DEVICES, _ -> share.run());
@@ -81,7 +81,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     notifier.on(SessionExchange.ANSWERED, exchange::onAnswered);
   }
 
-  /** Tells the other replicas of this one's devices, and learns theirs. */
+  /** Publishes this replica's devices to the other replicas, and reads theirs. */
   public void shareDevices() {
     boolean changed = streamsChanged.getAndSet(false);
     elsewhere = exchange.share(own());
@@ -99,7 +99,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     return streams.values().stream().flatMap(stream -> stream.seller.stream()).toList();
   }
 
-  /** A device that has just moved may be listed twice. Its newest entry counts. */
+  /** Returns all replicas' devices. If one is listed twice after a move, the later entry wins. */
   private Map<Address, SessionSeller> sellers() {
     Map<Address, SessionSeller> all = new HashMap<>();
     elsewhere.forEach(seller -> all.put(seller.device(), seller));
@@ -107,7 +107,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     return all;
   }
 
-  /** Passes the other replicas' asks to this one's devices. */
+  /** Passes the requests that other replicas forwarded to the devices connected here. */
   public synchronized void serveForwarded() {
     forwarded.removeIf(CompletableFuture::isDone);
     if (stopping || streams.isEmpty()) {
@@ -121,7 +121,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     }
   }
 
-  /** Finishes the other replicas' asks. Later ones wait until their device has moved. */
+  /** Waits for running forwarded requests. New ones wait until their device reconnects. */
   public synchronized void finishForwarded() {
     stopping = true;
     CompletableFuture.allOf(forwarded.toArray(CompletableFuture<?>[]::new))
@@ -135,7 +135,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     return new Stream(asks);
   }
 
-  /** Ties go by address, because one replica quotes a session and another may open it. */
+  /** Breaks ties by address, because one replica may quote a session and another open it. */
   @Override
   public Optional<Standing> cheapest(Bytes32 model) {
     return sellers().values().stream()
@@ -222,7 +222,6 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
         "DEVICE_AWAY", "The session's device " + device + " is not connected. Try again.");
   }
 
-  /** One device's stream. */
   private final class Stream implements StreamObserver<SessionAnswer> {
     private final StreamObserver<SessionAsk> asks;
     private final AtomicLong ids = new AtomicLong();
@@ -290,7 +289,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
       noteChange();
     }
 
-    /** What it owes an answer fails at once: its payment counts for the next try. */
+    /** Unregisters the stream and fails its pending requests. A retry can reuse the payment. */
     private void gone() {
       Address device = seller.map(SessionSeller::device).orElse(Address.ZERO);
       if (streams.remove(device, this)) {

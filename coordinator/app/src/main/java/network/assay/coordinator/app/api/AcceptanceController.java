@@ -25,9 +25,9 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * {@code POST /v1/jobs/{jobId}/acceptance}: the consumer takes a result of grade ACCEPTED. Kept for
- * the device, which shows it to the oracles; the signature, not this coordinator, is what they
- * believe.
+ * {@code POST /v1/jobs/{jobId}/acceptance}: the consumer accepts a result of grade ACCEPTED. The
+ * signed acceptance is stored for the device, which submits it to the oracles. They verify the
+ * signature, and need not trust the coordinator.
  */
 @RestController
 public class AcceptanceController {
@@ -78,7 +78,7 @@ public class AcceptanceController {
     }
     database.run(tx -> {
       Jobs.lock(tx, jobId);
-      // With vouchers, the device has ended the job, and this pays only for its last seconds.
+      // A job with vouchers has already ended, so this pays only for its last seconds.
       if (Billing.isAbandoned(tx, job)) {
         throw RefusedException.conflict(
             "ENDED_BY_WALLET", "The wallet has stopped this job, so its result is not paid for.");

@@ -28,7 +28,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code GET /v1/jobs.csv}: a wallet's jobs and payments, for its books. */
+/** {@code GET /v1/jobs.csv}: a wallet's jobs and payments, for accounting. */
 @RestController
 public class BooksController {
   private static final int LINES_MAX = 10_000;
@@ -57,14 +57,14 @@ public class BooksController {
   private final String token;
 
   /**
-   * @param token the name of the money
+   * @param token the name of the payment token
    */
   public BooksController(Database database, String token) {
     this.database = database;
     this.token = token;
   }
 
-  /** Times in UTC, amounts in whole tokens; one line an attempt, oldest first. */
+  /** Returns one row per attempt, oldest first, with UTC times and amounts in whole tokens. */
   @Operation(summary = "A wallet's jobs and payments for its accounts, oldest first")
   @Csv.Response
   @GetMapping("/v1/jobs.csv")
@@ -119,7 +119,7 @@ public class BooksController {
     return Units.inDollars(baseUnits);
   }
 
-  /** The kind of work, and its image or model; empty for unknown. */
+  /** Describes a job by its workload and its image or model. Returns "" if unknown. */
   static String what(byte[] spec) {
     if (spec.length == 0) {
       return "";
@@ -137,7 +137,7 @@ public class BooksController {
           workload.equals("container") && JobSpec.parse(spec).has(ContainerFeature.RENTAL);
       return ((rents ? "rental" : workload) + " " + with).strip();
     } catch (JacksonException | ProtocolException e) {
-      return ""; // what was taken before a change of the format
+      return ""; // The specification has an older format.
     }
   }
 }

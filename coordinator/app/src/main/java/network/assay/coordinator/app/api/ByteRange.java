@@ -9,10 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One range of bytes as RFC 9110 section 14 has it.
+ * A single HTTP byte range, as defined in RFC 9110 section 14.
  *
- * @param from the first byte
- * @param to the last one, inclusive
+ * @param from the offset of the first byte
+ * @param to the offset of the last byte, inclusive
  */
 public record ByteRange(long from, long to) {
   private static final Pattern ONE = Pattern.compile("bytes=([0-9]{0,18})-([0-9]{0,18})");
@@ -22,9 +22,9 @@ public record ByteRange(long from, long to) {
   }
 
   /**
-   * Reads a header. What is no single range of bytes is passed over, as the RFC wants it.
+   * Parses a Range header. Returns empty unless it is one byte range, as the RFC allows.
    *
-   * @throws Unsatisfiable where nothing of {@code total} lies in it
+   * @throws Unsatisfiable if the range contains none of the {@code total} bytes
    */
   public static Optional<ByteRange> parse(String header, long total) throws Unsatisfiable {
     Matcher parts = ONE.matcher(header.replace(" ", ""));
@@ -33,7 +33,7 @@ public record ByteRange(long from, long to) {
     }
     long from;
     long to = total - 1;
-    if (parts.group(1).isEmpty()) { // the last so many
+    if (parts.group(1).isEmpty()) { // A suffix range: the last N bytes.
       from = Math.max(0, total - Long.parseLong(parts.group(2)));
     } else {
       from = Long.parseLong(parts.group(1));
@@ -51,7 +51,7 @@ public record ByteRange(long from, long to) {
     return Optional.of(new ByteRange(from, to));
   }
 
-  /** Nothing that there is lies in the range. */
+  /** Thrown when the range contains no byte of the content. */
   public static final class Unsatisfiable extends Exception {
     private static final long serialVersionUID = 1L;
   }

@@ -14,8 +14,8 @@ import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 
 /**
- * A table as comma-separated values (RFC 4180, UTF-8, with a header line), for a spreadsheet: text
- * that others chose must not be taken for a formula there.
+ * Builds a CSV table (RFC 4180, UTF-8, with a header line). Text that a spreadsheet would run as a
+ * formula is escaped, because other users may have chosen it.
  */
 final class Csv {
   private static final MediaType TYPE = MediaType.parseMediaType("text/csv;charset=UTF-8");
@@ -42,7 +42,7 @@ final class Csv {
     return text.matches("(?s).*[\",\r\n].*") ? '"' + text.replace("\"", "\"\"") + '"' : text;
   }
 
-  /** As a file of this name. */
+  /** Returns the table as an HTTP download with the given file name. */
   ResponseEntity<byte[]> answer(String name) {
     return answer(name, ResponseEntity.ok());
   }

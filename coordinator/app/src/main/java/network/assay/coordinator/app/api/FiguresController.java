@@ -28,8 +28,8 @@ import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * {@code /v1/network/…}: what the network sold, and the settled jobs that say so, as JSON and CSV.
- * Every question may name a span of chain time by {@code fromS} and {@code toS}.
+ * {@code /v1/network/…}: the network's sales statistics and the settled jobs behind them, as JSON
+ * and CSV. Every request may limit the chain time with {@code fromS} and {@code toS}.
  */
 @RestController
 public class FiguresController {
@@ -148,7 +148,7 @@ public class FiguresController {
     return csv.answer("assay-nodes.csv");
   }
 
-  /** As {@link #jobs}; the header {@code Link} says where the following ones are. */
+  /** Like {@link #jobs}, but as CSV. The {@code Link} header points to the next page. */
   @Operation(summary = "The jobs as CSV")
   @Csv.Response
   @GetMapping("/v1/network/jobs.csv")

@@ -32,15 +32,15 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * {@code POST /v1/input-keys} and {@code GET /v1/input-keys/{digest}/evidence}: to whose key a
- * consumer may seal a job's input. He believes the device's signature and its hardware's evidence,
- * not this coordinator.
+ * {@code POST /v1/input-keys} and {@code GET /v1/input-keys/{digest}/evidence}: serves the device
+ * keys to which a consumer can seal a job's input. The consumer verifies the device's signature and
+ * TEE evidence, and need not trust the coordinator.
  */
 @RestController
 public class InputKeyController {
   private static final int BODY_BYTES_MAX = 64 * 1024;
 
-  /** Devices that a consumer may turn down in one go. */
+  /** The most devices that a consumer may exclude in one request. */
   private static final int AVOIDED_MAX = 16;
 
   private final QuoteService quotes;
@@ -83,7 +83,7 @@ public class InputKeyController {
         return new InputKeyResponse(
             key.digest(), key.key(), key.signature(), key.evidence().length);
       }
-      // It says that it has one, and has not handed it in.
+      // The device offers sealed inputs, but has not published a key.
       avoided.add(device);
       if (avoided.size() > 2 * AVOIDED_MAX) {
         throw RefusedException.unavailable(

@@ -53,13 +53,16 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Jobs: {@code POST /v1/jobs}, {@code GET /v1/jobs…}. */
+/** The routes for submitting and reading jobs: {@code POST /v1/jobs}, {@code GET /v1/jobs…}. */
 @RestController
 public class JobController {
-  /** A content root in quotes, with a comma and indentation. */
+  /** The JSON size of one content root, including quotes, a comma and indentation. */
   private static final int ROOT_BYTES = 80;
 
-  /** The input in Base64, the specification, the roots of large files, the backup and the order. */
+  /**
+   * The size limit of an order request, which holds the Base64 input, the specification, the roots
+   * of large files, the backup and the order.
+   */
   public static final int BODY_BYTES_MAX =
       EvidenceBundle.INPUT_BYTES_MAX / 3 * 4
           + 2 * EvidenceBundle.SPEC_BYTES_MAX
@@ -69,7 +72,7 @@ public class JobController {
 
   private static final int LIST_MAX = 100;
 
-  /** Each asks the chain some ten times. */
+  /** The most orders processed at once. Each makes about ten RPC calls to the chain. */
   private static final int AT_ONCE_MAX = 64;
 
   private static final int SMALL_BODY_BYTES_MAX = 4 * 1024 + 2 * AccountSignature.BYTES_MAX;
@@ -266,7 +269,7 @@ public class JobController {
     return ResponseEntity.ok().contentType(MediaType.APPLICATION_JSON).body(json);
   }
 
-  /** The order's consumer says so by a signature that any wallet makes; see {@link StopService}. */
+  /** Stops an order on a plain wallet signature of its consumer; see {@link StopService}. */
   @Operation(summary = "Starts nothing more for the order, and can end its billing")
   @PostMapping("/v1/jobs/{id}/stop")
   Stopped stop(
@@ -306,9 +309,7 @@ public class JobController {
     return new ToppedUp(new JobId(job.jobId()), asked.funded().add(asked.amount()));
   }
 
-  /**
-   * The attempt that an id means: a job id its own, an order hash the order's reported or newest.
-   */
+  /** Resolves a job id to itself, and an order hash to its reported or else newest attempt. */
   private long attemptOf(String id) {
     if (!id.startsWith("0x")) {
       var _ = queries.find(id);

@@ -49,7 +49,7 @@ import network.assay.coordinator.app.store.Results;
 import network.assay.coordinator.app.store.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** Jobs as JSON: where they stand, since when and why. */
+/** Builds the API's responses about jobs: their state, timeline and payments. */
 public final class JobQueryService {
   private static final BigInteger HOUR_S = BigInteger.valueOf(3_600);
 
@@ -62,9 +62,9 @@ public final class JobQueryService {
   }
 
   /**
-   * An order by its hash or by the id of one of its attempts.
+   * Finds an order by its hash or by the id of one of its attempts.
    *
-   * @throws RefusedException UNKNOWN_JOB
+   * @throws RefusedException with UNKNOWN_JOB if there is no such order
    */
   public Job find(String id) {
     Optional<Job> job =
@@ -81,7 +81,7 @@ public final class JobQueryService {
     return s.order().digest(chain.deployment().markets().ofUnit(s.unit()));
   }
 
-  /** Refuses by name what was deleted. */
+  /** Rejects the request with DELETED if the job's data has been deleted. */
   void requireKept(long jobId) {
     database
         .transaction(tx -> Deletions.ofJob(tx, jobId))
@@ -90,9 +90,7 @@ public final class JobQueryService {
         });
   }
 
-  /**
-   * The newest attempt's state, where it waits in which place, and whether anything will follow.
-   */
+  /** Returns the newest attempt's state and queue position, and whether it is finished. */
   Live live(Job job) {
     Attempt attempt = database.transaction(tx -> Jobs.attempts(tx, job.orderHash())).getLast();
     State state = state(attempt, chain.nowS());
@@ -113,7 +111,7 @@ public final class JobQueryService {
         over);
   }
 
-  /** What a stream reports about a job. */
+  /** A job's current state for its event stream, which ends once {@code over} is true. */
   record Live(long jobId, StateEvent state, boolean over) {}
 
   private @Nullable Place queue(Attempt attempt) {
@@ -123,7 +121,7 @@ public final class JobQueryService {
     return waits ? database.transaction(tx -> QueuePositions.place(tx, attempt.jobId())) : null;
   }
 
-  /** The derived state: a report whose window is over is final. */
+  /** Derives the API's state. A reported job is FINAL after its challenge window. */
   private static State state(Attempt attempt, long nowS) {
     if (attempt.unplaced() != null) {
       return State.UNPLACED;
@@ -137,7 +135,7 @@ public final class JobQueryService {
     return State.valueOf(attempt.state().name());
   }
 
-  /** One line of a list. */
+  /** Summarises an order for a list of jobs. */
   JobSummary line(Job job) {
     Attempt attempt = database.transaction(tx -> Jobs.attempt(tx, job.jobId())).orElseThrow();
     long nowS = chain.nowS();
@@ -164,7 +162,7 @@ public final class JobQueryService {
         purchase);
   }
 
-  /** A consumer's newest open orders, and then its other newest ones. */
+  /** Returns a consumer's newest open orders, followed by its other newest orders. */
   public List<JobSummary> newest(Address consumer, int maxOfEach) {
     Map<Bytes32, Job> jobs = new LinkedHashMap<>();
     for (boolean onlyOpen : List.of(true, false)) {
@@ -188,7 +186,7 @@ public final class JobQueryService {
         metered == null ? attempt.paid() : metered.spent());
   }
 
-  /** Adds what only this coordinator knows: a stop, and a result that waits. */
+  /** Refines the on-chain state with local data: a stop request or a delivered result. */
   private PurchaseState purchaseState(
       Job job, Attempt attempt, State state, @Nullable Metered metered) {
     PurchaseState onChain = PurchaseState.of(state.name(), verdict(attempt), attempt.paid());
@@ -215,10 +213,10 @@ public final class JobQueryService {
     return attempt.verdictCode() == 0 ? "" : VerdictCode.of(attempt.verdictCode()).name();
   }
 
-  /** Everything about an order. */
+  /** Returns the full details of an order and all its attempts. */
   public JobResponse full(Job job) {
     long nowS = chain.nowS();
-    // State and attempts come from one query, since the job may move on between two.
+    // Read the state and the attempts in one query, as the job may change between two.
     List<Attempt> all = database.transaction(tx -> Jobs.attempts(tx, job.orderHash()));
     Attempt newest = all.getLast();
     List<AttemptResponse> attempts = all.stream().map(each -> attempt(job, each, nowS)).toList();
@@ -277,7 +275,7 @@ public final class JobQueryService {
         : MeteredView.of(events, nowS, Billing.runMaxS(tx, job, jobId), billing);
   }
 
-  /** Chain events (proved) and notes (hints) in order of time. */
+  /** Merges the chain's events and the unverified notes in order of time. */
   private static List<TimelineLine> timeline(List<Dated> events, List<Note> notes) {
     return Stream.concat(
             events.stream().map(JobQueryService::timelineLine),
@@ -311,7 +309,7 @@ public final class JobQueryService {
             + state(attempt, chain.nowS());
   }
 
-  /** The progress lines of a program's job. */
+  /** Returns the progress figures that a program's job wrote to its log. */
   public List<Map<String, Double>> figures(long jobId) {
     return database.transaction(tx -> JobLogs.from(tx, jobId, 0, 2 * ProgramJob.UNITS_MAX)).stream()
         .map(line -> ProgramJob.figures(line.text()))

@@ -7,9 +7,7 @@ import network.assay.coordinator.app.api.model.JobResponse.Metered;
 import network.assay.coordinator.app.store.ChainEvents.Dated;
 import network.assay.coordinator.app.store.JobEvent;
 
-/**
- * What a job that is paid by the second has cost, and how long its money lasts: from its events.
- */
+/** Computes from a per-second job's events what it has cost and how long its funds last. */
 final class MeteredView {
   private BigInteger price = BigInteger.ZERO;
   private BigInteger funded = BigInteger.ZERO;
@@ -34,7 +32,7 @@ final class MeteredView {
         billing && !(view.stopping && nowS > view.runUntilS));
   }
 
-  /** A rental, or a job whose billing was ended, costs what its vouchers say. */
+  /** Computes the cost from vouchers, for a rental or a job whose billing was ended. */
   static Metered ofVouchers(
       List<Dated> events, BigInteger released, boolean interruptible, boolean billing) {
     MeteredView view = new MeteredView();
@@ -74,7 +72,7 @@ final class MeteredView {
         over = true;
       }
       case "RateJobClosed" -> over = true;
-      default -> {} // changes none of this
+      default -> {} // Other events do not affect the cost.
     }
   }
 

@@ -30,10 +30,10 @@ public class NetworkController {
   private final String image;
 
   /**
-   * How the coordinator does.
+   * The coordinator's health.
    *
-   * @param level UP, DEGRADED or DOWN; unknown is DOWN
-   * @param components one sentence each
+   * @param level UP, DEGRADED or DOWN; an unknown state counts as DOWN
+   * @param components a one-sentence status for each component
    */
   @Schema(name = "Health")
   public record HealthView(
@@ -41,7 +41,7 @@ public class NetworkController {
       Map<String, String> components) {}
 
   /**
-   * @param image that the operator proposes for containers; empty for none
+   * @param image the container image that the operator suggests; empty for none
    */
   public NetworkController(
       Chain chain, OfferService desk, Supplier<HealthView> health, String image) {
@@ -59,7 +59,7 @@ public class NetworkController {
     return ResponseEntity.status(view.level().equals("DOWN") ? 503 : 200).body(view);
   }
 
-  /** Whom one deals with here. A consumer's addresses come from his own address book, not hence. */
+  /** Describes the network. Consumers should trust their own address book over this response. */
   @Operation(summary = "Contracts, fee and standing offers")
   @GetMapping("/v1/network")
   NetworkResponse network() {

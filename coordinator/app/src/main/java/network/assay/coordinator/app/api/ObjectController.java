@@ -29,8 +29,8 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Large files: {@code POST} and {@code PUT /v1/uploads/{root}} of what a consumer will order with,
- * {@code GET /v1/jobs/{jobId}/objects/{root}} of what his job made.
+ * Transfers large files. {@code POST} and {@code PUT /v1/uploads/{root}} upload an order's inputs,
+ * and {@code GET /v1/jobs/{jobId}/objects/{root}} downloads a job's outputs.
  */
 @RestController
 public class ObjectController {
@@ -123,7 +123,7 @@ public class ObjectController {
     return answer(claim);
   }
 
-  /** Whoever signed pays with his quota, so he must be somebody: have a little of the token. */
+  /** Verifies the upload grant. Its signer must hold tokens, so that quotas are not free. */
   private Claim claim(String root, String bytes, String until, Optional<String> by) {
     UploadGrant grant =
         new UploadGrant(

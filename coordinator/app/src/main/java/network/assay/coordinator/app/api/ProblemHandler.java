@@ -70,7 +70,7 @@ public class ProblemHandler {
     return answer(405, problem(405, "WRONG_METHOD", String.valueOf(e.getMessage())));
   }
 
-  /** The consumer went away, or sends a byte a minute. */
+  /** Handles a client that disconnected or sent its request body too slowly. */
   @ExceptionHandler
   @Nullable ResponseEntity<ProblemJson> brokeOff(IOException e, HttpServletResponse response) {
     if (response.isCommitted()) {
@@ -84,7 +84,7 @@ public class ProblemHandler {
     return requestRefused(internal(e));
   }
 
-  /** Any failure, as a client may see it. */
+  /** Converts any failure into a response that is safe to show to a client. */
   public static RequestRefused refusal(RuntimeException failure) {
     return switch (failure) {
       case RequestRefused refused -> refused;
@@ -103,7 +103,7 @@ public class ProblemHandler {
   /** Logs an unexpected failure, and returns what the client may see of it. */
   public static RequestRefused internal(Exception e) {
     if (e instanceof StoreException || e instanceof DataAccessException) {
-      LOG.warn("a request failed: {}", e.getMessage()); // health says since when
+      LOG.warn("a request failed: {}", e.getMessage()); // The health check tracks the outage.
       return new RequestRefused(503, "DATABASE_UNAVAILABLE", "", "the database is not responding");
     }
     LOG.error("a request failed", e);
