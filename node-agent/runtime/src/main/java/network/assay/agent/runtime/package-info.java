@@ -1,4 +1,4 @@
-/** Where work runs: the built-in workloads, and what is committed to of their results. */
+/** The runtimes of the built-in workloads, and the Merkle commitments to their results. */
 @NullMarked
 package network.assay.agent.runtime;
 

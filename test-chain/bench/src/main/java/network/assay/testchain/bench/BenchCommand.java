@@ -30,7 +30,7 @@ import network.assay.testchain.bench.year.YearBenchCommand;
 import network.assay.testchain.devnet.DevnetException;
 import picocli.CommandLine.Command;
 
-/** {@code assay bench NAME}. The first argument is the word {@code bench}. */
+/** The entry point of {@code assay bench NAME}. The first argument must be {@code bench}. */
 @Command(name = "assay", mixinStandardHelpOptions = true, subcommands = BenchCommand.Bench.class)
 public final class BenchCommand {
 

@@ -1,4 +1,4 @@
-/** {@code assay bench}: measured figures beside the goals, as one JSON object. */
+/** {@code assay bench}: benchmarks that report their figures and goals as one JSON object. */
 @NullMarked
 package network.assay.testchain.bench;
 

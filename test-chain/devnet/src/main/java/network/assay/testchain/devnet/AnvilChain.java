@@ -13,7 +13,7 @@ import network.assay.contracts.service.LoopbackPorts;
 
 /** Foundry's Anvil, from the npm packages that the contracts' build installs. */
 final class AnvilChain implements TestChain {
-  /** A million ether in wei: nobody on a development chain runs dry. */
+  /** A million ether in wei, enough for any development chain. */
   private static final String FUNDER_WEI = "0xd3c21bcecceda1000000";
 
   private final ChainProcess process;
@@ -29,19 +29,19 @@ final class AnvilChain implements TestChain {
   }
 
   /**
-   * A block for each transaction at once, and anybody's transactions without a signature: for
-   * measuring gas.
+   * Starts a chain for measuring gas, which mines each transaction instantly and accepts unsigned
+   * transactions from any account.
    */
   static AnvilChain startInstant(Path folder, Address funder) {
     return start(folder, funder, saved(folder, "--auto-impersonate"), 0);
   }
 
-  /** The same with the newest states in memory, and none on disk. */
+  /** Like {@code startInstant}, but keeps only recent states in memory and none on disk. */
   static AnvilChain startUnsaved(Path folder, Address funder) {
     return start(folder, funder, List.of("--auto-impersonate", "--prune-history", "32"), 0);
   }
 
-  /** Anvil would leave the states of older blocks in its user's home. */
+  /** Adds options that keep all state in this folder. Anvil's default is the user's home. */
   private static List<String> saved(Path folder, String... mining) {
     List<String> options = new ArrayList<>(List.of(mining));
     options.addAll(List.of("--state", folder.resolve("state.json").toAbsolutePath().toString()));
@@ -69,7 +69,7 @@ final class AnvilChain implements TestChain {
     return new AnvilChain(process, process.call("web3_clientVersion", "[]"));
   }
 
-  /** The native program: ending the npm shim would leave it running. */
+  /** Finds the native binary, because killing npm's wrapper would leave Anvil running. */
   static Path binary() {
     String told = System.getenv("ASSAY_ANVIL");
     if (told != null && Files.isExecutable(Path.of(told))) {

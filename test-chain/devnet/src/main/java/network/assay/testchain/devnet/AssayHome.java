@@ -5,13 +5,13 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the checkout is: the launcher says so in {@code assay.home}; otherwise the nearest folder
- * above that looks like it.
+ * Locates the Assay checkout: the launcher's {@code assay.home} property, or else the nearest
+ * parent folder that contains contracts/foundry.toml.
  */
 public final class AssayHome {
   private AssayHome() {}
 
-  /** The folder for files that the user named no place for. A package itself may be read-only. */
+  /** Returns the default folder for state files. An installed package may be read-only. */
   static Path state() {
     String told = System.getProperty("assay.state");
     return told == null ? find().resolve(".assay") : Path.of(told);

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A chain's operating-system process: start, wait until it answers, end by its own handle. */
+/** The OS process of a chain node. Starts it, waits until it responds, and stops it. */
 final class ChainProcess implements AutoCloseable {
 
   private static final Pattern RESULT = Pattern.compile("\"result\"\\s*:\\s*\"([^\"]*)\"");
@@ -80,7 +80,7 @@ final class ChainProcess implements AutoCloseable {
         "the chain gave no block " + block + " within " + limit.toSeconds() + " s; see " + log);
   }
 
-  /** Clients print a refused option first, and a failure in a later line marked as an error. */
+  /** Returns the log's first ERROR line, or else its first line, which names a bad option. */
   private String firstError() {
     try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
       List<String> start = lines.limit(1_000).filter(line -> !line.isBlank()).toList();
@@ -109,7 +109,7 @@ final class ChainProcess implements AutoCloseable {
     }
   }
 
-  /** One JSON-RPC call whose result is a string. */
+  /** Makes a JSON-RPC call and returns its string result. */
   String call(String method, String params) {
     String body =
         "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"" + method + "\",\"params\":" + params + "}";

@@ -23,7 +23,7 @@ public final class StateFiles {
     }
   }
 
-  /** Removes a folder and what is below it, following no link and leaving no file system. */
+  /** Removes a folder and its contents, without following symbolic links. */
   public static void removeAll(Path folder) throws IOException {
     if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
       Files.deleteIfExists(folder);

@@ -8,7 +8,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** SHA-256 as images use it. */
+/** Computes the SHA-256 digests that identify an image's blobs. */
 public final class Digests {
   private Digests() {}
 

@@ -18,8 +18,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A checked image as {@code docker load} takes it in every version (Docker Image Specification 1.2:
- * {@code manifest.json} beside configuration and layers).
+ * Writes a verified image in the format that every version of {@code docker load} accepts (Docker
+ * Image Specification 1.2: {@code manifest.json}, the configuration and the layers).
  */
 public final class DockerArchive {
   private DockerArchive() {}
@@ -48,7 +48,7 @@ public final class DockerArchive {
     }
   }
 
-  /** Docker reads zstd only from release 23 on. */
+  /** Adds a layer. A zstd layer is decompressed, because Docker before 23 cannot read it. */
   private static void putLayer(TarArchiveOutputStream tar, Path layout, ImageManifest.Blob layer)
       throws IOException {
     if (layer.compression() != ImageManifest.Compression.ZSTD) {

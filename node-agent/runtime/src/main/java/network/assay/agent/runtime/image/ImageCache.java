@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which images we loaded into an engine, how large and when last used: a file of one line each.
- * What is not in it is not ours and is never removed.
+ * An index file of the images that the agent has loaded into an engine, with the size and last use
+ * of each. Images that it does not list are never evicted.
  */
 public final class ImageCache {
   private static final Logger LOG = LoggerFactory.getLogger(ImageCache.class);
@@ -32,13 +32,13 @@ public final class ImageCache {
   private final long bytesMax;
 
   /**
-   * An image that we loaded.
+   * An image that the agent has loaded.
    *
-   * @param handle what the engine calls it
+   * @param handle the engine's name for the image
    */
   public record Entry(ImageDigest digest, String handle, long bytes, long usedMs) {}
 
-  /** Removes an image from the engine; false where it is in use. */
+  /** Removes an image from the engine, or returns false if the image is in use. */
   public interface Remover {
     boolean remove(String handle) throws SandboxException, IOException, InterruptedException;
   }
@@ -88,7 +88,7 @@ public final class ImageCache {
     AtomicWriter.STATE.write(ledger, out.toString());
   }
 
-  /** Marks an image as used now; empty where it is not ours. */
+  /** Marks an image as just used. Returns empty if the index does not list it. */
   public synchronized Optional<Entry> use(ImageDigest digest) throws IOException {
     Map<ImageDigest, Entry> entries = read();
     Entry known = entries.get(digest);
@@ -107,7 +107,7 @@ public final class ImageCache {
     write(entries.values());
   }
 
-  /** Makes room for so many bytes, least recently used first, and notes the newcomer. */
+  /** Adds an image, then evicts the least recently used ones until the cache fits its limit. */
   public synchronized void add(ImageDigest digest, String handle, long bytes, Remover remover)
       throws IOException, SandboxException, InterruptedException {
     Map<ImageDigest, Entry> entries = read();

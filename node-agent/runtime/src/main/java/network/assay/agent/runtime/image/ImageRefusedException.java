@@ -3,7 +3,7 @@ package network.assay.agent.runtime.image;
 import network.assay.agent.execute.container.EndReason;
 import network.assay.contracts.protocol.image.ImageException;
 
-/** An image is not to be had, or is not what it is called; the message is a sentence. */
+/** Thrown when an image is unavailable or fails verification. The message is a full sentence. */
 public final class ImageRefusedException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -23,13 +23,13 @@ import network.assay.contracts.protocol.image.ImagePlatform;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A verified image: its configuration and layers match their digests, and the layers unpack to what
- * the configuration says, within the size limit.
+ * A verified image: its configuration and layers match their digests, and the unpacked layers match
+ * the configuration and fit the size limit.
  *
- * @param folder an OCI layout with this image alone
- * @param manifest digest of the manifest
- * @param config digest of the configuration, which engines call the image's id
- * @param unpackedBytes of all layers
+ * @param folder an OCI layout that contains only this image
+ * @param manifest the manifest's digest
+ * @param config the configuration's digest, which engines use as the image id
+ * @param unpackedBytes the total unpacked size of the layers
  */
 public record OciImage(
     Path folder,
@@ -38,7 +38,7 @@ public record OciImage(
     List<Blob> layers,
     JsonNode configuration,
     long unpackedBytes) {
-  /** What this machine runs. */
+  /** This machine's operating system and CPU architecture. */
   public static final ImagePlatform PLATFORM = ImagePlatform.linux(System.getProperty("os.arch"));
 
   private static final int BUFFER_BYTES = 64 * 1024;
@@ -82,7 +82,7 @@ public record OciImage(
     return new OciImage(folder, manifest, other, layers, configuration, unpackedBytes);
   }
 
-  /** The layer's tar archive. */
+  /** Opens a layer as an uncompressed tar stream. */
   static InputStream open(Path layout, Blob layer) throws IOException {
     InputStream raw =
         new BufferedInputStream(Files.newInputStream(blob(layout, layer.digest())), BUFFER_BYTES);

@@ -29,9 +29,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /**
- * Unpacks an image's layers into a folder that becomes a container's root. A layer is a stranger's:
- * every name is looked up within the folder, whatever its links say, as it will be looked up
- * inside.
+ * Unpacks an image's layers into a folder that becomes a container's root. Layers are untrusted, so
+ * every path and symbolic link is resolved within that folder, as it would be in the container.
  */
 public final class RootFs {
   private static final int ENTRIES_MAX = 1_000_000;
@@ -42,7 +41,7 @@ public final class RootFs {
   private final Path root;
   private final int owner;
 
-  /** What the current layer has written, with the folders above it. Its whiteouts spare these. */
+  /** The paths that the current layer wrote, with their parents. Its whiteouts skip them. */
   private final Set<Path> ofLayer = new HashSet<>();
 
   /** Writing into a folder changes its time, so folders get theirs at the end. */
@@ -84,7 +83,7 @@ public final class RootFs {
     }
   }
 
-  /** Every engine mounts a file of its own there: a link must not lead it elsewhere. */
+  /** Makes /etc/hosts a regular file, so that a link cannot redirect the mount on top of it. */
   private void hosts() throws IOException, ImageRefusedException {
     Path place = within("etc/hosts");
     folder(above(place));
@@ -173,10 +172,10 @@ public final class RootFs {
       mode(place, entry.getMode());
       time(place, entry);
     }
-    // Devices and pipes have no place in an image: what is needed is put in when it runs.
+    // Devices and FIFOs are skipped. The engine adds the necessary ones at run time.
   }
 
-  /** Nothing here is the root of the machine. */
+  /** Returns the parent, which exists because no path here is the host's root. */
   private static Path above(Path place) {
     return Objects.requireNonNull(place.getParent());
   }
@@ -226,7 +225,7 @@ public final class RootFs {
     Files.setAttribute(place, "unix:gid", owner, LinkOption.NOFOLLOW_LINKS);
   }
 
-  /** Without set-user-id and the like; readable and passable for its owner in any case. */
+  /** Sets the permissions without setuid, setgid or sticky bits. The owner can always read. */
   private static void mode(Path place, int mode) throws IOException {
     Set<PosixFilePermission> permissions = EnumSet.of(PosixFilePermission.OWNER_READ);
     PosixFilePermission[] all = {
@@ -251,7 +250,7 @@ public final class RootFs {
     Files.setPosixFilePermissions(place, permissions);
   }
 
-  /** Where a name leads, with every link on the way read as it is inside; its last part is not. */
+  /** Resolves a path inside the root, following links in all components but the last. */
   private Path within(String name) throws IOException, ImageRefusedException {
     Deque<String> left = new ArrayDeque<>(Arrays.asList(name.split("/", -1)));
     Path at = root;
@@ -283,14 +282,14 @@ public final class RootFs {
     return at;
   }
 
-  /** Whether a command is there and executable, looked up as inside. */
+  /** Returns whether a path, resolved as in the container, is an executable file. */
   public static boolean has(Path root, String command) throws IOException {
     return place(root, command)
         .filter(at -> Files.isRegularFile(at, LinkOption.NOFOLLOW_LINKS) && Files.isExecutable(at))
         .isPresent();
   }
 
-  /** Whether a folder is there, looked up as inside. */
+  /** Returns whether a path, resolved as in the container, is a directory. */
   public static boolean hasFolder(Path root, String folder) throws IOException {
     return place(root, folder)
         .filter(at -> Files.isDirectory(at, LinkOption.NOFOLLOW_LINKS))
@@ -300,7 +299,7 @@ public final class RootFs {
   private static Optional<Path> place(Path root, String inside) throws IOException {
     try {
       RootFs fs = new RootFs(root.toRealPath(), 0);
-      // A trailing part that never exists makes the last one a part on the way.
+      // Append a dummy component, so that a link in the last real one is followed too.
       return Optional.of(above(fs.within(inside + "/.assay-none")));
     } catch (ImageRefusedException e) {
       return Optional.empty();

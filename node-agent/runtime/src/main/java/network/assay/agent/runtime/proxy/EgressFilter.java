@@ -16,8 +16,8 @@ import network.assay.agent.execute.container.NetworkRule;
 import network.assay.contracts.support.PublicAddresses;
 
 /**
- * Lets one container out: to a listed name and port, at an address that is looked up outside and
- * judged before it is connected to, so that a name which points back inside leads nowhere.
+ * Filters a container's outbound connections. Only listed hosts and ports are allowed. Names are
+ * resolved on the host and each address is checked, so that DNS cannot lead to a private one.
  */
 final class EgressFilter {
   private static final int CONNECT_MS = 10_000;
@@ -34,7 +34,7 @@ final class EgressFilter {
     this.policy = policy;
   }
 
-  /** Nobody is let out there; the message is for the container. */
+  /** Thrown when a destination is not allowed. The message is shown to the container. */
   static final class RefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -43,7 +43,7 @@ final class EgressFilter {
     }
   }
 
-  /** A connection from outside. */
+  /** Connects to an allowed destination from the host's network namespace. */
   Socket connect(String host, int port) throws RefusedException, IOException {
     String name = host.toLowerCase(Locale.ROOT);
     if (!targets.contains(name + ":" + port)) {
@@ -100,7 +100,7 @@ final class EgressFilter {
     return new RefusedException(line);
   }
 
-  /** Whom it wanted to reach in vain, in a sentence; empty where nobody. */
+  /** Returns a summary of the refused connections, or an empty string if there were none. */
   synchronized String complaint() {
     return refusals == 0
         ? ""

@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 import network.assay.agent.execute.container.NetworkRule;
 
 /**
- * What a container sees of its way out: a proxy at {@link #PROXY} for programs that use one, and
- * for all others each listed name as an address of its own loopback, whose listed ports lead there.
+ * The layout of a container's outbound access. Programs can use the HTTP proxy at {@link #PROXY}.
+ * For other programs, each listed host name maps to a loopback address that forwards its ports.
  *
- * @param places where to listen inside, and where each leads
+ * @param places the listeners in the container, each with its destination
  */
 public record EgressPlan(List<Place> places) {
   static final int PROXY_PORT = 3128;
@@ -20,10 +20,10 @@ public record EgressPlan(List<Place> places) {
   private static final Pattern NUMBERS = Pattern.compile("[0-9.]+");
 
   /**
-   * A listener inside.
+   * A listener inside the container.
    *
-   * @param address of the container's loopback
-   * @param host where it leads, as listed
+   * @param address its address on the container's loopback interface
+   * @param host the listed host to which it forwards
    */
   record Place(String address, String host, int port) {}
 
@@ -33,7 +33,7 @@ public record EgressPlan(List<Place> places) {
     for (String target : rule.targets()) {
       int colon = target.lastIndexOf(':');
       String host = target.substring(0, colon);
-      // An address needs no name, and has none: it is reached through the proxy.
+      // An IP address cannot be remapped in /etc/hosts, so it is reachable only through the proxy.
       if (!NUMBERS.matcher(host).matches() && !host.equals("localhost")) {
         String address = addresses.computeIfAbsent(host, _ -> "127.1.0." + (addresses.size() + 1));
         places.add(new Place(address, host, Integer.parseInt(target.substring(colon + 1))));
@@ -51,7 +51,7 @@ public record EgressPlan(List<Place> places) {
             .collect(Collectors.joining());
   }
 
-  /** In both spellings, for programs know one or the other. */
+  /** Returns the proxy variables in upper and lower case, because programs differ. */
   public static Map<String, String> environment() {
     return Map.of(
         "HTTP_PROXY", PROXY,

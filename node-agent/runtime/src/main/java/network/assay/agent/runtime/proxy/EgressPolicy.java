@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * How far an operator lets containers out of his machine.
+ * A provider's limits on the outbound connections of containers.
  *
- * @param connectionsMax of one container at a time
- * @param bytesMax of one container in all, both ways
- * @param inside addresses and ports ({@code 10.0.0.5:5432}) that may be reached though they are
- *     private, of this machine, or metadata of a cloud; a job must list them, too
- * @param resolver outside, for containers ask no name servers
+ * @param connectionsMax the maximum number of concurrent connections per container
+ * @param bytesMax the maximum total traffic per container, in both directions
+ * @param inside addresses and ports ({@code 10.0.0.5:5432}) that are allowed although they are
+ *     private, local or a cloud's metadata service; a job must also list them
+ * @param resolver resolves names on the host, because containers have no access to DNS
  */
 public record EgressPolicy(
     int connectionsMax, long bytesMax, Set<String> inside, Resolver resolver) {
   private static final int CONNECTIONS_MAX = 64;
   private static final long BYTES_MAX = 10L << 30;
 
-  /** Addresses of a name. */
+  /** Resolves a host name to its addresses. */
   @FunctionalInterface
   public interface Resolver {
     List<InetAddress> resolve(String host) throws UnknownHostException;
@@ -34,13 +34,12 @@ public record EgressPolicy(
     }
   }
 
-  /** 64 connections at a time and 10 GiB, to public addresses alone. */
+  /** Returns the default: 64 concurrent connections, 10 GiB, and public addresses only. */
   public static EgressPolicy standard() {
     return new EgressPolicy(
         CONNECTIONS_MAX, BYTES_MAX, Set.of(), host -> List.of(InetAddress.getAllByName(host)));
   }
 
-  /** The same with other bounds and private targets. */
   public EgressPolicy with(int connections, long bytes, Set<String> privateTargets) {
     return new EgressPolicy(connections, bytes, privateTargets, resolver);
   }

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import network.assay.agent.execute.container.NetworkRule;
 
 /**
- * One container's way out. It lives in the agent: while that is away, nobody gets out; the next
- * life listens again. What runs inside learns nothing of the outside but what it listed.
+ * The proxy for one container's outbound connections, which reaches only the listed destinations.
+ * It runs in the agent, so the container has no network access until a stopped agent restarts.
  */
 public final class EgressProxy implements AutoCloseable {
   private static final int HEAD_MS = 30_000;
@@ -31,9 +31,9 @@ public final class EgressProxy implements AutoCloseable {
   }
 
   /**
-   * Listens in the network namespace of a process.
+   * Starts the proxy's listeners in a container's network namespace.
    *
-   * @param pid of the container, made and not yet started, or taken up again
+   * @param pid a process of the container, which is either not yet started or being resumed
    */
   public static EgressProxy open(NetworkRule.Egress rule, EgressPolicy policy, long pid)
       throws IOException, InterruptedException {
@@ -52,7 +52,7 @@ public final class EgressProxy implements AutoCloseable {
     }
   }
 
-  /** The loopback comes up a moment after its namespace. */
+  /** Binds a listener with retries, because loopback comes up shortly after its namespace. */
   private static ServerSocketChannel listener(NetNamespace inside, String address, int port)
       throws IOException, InterruptedException {
     long endNs = System.nanoTime() + LOOPBACK_PATIENCE_NS;
@@ -70,7 +70,7 @@ public final class EgressProxy implements AutoCloseable {
     }
   }
 
-  /** Whom the container wanted to reach in vain, in a sentence; empty where nobody. */
+  /** Returns a summary of failed and refused connections, or an empty string if none. */
   public String complaint() {
     return Stream.of(relay.trouble(), door.complaint())
         .filter(part -> !part.isEmpty())

@@ -18,9 +18,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * The network namespace of another process (setns(2)), in which sockets can be made. A socket
- * belongs for ever to the namespace that its thread was in when it was made: so a thread of its own
- * goes there, makes it, and comes back.
+ * Creates sockets in the network namespace of another process (setns(2)). A socket stays in the
+ * namespace in which it was created, so a dedicated thread enters the namespace, creates the socket
+ * and switches back.
  */
 @SuppressWarnings("restricted") // the only native calls of this package
 final class NetNamespace implements AutoCloseable {
@@ -56,23 +56,22 @@ final class NetNamespace implements AutoCloseable {
     return LINKER.downcallHandle(LINKER.defaultLookup().findOrThrow(name), type, options);
   }
 
-  /** That of a process. It stays the same, whoever gets the process's number later. */
+  /** Opens a process's namespace. The handle stays valid even if the pid is reused. */
   static NetNamespace of(long pid) throws IOException {
     return new NetNamespace(openFile("/proc/" + pid + "/ns/net"));
   }
 
-  /** A socket to listen with. */
   ServerSocketChannel listener() throws IOException, InterruptedException {
     return inside(() -> ServerSocketChannel.open(StandardProtocolFamily.INET));
   }
 
-  /** A socket to connect with. */
   SocketChannel client() throws IOException, InterruptedException {
     return inside(() -> SocketChannel.open(StandardProtocolFamily.INET));
   }
 
   private <T> T inside(Callable<T> maker) throws IOException, InterruptedException {
-    // Whatever these classes start when they are first used is started outside.
+    // Initialize the socket classes here, so that anything they start stays in the host's
+    // namespace.
     ServerSocketChannel.open(StandardProtocolFamily.INET).close();
     SocketChannel.open(StandardProtocolFamily.INET).close();
     FutureTask<T> made = new FutureTask<>(() -> visit(maker));

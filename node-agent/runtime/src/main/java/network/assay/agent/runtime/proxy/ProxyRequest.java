@@ -9,16 +9,16 @@ import java.net.URI;
 import java.util.Locale;
 
 /**
- * The first lines of what a client asks of a forward proxy (RFC 9112, 3.2.2 and 3.2.3).
+ * The request line and headers of a request to a forward proxy (RFC 9112, 3.2.2 and 3.2.3).
  *
- * @param tunnel whether it is CONNECT: then nothing is sent on of the head
- * @param head what the server is to get in its place
+ * @param tunnel whether the method is CONNECT, in which case no headers are forwarded
+ * @param head the rewritten request line and headers to send to the server
  */
 record ProxyRequest(String host, int port, boolean tunnel, String head) {
   private static final int HEAD_BYTES_MAX = 32 * 1024;
   private static final int HTTP_PORT = 80;
 
-  /** Reads a head and not a byte more; a hostile one costs at most 32 KiB. */
+  /** Reads up to the end of the headers and no further, with a limit of 32 KiB. */
   static ProxyRequest read(InputStream in) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     int ended = 0;
@@ -55,7 +55,7 @@ record ProxyRequest(String host, int port, boolean tunnel, String head) {
         target.substring(0, colon), Integer.parseInt(target.substring(colon + 1)), true, "");
   }
 
-  /** One request a connection: a second one might be for another server. */
+  /** Rewrites a request with "Connection: close", as the next might be for another server. */
   private static ProxyRequest forward(String[] words, String[] lines) {
     URI uri = URI.create(words[1]);
     String host = uri.getHost();

@@ -16,8 +16,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Takes connections in and joins them to others, so many at a time and so many bytes in all. One
- * side of each is hostile, or both.
+ * Accepts connections and relays their data, with limits on concurrent connections and total bytes.
+ * Both ends of a connection are untrusted.
  */
 final class Relay implements AutoCloseable {
   private static final int CHUNK_BYTES = 32 * 1024;
@@ -29,7 +29,7 @@ final class Relay implements AutoCloseable {
   private final List<Thread> listeners = new CopyOnWriteArrayList<>();
   private volatile String trouble = "";
 
-  /** What is done with a client that was let in. */
+  /** Handles an accepted connection. */
   interface Service {
     void serve(Socket client)
         throws IOException, EgressFilter.RefusedException, InterruptedException;
@@ -40,12 +40,12 @@ final class Relay implements AutoCloseable {
     this.bytesLeft = new AtomicLong(bytesMax);
   }
 
-  /** Why it works no longer; empty where it does. */
+  /** Returns why the relay has stopped working, or an empty string if it works. */
   String trouble() {
     return bytesLeft.get() > 0 ? trouble : "its traffic was used up";
   }
 
-  /** Serves whoever comes, until this is closed. */
+  /** Accepts and serves connections in the background until the relay is closed. */
   void listen(ServerSocketChannel listener, Service service) {
     open.add(listener);
     listeners.add(Thread.ofVirtual().name("relay-listener").start(() -> accept(listener, service)));
@@ -56,12 +56,12 @@ final class Relay implements AutoCloseable {
       while (true) {
         Socket client = listener.accept().socket();
         open.add(client);
-        // Whoever comes after it waits in the kernel's queue.
+        // At the limit, further clients wait in the kernel's accept queue.
         connections.acquire();
         Thread _ = Thread.ofVirtual().name("relay").start(() -> serve(client, service));
       }
     } catch (ClosedChannelException e) {
-      // The run is over.
+      // The listener was closed because the run has ended.
     } catch (IOException e) {
       trouble = "its connections ended: " + e.getMessage();
     } catch (InterruptedException e) {
@@ -73,7 +73,7 @@ final class Relay implements AutoCloseable {
     try {
       service.serve(client);
     } catch (IOException | EgressFilter.RefusedException e) {
-      // The client hears of it by its connection; of refusals the door keeps the names.
+      // The client sees its connection close. EgressFilter records the refused destinations.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -83,9 +83,9 @@ final class Relay implements AutoCloseable {
   }
 
   /**
-   * Both ways, until both have ended.
+   * Copies data in both directions until both have ended.
    *
-   * @param in what the client says, for some of it may have been read ahead
+   * @param in the client's input stream, which may hold data that was read ahead
    */
   void join(Socket client, InputStream in, Socket server) throws IOException, InterruptedException {
     open.add(server);
@@ -110,7 +110,7 @@ final class Relay implements AutoCloseable {
       }
       to.shutdownOutput();
     } catch (IOException e) {
-      // One side is gone: the other hears of it.
+      // One side has failed, so close both.
       drop(from);
       drop(to);
     }
@@ -121,20 +121,20 @@ final class Relay implements AutoCloseable {
     try {
       one.close();
     } catch (IOException e) {
-      // It is gone.
+      // The connection is unusable either way.
     }
   }
 
-  /** Ends all connections; then the ports are free again. */
+  /** Closes all connections and listeners, and waits until the ports are free. */
   @Override
   public void close() {
-    // What was let in meanwhile is dropped by the second look, or ends with the container.
+    // A second pass closes connections accepted meanwhile. Later ones end with the container.
     for (int look = 0; look < 2; look++) {
       open.forEach(this::drop);
     }
     try {
       for (Thread listener : listeners) {
-        // The system's socket is closed by whoever waits in it, a moment later.
+        // The OS socket is released only when the thread blocked in accept returns.
         boolean _ = listener.join(CLOSING);
       }
     } catch (InterruptedException e) {

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * Ports of this machine that lead to servers inside a container, on its own loopback. Whoever
- * reaches the machine reaches them: who may ask is the server's to decide.
+ * Forwards host ports to servers on a container's loopback interface. The ports are open to anyone
+ * who can reach the host, so each server must do its own authentication.
  */
 public final class ServedPorts implements AutoCloseable {
   private static final int CONNECTIONS_MAX = 256;
@@ -24,10 +24,10 @@ public final class ServedPorts implements AutoCloseable {
   }
 
   /**
-   * Listens outside.
+   * Starts listening on the host.
    *
-   * @param ports inside, with the port outside that leads to each
-   * @param pid of the container
+   * @param ports maps each container port to its host port
+   * @param pid a process of the container
    */
   public static ServedPorts open(SortedMap<Integer, Integer> ports, long pid) throws IOException {
     ServedPorts served = new ServedPorts(NetNamespace.of(pid));

@@ -10,7 +10,7 @@ import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchReport.Goal;
 import network.assay.testchain.bench.report.Estimate;
 
-/** One run of everything, and what it came to beside the goals. */
+/** Runs all attestation benchmarks once, and compares the results with the goals. */
 final class AttestBench {
   private static final int PEER_MS = 3_000;
 
@@ -46,7 +46,7 @@ final class AttestBench {
     return new BenchReport("attest", machine(), versions(), figures, peer.notes(), goals);
   }
 
-  /** Every parser: what refusing malformed input costs on average and in the worst of a hundred. */
+  /** Records each parser's mean and 99th-percentile time to reject malformed input. */
   private void refusals() {
     new RefusalTimes(evidence)
         .measure()
@@ -57,7 +57,7 @@ final class AttestBench {
         });
   }
 
-  /** The time of a quote's signature checks alone. */
+  /** Records the time of a quote's signature checks alone, as a lower bound. */
   private void floor(MeasuredOperation operation, JmhRun.Times times) {
     double floorNs = times.floorNs();
     figures.put(operation.name() + "_signatures", (long) operation.signatures());
@@ -66,7 +66,7 @@ final class AttestBench {
     figures.put(operation.name() + "_of_floor_percent", percent);
   }
 
-  /** The peer remembers nothing, so it stands beside our coldest. */
+  /** Compares the reference library, which has no cache, with our cold-cache time. */
   private void beside(String quote, double peerNs, Map<String, Double> ours) {
     figures.put("peer_" + quote + "_ns", Math.round(peerNs));
     String[] parts = quote.split("_", -1);

@@ -9,7 +9,7 @@ import network.assay.testchain.fixtures.PublicData;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code assay bench attest}: verifications of real evidence in one thread. */
+/** {@code assay bench attest}: measures single-threaded verification of real TEE evidence. */
 @Command(
     name = "attest",
     description = {

@@ -18,9 +18,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * One operation and its signatures alone, in turns, by JMH, in one thread of a process of its own.
- * Both are counted in the thread's processor time, so that other work on the machine changes
- * little, and what it changes it changes for both.
+ * A JMH benchmark that alternates between one operation and only its signature checks, in one
+ * thread of a forked process. Both are measured in thread CPU time, so that other load on the
+ * machine has little effect, and affects both equally.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -29,28 +29,27 @@ public class AttestBenchmark {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
   /**
-   * Warming up is counted in processor time, too: on a busy machine seconds alone would measure the
-   * interpreter. It ends after the wall time in any case.
+   * The warm-up is measured in CPU time, so that the JIT also finishes on a busy machine. A
+   * wall-clock limit ends it in any case.
    */
   private static final long WARM_CPU_NS = 4_000_000_000L;
 
   private static final long WARM_WALL_NS = 20_000_000_000L;
 
-  /** Operations between two readings of the clock. */
+  /** The number of operations between two readings of the clock. */
   private static final int TURN = 4;
 
-  /** Name of an operation. */
   @Param("")
   public String operation = "";
 
-  /** Where to look for the evidence from. */
+  /** The directory from which the search for the evidence starts. */
   @Param("")
   public String from = "";
 
   @SuppressWarnings("NullAway.Init") // JMH calls the setup first
   private MeasuredOperation measured;
 
-  /** Processor time and how many operations took it. */
+  /** The accumulated CPU times, and the number of operations that they cover. */
   @State(Scope.Thread)
   @AuxCounters(AuxCounters.Type.EVENTS)
   public static class Counters {
@@ -73,7 +72,7 @@ public class AttestBenchmark {
     }
   }
 
-  /** Some whole operations, then as often their signatures alone. */
+  /** Times a few full operations, then the same number of signature checks alone. */
   @Benchmark
   public void turns(Counters counters) {
     counters.onceNs += timed(measured.once());

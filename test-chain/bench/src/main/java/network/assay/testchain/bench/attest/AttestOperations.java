@@ -24,8 +24,8 @@ import network.assay.oracle.verify.attest.compose.Verifiers;
 import network.assay.oracle.verify.attest.dcap.DcapOperations;
 
 /**
- * What is measured, by name. Each operation checks its own outcome: a verifier that is fast because
- * it refuses would stop the bench.
+ * The operations that the benchmark measures, by name. Each checks its own result, so that a
+ * verifier that rejects valid evidence fails the benchmark instead of appearing fast.
  */
 final class AttestOperations {
   static final List<String> QUOTES = List.of("quote_v4_tdx", "quote_v5_tdx", "quote_v3_sgx");
@@ -69,7 +69,7 @@ final class AttestOperations {
     all.put(name, new MeasuredOperation(name, signatures, once, () -> true));
   }
 
-  /** Cut, extended and overwritten evidence of every family, one after the other. */
+  /** Returns an operation that cycles through truncated, zeroed and random evidence. */
   private static BooleanSupplier malformed(RealEvidence evidence) {
     List<Evidence> broken = new ArrayList<>();
     Random random = new Random(4);

@@ -19,8 +19,10 @@ final class JmhRun {
   private final int iterations;
 
   /**
-   * @param from folder from which the evidence is looked for
-   * @param iterations of 500 ms each, after four seconds of processor time for warming up
+   * Creates a runner.
+   *
+   * @param from the directory from which the search for the evidence starts
+   * @param iterations the number of 500 ms iterations, after a warm-up of 4 s of CPU time
    */
   JmhRun(Path from, int iterations) {
     this.from = from;
@@ -28,10 +30,10 @@ final class JmhRun {
   }
 
   /**
-   * Mean processor time.
+   * The mean CPU times of an operation.
    *
-   * @param onceNs of one operation
-   * @param floorNs of its signatures alone
+   * @param onceNs the time of the whole operation
+   * @param floorNs the time of its signature checks alone
    */
   record Times(double onceNs, double floorNs) {}
 
@@ -49,7 +51,7 @@ final class JmhRun {
         .measurementTime(TimeValue.milliseconds(500))
         .shouldFailOnError(true)
         .verbosity(VerboseMode.SILENT)
-        // What it writes would stand in our report.
+        // Allow Unsafe, or the JVM's warning about it would appear in the report.
         .jvmArgs("-Xmx512m", "-XX:+UseSerialGC", "--sun-misc-unsafe-memory-access=allow");
     try {
       Collection<RunResult> results = new Runner(options.build()).run();

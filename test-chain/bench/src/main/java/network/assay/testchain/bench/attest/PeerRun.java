@@ -19,9 +19,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The peer {@code @phala/dcap-qvl}, the published verifier in JavaScript, on the same quotes with
- * the same collateral. It is fetched by npm's ordinary client into the build's scratch folder;
- * where that cannot be, the report says so.
+ * Benchmarks {@code @phala/dcap-qvl}, a published JavaScript verifier, on the same quotes and
+ * collateral. It is installed with npm into the build's scratch folder. If that fails, the report
+ * notes it.
  */
 final class PeerRun {
   static final String PACKAGE = "@phala/dcap-qvl@0.3.9";
@@ -37,10 +37,10 @@ final class PeerRun {
   }
 
   /**
-   * What was measured.
+   * The measurements of the JavaScript verifier.
    *
-   * @param ns mean time of one verification by the quote's name
-   * @param notes in words, for the report
+   * @param ns the mean time of one verification, by quote name
+   * @param notes remarks for the report
    */
   record Measured(Map<String, Double> ns, Map<String, String> notes) {}
 
@@ -158,7 +158,7 @@ final class PeerRun {
     return out;
   }
 
-  /** The signed text itself, cut out: what is written anew would not verify. */
+  /** Extracts the signed JSON verbatim, because re-serializing it would break the signature. */
   private String body(String file, String name) {
     String text = evidence.text(file);
     int from = text.indexOf(':', text.indexOf("\"" + name + "\"")) + 1;

@@ -21,7 +21,7 @@ import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.testchain.fixtures.PublicData;
 
-/** The evidence of real hardware, from the public data. */
+/** Loads attestation evidence of real hardware from the public data set. */
 final class RealEvidence {
   private final Path folder;
 
@@ -34,9 +34,9 @@ final class RealEvidence {
   }
 
   /**
-   * One line of the scenarios.
+   * One row of scenarios.csv.
    *
-   * @param tcbInfo file names, as those after it
+   * @param tcbInfo a file name, as are the next four components
    */
   record Scenario(
       String quote,
@@ -53,8 +53,8 @@ final class RealEvidence {
   }
 
   /**
-   * The scenario that the most verifiers understand, of quotes whose name has a part: up to date by
-   * Intel's rules, and with TCB info of version 3.
+   * Picks a scenario whose quote name contains {@code namePart}. Prefers the status UpToDate and
+   * TCB info of version 3, which the most verifiers support.
    */
   Scenario scenario(String namePart) {
     return text("dcap/scenarios.csv")
@@ -95,7 +95,7 @@ final class RealEvidence {
             Item.of(Kind.INTEL_TCB_SIGNING_CHAIN, "tcb-signing", bytes(scenario.tcbSigner()))));
   }
 
-  /** A report of a Genoa machine with its VCEK. */
+  /** Returns an SEV-SNP report of an AMD Genoa machine, with its VCEK certificate. */
   Evidence snp() {
     String at = "snp/confidential-containers+trustee/";
     return new Evidence(
@@ -107,12 +107,12 @@ final class RealEvidence {
   private static final Pattern WINDOW =
       Pattern.compile(",valid,(\\d{4}-\\d\\d-\\d\\d) (\\d\\d:\\d\\d:\\d\\d)\\.\\.");
 
-  /** The first document that is valid and not in debug mode. */
+  /** Returns the first Nitro document that is valid and not in debug mode. */
   Evidence nitro() {
     return Evidence.of(Family.NITRO, bytes(nitroRow().split(",", 2)[0]));
   }
 
-  /** While its certificate, which lives three hours, holds. */
+  /** Returns a time in the middle of the Nitro certificate's three-hour validity. */
   Instant nitroAt() {
     Matcher window = WINDOW.matcher(nitroRow());
     if (!window.find()) {

@@ -28,9 +28,9 @@ import network.assay.oracle.verify.attest.compose.Verifiers;
 import network.assay.oracle.verify.attest.policy.PolicyParser;
 
 /**
- * What refusing malformed input costs, parser by parser: real items, damaged in every place where
- * damage is seen. Only what is refused as malformed counts; what is well-formed and wrong is
- * another measurement. Processor time of one thread, each item alone.
+ * Measures how long each parser takes to reject malformed input. The inputs are real items with
+ * random corruption. Only those rejected as malformed count, not those that parse but are invalid.
+ * Each item is timed separately, in the CPU time of one thread.
  */
 final class RefusalTimes {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -46,19 +46,19 @@ final class RefusalTimes {
     this.evidence = evidence;
   }
 
-  /** Something that takes bytes; refuses by throwing. */
+  /** Parses bytes, and throws if they are malformed. */
   private interface Parser {
     void take(byte[] bytes);
   }
 
   /**
-   * Of one parser.
+   * The rejection times of one parser.
    *
-   * @param items how many damaged items are refused as malformed
+   * @param items the number of corrupted items that it rejected as malformed
    */
   record Times(long meanNs, long p99Ns, int items) {}
 
-  /** All parsers, by name. */
+  /** Measures all parsers, and returns their times by name. */
   Map<String, Times> measure() {
     Map<String, Times> all = new LinkedHashMap<>();
     Attestation verifiers = Verifiers.all();
@@ -112,7 +112,7 @@ final class RefusalTimes {
         .accepted();
   }
 
-  /** Each kind beside a good quote, and by the inspector that sorts what is imported. */
+  /** Measures each kind of corrupted collateral with a valid quote, then the import check. */
   private void collateral(Map<String, Times> all) {
     RealEvidence.Scenario s = evidence.scenario("quote_v4_tdx");
     byte[] quote = evidence.bytes(s.quote());
@@ -127,8 +127,8 @@ final class RefusalTimes {
           bytes -> {
             Item item = Item.of(kind, "damaged", bytes);
             Collateral with = (k, key) -> k == kind ? List.of(item) : good.find(k, key);
-            // Nothing remembered: a stranger's collateral finds no warm cache. What the damage left
-            // as it was signed is accepted, and counts for nothing here.
+            // Use new verifiers, because untrusted collateral would not be cached. Variants whose
+            // signed content is intact are accepted, and are not counted.
             var _ = accepted(Verifiers.all(), Evidence.of(Family.TDX, quote), with, s.at());
           };
       all.put(
@@ -211,7 +211,7 @@ final class RefusalTimes {
     }
   }
 
-  /** Cut, lengthened, overwritten by noise, by edges of numbers, or with a range taken out. */
+  /** Corrupts a copy: truncates, extends, overwrites, changes a byte or removes a range. */
   private byte[] damaged(byte[] good, int number) {
     int at = random.nextInt(good.length);
     byte[] bad = good.clone();

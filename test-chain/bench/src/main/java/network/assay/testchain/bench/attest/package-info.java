@@ -1,6 +1,6 @@
 /**
- * {@code assay bench attest}: how fast evidence is verified, beside the signatures alone and a
- * peer.
+ * {@code assay bench attest}: measures the speed of verifying evidence, compared with the signature
+ * checks alone and with another verifier.
  */
 @NullMarked
 package network.assay.testchain.bench.attest;

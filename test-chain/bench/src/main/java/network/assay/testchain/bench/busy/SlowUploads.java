@@ -13,12 +13,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/** Unsigned uploads to the coordinator that never finish. One that is refused starts again. */
+/** Sends unsigned uploads to the coordinator that never finish, and retries rejected ones. */
 final class SlowUploads implements AutoCloseable {
   /** Near the largest request, so that each holds as much memory as it can. */
   private static final int BODY_BYTES = 2_700_000;
 
-  /** 24 of these just fit into the default of 64 MB. With more, one is refused and leaves room. */
+  /** 24 such uploads just fit the default limit of 64 MB. A larger size would get one rejected. */
   private static final int SENT_BYTES = 2_666_000;
 
   private static final int PAUSE_MS = 3_000;

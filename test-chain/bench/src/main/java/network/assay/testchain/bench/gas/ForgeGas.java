@@ -11,12 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the contracts' own gas tests print and no client sends: metered requests, and the proof of
- * one entry of a product before the court. Forge runs them with every call a transaction of its
- * own, calldata and 21,000 included; the court's settlement is of straw there.
+ * Reads gas figures from the contracts' Forge tests, for calls that no client sends: metered
+ * requests, and the on-chain proof of one entry of a matrix product. Each call runs as its own
+ * transaction, including calldata and the 21,000 base gas. The dispute's settlement is a stub.
  */
 final class ForgeGas {
-  /** Figure by the words with which its line begins. */
+  /** Maps the prefix of an output line to the name of its figure. */
   private static final Map<String, String> FIGURES =
       Map.of(
           "metered request, of 1,000 in a session",
@@ -33,10 +33,10 @@ final class ForgeGas {
   private ForgeGas() {}
 
   /**
-   * Runs the tests.
+   * Runs the tests and returns their figures.
    *
-   * @param contracts the folder contracts/ of the repository
-   * @throws IllegalStateException where a test fails or prints another line than expected
+   * @param contracts the repository's contracts/ folder
+   * @throws IllegalStateException if a test fails or an expected line is missing
    */
   static Map<String, Long> measure(Path contracts) {
     List<String> command =
@@ -63,7 +63,7 @@ final class ForgeGas {
     }
   }
 
-  /** The figures in forge's output, which must hold every one of them. */
+  /** Extracts the figures from Forge's output, and throws if one is missing. */
   static Map<String, Long> parse(String output) {
     Map<String, Long> found = new LinkedHashMap<>();
     Matcher lines = LINE.matcher(output);

@@ -55,14 +55,14 @@ import network.assay.testchain.devnet.HardhatChain;
 import network.assay.testchain.devnet.TestChain;
 
 /**
- * One run of every operation whose gas GOALS names and which the contracts have. Keys are made from
- * public words.
+ * Measures the gas of every contract operation that has a goal. The keys are derived from public
+ * strings.
  */
 final class GasBench {
   private static final int BATCH = 100;
 
   /**
-   * Seconds after which all has matured, and the next pay falls now into one, now the other slot.
+   * Waits in seconds after which all pay has matured. They make pay alternate between two buckets.
    */
   private static final int[] BUCKETS_PASSED_S = {12, 17};
 
@@ -81,12 +81,10 @@ final class GasBench {
     this.jobs = new GasJobs(chain, contracts, committee);
   }
 
-  /** What one chain measured. Slots are counted on Anvil, and are the same under all rules. */
+  /** One chain's results. Storage slots are counted only on Anvil, as no fork changes them. */
   record Measured(Map<String, Long> gas, Map<String, Long> slots) {}
 
-  /**
-   * @param amsterdam whether to measure on Hardhat too, with four oracles
-   */
+  /** Runs the benchmark. {@code amsterdam} adds a run on Hardhat, with four oracles. */
   static BenchReport run(Path folder, boolean amsterdam) {
     try (ExecutorService chains = Executors.newVirtualThreadPerTaskExecutor()) {
       var four =
@@ -123,7 +121,7 @@ final class GasBench {
     return new DeploymentPlan(
         Optional.empty(),
         governor,
-        Address.ZERO, // the insurance pool, which is told of every fault
+        Address.ZERO, // selects the insurance pool, which is notified of every fault
         key("treasury").address(),
         IntStream.range(0, oracles).mapToObj(i -> key("oracle " + i).address()).toList(),
         IntStream.range(0, oracles).mapToObj(i -> Keccak.hashUtf8("pin " + i)).toList(),
@@ -162,7 +160,7 @@ final class GasBench {
     question();
   }
 
-  /** The second question counts: the first creates the router's balance and counters. */
+  /** Measures the second question, since the first creates the router's balance and counters. */
   private void question() {
     AnswerCalls router = AnswerCalls.of(contracts).orElseThrow();
     Address asker = key("asker").address();
@@ -205,8 +203,8 @@ final class GasBench {
   }
 
   /**
-   * One job at a time, from the consumer's wallet to the provider's. The first jobs of a provider
-   * create slots that all later ones reuse.
+   * Measures whole jobs one at a time, from the consumer's payment to the provider's withdrawal. A
+   * provider's first jobs create storage slots that all later ones reuse.
    */
   private Map<String, Long> lifeCycles(boolean countSlots) {
     Rig provider = provider("alone", false);
@@ -237,9 +235,7 @@ final class GasBench {
     return used + chain.send(account, contracts.money().withdraw(jobs.id(), account, pay));
   }
 
-  /**
-   * The first pay of an account uses new storage; later ones do not, once both buckets were used.
-   */
+  /** Measures settlement for distinct providers, whose first two payments create new storage. */
   private void distinct() {
     List<Rig> providers = new ArrayList<>();
     for (int i = 0; i < BATCH; i++) {
@@ -264,13 +260,14 @@ final class GasBench {
     }
   }
 
-  /** Prepaid jobs opened by a relayer, fifty in a transaction, and settled in one report. */
+  /** Measures prepaid jobs that a relayer opens in batches of 50 and one report settles. */
   private void batched(Rig provider) {
     Offer offer = jobs.offer(provider);
     Secp256k1.PrivateKey one = key("c prepaid");
     List<Running> prepaid = new ArrayList<>();
     var _ =
-        jobs.openBatch(provider, offer, i -> one, prepaid); // the device's and the consumer's first
+        // not measured: the first batch creates storage
+        jobs.openBatch(provider, offer, i -> one, prepaid);
     var _ = jobs.settle(prepaid, VerdictCode.OK);
     prepaid.clear();
     long opened =
@@ -302,7 +299,7 @@ final class GasBench {
     gas.put("timeout_refund", chain.send(provider.account(), expire));
   }
 
-  /** The first slash ever begins the sums that are burned and insured; later ones add to them. */
+  /** Measures a slash. The first one creates the storage for the burned and insured totals. */
   private void slash(Rig provider, Offer offer, Secp256k1.PrivateKey consumer, String which) {
     List<Running> fraud = new ArrayList<>();
     var _ = jobs.accept(provider, offer, consumer, fraud);
@@ -360,7 +357,7 @@ final class GasBench {
     return provider;
   }
 
-  /** Device, stake from the wallet, and the token's authorisation, in one transaction. */
+  /** Measures registering a device and staking by token authorization in one transaction. */
   private void registerWithStake() {
     Secp256k1.PrivateKey owner = key("newcomer");
     Secp256k1.PrivateKey device = key("newcomer's device");

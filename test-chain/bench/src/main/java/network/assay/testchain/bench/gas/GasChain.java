@@ -35,22 +35,22 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * An Anvil or Hardhat node that mines at once and sends for any account without a signature. The
- * gas of a transaction does not depend on who signed it.
+ * A client for an Anvil or Hardhat node that mines instantly and can impersonate any account. The
+ * gas of a transaction does not depend on its signature.
  */
 public final class GasChain {
   private static final JsonMapper JSON = JsonMapper.shared();
 
-  /** Unix seconds, later than any real start of the chain. */
+  /** A fixed chain time in Unix seconds, later than any real start of the chain. */
   private static final long CLOCK_S = 2_000_000_000L;
 
   private final URI rpc;
   private final HttpClient http;
 
-  /** Who has coins for all that he will send. */
+  /** The accounts that have already been given ETH for gas. */
   private final Set<Address> rich = ConcurrentHashMap.newKeySet();
 
-  /** Chain time while the clock stands, else 0. */
+  /** The chain time while the clock is stopped, otherwise 0. */
   private long stoppedAtS;
 
   private final boolean hardhat;
@@ -58,7 +58,7 @@ public final class GasChain {
   /** The hashes of the transactions whose new storage slots are being counted. */
   private @Nullable List<String> counted;
 
-  /** For an Anvil. */
+  /** Connects to an Anvil node. */
   public GasChain(URI rpc, HttpClient http) {
     this(rpc, http, false);
   }
@@ -74,8 +74,8 @@ public final class GasChain {
   }
 
   /**
-   * From here on the chain's clock moves by {@link #pass} alone: which bucket pay falls into, and
-   * so what it costs, must not depend on when and how fast the bench runs.
+   * Stops the chain's clock, so that only {@link #pass} advances it. The time decides which bucket
+   * a payment uses and thus its gas, which must not depend on when or how fast the benchmark runs.
    */
   public GasChain stopClock() {
     setClock(CLOCK_S);
@@ -107,7 +107,7 @@ public final class GasChain {
     }
   }
 
-  /** One JSON-RPC call; an error is an exception. */
+  /** Makes a JSON-RPC call and returns its result. Throws on an error response. */
   public JsonNode ask(String method, Object... params) {
     Map<String, Object> request = new LinkedHashMap<>();
     request.put("jsonrpc", "2.0");
@@ -135,7 +135,7 @@ public final class GasChain {
     }
   }
 
-  /** Sends, and returns the gas used by the whole transaction; a revert is an error. */
+  /** Sends a transaction and returns its total gas. Throws if it reverts. */
   public long send(Address from, TxIntent intent) {
     if (rich.add(from)) {
       ask("hardhat_setBalance", from.hex(), "0xd3c21bcecceda1000000");
@@ -158,7 +158,7 @@ public final class GasChain {
     return number(receipt.get("gasUsed"));
   }
 
-  /** Offers the most gas that the rules allow, which is faster than an estimate. */
+  /** Sends a transaction with the maximum gas limit, which is faster than estimating it. */
   private JsonNode mine(Map<String, String> transaction) {
     if (!hardhat) {
       transaction.put("gas", RpcHex.ofQuantity(GasLimits.EXECUTION_GAS_MAX));
@@ -171,7 +171,7 @@ public final class GasChain {
     return ask("eth_getTransactionReceipt", ask("eth_sendTransaction", transaction).asString());
   }
 
-  /** The storage slots that the action's transactions change from zero. Anvil only. */
+  /** Counts the storage slots that the action's transactions change from zero. Anvil only. */
   long newSlots(Runnable action) {
     List<String> hashes = new ArrayList<>();
     counted = hashes;
@@ -197,7 +197,7 @@ public final class GasChain {
     return word.isMissingNode() || word.asString().matches("0x0*");
   }
 
-  /** Chain time of the newest block, Unix seconds. */
+  /** Returns the timestamp of the newest block, in Unix seconds. */
   public long now() {
     return stoppedAtS == 0
         ? number(ask("eth_getBlockByNumber", "latest", false).get("timestamp"))
@@ -208,7 +208,7 @@ public final class GasChain {
     setClock(now() + seconds);
   }
 
-  /** Of a quantity, as JSON-RPC writes it. */
+  /** Parses a hexadecimal JSON-RPC quantity. */
   public static long number(JsonNode hex) {
     return new BigInteger(hex.asString().substring(2), 16).longValueExact();
   }

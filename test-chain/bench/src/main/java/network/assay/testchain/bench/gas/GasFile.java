@@ -32,8 +32,8 @@ record GasFile(Map<String, Long> gas, List<BenchReport.Goal> goals) {
   }
 
   /**
-   * 0 where nothing grew; calldata bytes of random-looking signatures may move a figure by a few
-   * units of gas.
+   * Returns 1 if a figure is new or grew by more than 0.1 %, otherwise 0. The tolerance covers
+   * signatures, whose varying bytes change the cost of calldata slightly.
    */
   int compare(Map<String, Long> figures, PrintWriter err) {
     int grown = 0;

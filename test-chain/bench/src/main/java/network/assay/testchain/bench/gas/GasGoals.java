@@ -9,18 +9,18 @@ import java.util.TreeMap;
 import network.assay.testchain.bench.report.BenchReport;
 
 /**
- * The on-chain goals, and the peers' figures as the project's design measured them on their own
- * bytecode or source.
+ * The gas goals, and other projects' gas figures, which were measured on their own bytecode or
+ * source.
  */
 final class GasGoals {
   private GasGoals() {}
 
   /**
-   * All figures, and which goals they meet.
+   * Builds the report of all figures and goals.
    *
-   * @param measured with four oracles
+   * @param measured the results with four oracles
    * @param thirteen gas by operation with thirteen oracles
-   * @param forge what the contracts' own tests measure
+   * @param forge the figures of the contracts' own tests
    * @param amsterdam gas by operation under Amsterdam rules with four oracles; may be empty
    */
   static BenchReport report(

@@ -29,8 +29,8 @@ import network.assay.contracts.protocol.consensus.Outcome;
 import network.assay.contracts.protocol.payment.PaymentAuthorization;
 
 /**
- * The parties of the gas bench and what they do with jobs; every move returns the gas of its last
- * transaction. Amounts are a dollar a job.
+ * The accounts and job operations of the gas benchmark. Each operation returns the gas of its last
+ * transaction. Every job costs one dollar.
  */
 final class GasJobs {
   static final BigInteger DOLLAR = BigInteger.valueOf(1_000_000);
@@ -46,7 +46,7 @@ final class GasJobs {
   private final Deployment at;
   private final Committee committee;
 
-  /** Of devices in the registry. */
+  /** The registry index of each device, by its address. */
   private final Map<Address, Long> indices = new HashMap<>();
 
   private int counter;
@@ -62,14 +62,14 @@ final class GasJobs {
   /** A provider: the account that holds the stake, and its device. */
   record Rig(Address account, Secp256k1.PrivateKey device) {}
 
-  /** A job that was accepted, and what the market wants to be shown of it. */
+  /** An accepted job, with the record that later contract calls must pass for it. */
   record Running(long jobId, JobCard card) {
     BigInteger price() {
       return card.amount();
     }
   }
 
-  /** Made from public words. */
+  /** Derives a key from a public name, so the key is not secret. */
   static Secp256k1.PrivateKey key(String name) {
     return Secp256k1.PrivateKey.of(Keccak.hashUtf8("gas bench " + name).toArray());
   }
@@ -77,7 +77,7 @@ final class GasJobs {
   static final JobCard NO_CARD =
       new JobCard(Bytes32.ZERO, Address.ZERO, Address.ZERO, 0, BigInteger.ZERO);
 
-  /** What the market wants to be shown of a job that this offer was joined to. */
+  /** Builds the record of the job that matches this order with this offer. */
   JobCard card(Rig provider, Offer offer, Order order) {
     Bytes32 terms =
         JobCard.termsOf(order.digest(at.marketDomain()), offer.digest(at.marketDomain()));
@@ -87,12 +87,12 @@ final class GasJobs {
     return new JobCard(terms, order.consumer(), provider.account(), index, offer.price());
   }
 
-  /** Another name for another transaction. */
+  /** Returns a new, unique transaction id. */
   String id() {
     return "gas " + counter++;
   }
 
-  /** Opens prepaid jobs in one transaction, the i-th paid by the i-th of `payers`. */
+  /** Opens prepaid jobs in one transaction. {@code payers} gives each job's consumer. */
   long openBatch(
       Rig provider, Offer offer, IntFunction<Secp256k1.PrivateKey> payers, List<Running> jobs) {
     List<MarketCalls.BatchItem> items = new ArrayList<>();
@@ -204,7 +204,9 @@ final class GasJobs {
     return sendOpen(provider, offer, consumer, order(consumer, oneAttempt ? 1 : 2));
   }
 
-  /** The payer has more than he pays, and the vault held money before: the usual case. */
+  /**
+   * Opens a job in the usual case, in which neither the payer's nor the vault's balance is zero.
+   */
   long sendOpen(Rig provider, Offer offer, Secp256k1.PrivateKey consumer, Order order) {
     chain.send(
         provider.account(),
@@ -236,7 +238,7 @@ final class GasJobs {
     return settle(jobs, code, true);
   }
 
-  /** Without cards a report is taken, and settles nothing yet. */
+  /** Sends a report. Without job cards, the contract accepts it but settles no job yet. */
   long settle(List<Running> jobs, VerdictCode code, boolean withCards) {
     List<Running> ordered =
         jobs.stream().sorted((a, b) -> Long.compareUnsigned(a.jobId(), b.jobId())).toList();

@@ -29,8 +29,8 @@ import network.assay.testchain.devnet.TestChain;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Containers from the consumer's submission to their own first instruction: the container says the
- * machine's uptime as the first thing that it does, and we compare it with our own.
+ * Measures the time from a consumer's submission to the container's first instruction. The
+ * container first prints the machine's uptime, which is compared with the uptime at submission.
  */
 final class ContainerStarts {
   private static final String NAME = "boxes";
@@ -42,10 +42,10 @@ final class ContainerStarts {
   private ContainerStarts() {}
 
   /**
-   * Times in ms, sorted.
+   * Sorted times since the submission, in ms.
    *
    * @param accepted until the job is RUNNING on chain
-   * @param begun until the stranger's program runs
+   * @param begun until the consumer's program runs
    */
   record Measured(List<Long> accepted, List<Long> begun) {}
 
@@ -55,7 +55,7 @@ final class ContainerStarts {
     T run(ConsumerClient consumer, String image) throws IOException;
   }
 
-  /** Warm: the image is there, the agent has run some before. */
+  /** Measures warm starts, in which the image is cached and the agent has already run jobs. */
   static Measured warm(String engine, Path folder, int jobs, Progress progress)
       throws IOException, InterruptedException {
     return onNetwork(
@@ -65,7 +65,7 @@ final class ContainerStarts {
   /**
    * Runs a measurement on a new network.
    *
-   * @param largeBytes the padding of the image, and the size of input that the provider takes
+   * @param largeBytes the padding of the image, and the input size that the provider must accept
    */
   static <T> T onNetwork(
       String engine, Path folder, long largeBytes, Progress progress, Measurement<T> measurement)
@@ -138,7 +138,7 @@ final class ContainerStarts {
     return new Measured(accepted, begun);
   }
 
-  /** Not until it is FINAL: on a chain without new blocks no time passes. */
+  /** Accepts the result and waits for REPORTED. FINAL needs time, which an idle chain lacks. */
   static void finish(ConsumerClient consumer, String order) {
     long until = System.nanoTime() + RESULT_TIMEOUT.toNanos();
     while (!consumer.status(order).newest().hasResult()) {
@@ -167,7 +167,7 @@ final class ContainerStarts {
     return uptimeMs(lines.getFirst());
   }
 
-  /** The first number of /proc/uptime, in hundredths of a second. */
+  /** Converts the first number of /proc/uptime, which has a resolution of 10 ms, to ms. */
   private static long uptimeMs(String text) {
     return Math.round(1_000 * Double.parseDouble(text.substring(0, text.indexOf(' '))));
   }

@@ -18,7 +18,7 @@ import network.assay.testchain.devnet.Progress;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code assay bench jobs}. */
+/** {@code assay bench jobs}: measures how fast jobs are stored, started and failed over. */
 @Command(
     name = "jobs",
     description =
@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
     exitCodeList = {"0:The measurements finished.", "1:A measurement failed."})
 public final class JobsBenchCommand extends BenchmarkCommand {
 
-  /** What can be measured alone. */
+  /** The parts of the benchmark that can be run separately. */
   enum Part {
     TRANSITIONS,
     WARM,

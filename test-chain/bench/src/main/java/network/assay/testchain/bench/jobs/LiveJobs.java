@@ -21,8 +21,8 @@ import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
 
 /**
- * Whole jobs on a network of real roles: chain, four oracles, coordinator, agents, a consumer who
- * signs. The chain mines each transaction at once, so that its block time is not measured.
+ * Runs whole jobs on a real network: a chain, four oracles, a coordinator, agents and a consumer.
+ * The chain mines each transaction instantly, so that block time is not measured.
  */
 final class LiveJobs {
   private static final String CLASS = "cpu-x86-64";
@@ -35,7 +35,7 @@ final class LiveJobs {
 
   private LiveJobs() {}
 
-  /** From the consumer's submission to RUNNING as the coordinator says it, in ms, sorted. */
+  /** Returns the sorted times in ms from submission until the coordinator reports RUNNING. */
   static List<Long> warmMs(Path folder, int jobs, Progress progress) {
     List<ProviderSetup> providers = List.of(ProviderSetup.honest("honest", CLASS, CHEAP, 8));
     try (Devnet devnet = Devnet.startInstant(folder, providers, progress);
@@ -48,7 +48,7 @@ final class LiveJobs {
         long began = System.nanoTime();
         String order = consumer.submit(quote).orderHash().hex();
         awaitState(consumer, order, BEGUN, 1);
-        if (i >= 3) { // the first ones warm everything up
+        if (i >= 3) { // the first three jobs are the warm-up
           times.add((System.nanoTime() - began) / 1_000_000);
         }
         awaitState(consumer, order, Set.of("REPORTED", "FINAL"), 1);
@@ -64,7 +64,7 @@ final class LiveJobs {
         .onClass(Keccak.hashUtf8(deviceClass));
   }
 
-  /** Waits until such a request costs so much: then the offers are there that are wanted. */
+  /** Waits until the request is quoted at this price, which shows that the offers are ready. */
   static void awaitPrice(ConsumerClient consumer, JobRequest request, BigInteger price) {
     long until = System.nanoTime() + LIMIT.toNanos();
     while (true) {
@@ -73,7 +73,7 @@ final class LiveJobs {
           return;
         }
       } catch (ConsumerException notYet) {
-        // the agents are still coming
+        // The agents are still starting.
       }
       if (System.nanoTime() > until) {
         throw new DevnetException("no offer at " + price + " within " + LIMIT);

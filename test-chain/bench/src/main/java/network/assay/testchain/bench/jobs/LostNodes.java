@@ -25,15 +25,14 @@ import network.assay.testchain.devnet.TestChain;
 import network.assay.testchain.fixtures.TestJvm;
 
 /**
- * Nodes that are lost, and how long it takes until the work runs elsewhere, on a chain with a block
- * each second. What "lost" means depends on where the money is:
+ * Measures how long a job takes to run elsewhere after its device is lost, on a chain with one
+ * block a second. There are three cases, depending on the state of the payment:
  *
  * <ul>
- *   <li>before anything is paid: the device that is asked first hangs; another gets the order;
- *   <li>paid and assigned on chain: nobody may take the job away before its acceptWindowS is over;
- *   <li>accepted and running: the escrow is bound until runUntil. So the consumer's client, which
- *       only waits for the result, pays a second order by itself, and has the first one's money
- *       back later.
+ * <li>Not yet paid: the first device that is asked hangs, and another gets the order.
+ * <li>Paid and assigned on chain: the job cannot be reassigned before its acceptWindowS ends.
+ * <li>Accepted and running: the escrow is locked until runUntil. The consumer's client therefore
+ *     pays for a second order automatically, and the first order is refunded later.
  * </ul>
  */
 final class LostNodes implements AutoCloseable {
@@ -48,7 +47,7 @@ final class LostNodes implements AutoCloseable {
   LostNodes(Path folder, Progress progress) {
     List<ProviderSetup> providers =
         List.of(
-            // Whoever is asked later works for the price of the first one.
+            // The fallback devices are cheaper, so that they fit the first device's price.
             new ProviderSetup("silent", HANGING, DEAR, 16, Dishonesty.neverAnswers()),
             ProviderSetup.honest("other", HANGING, CHEAP, 4),
             new ProviderSetup("mute", MUTE, DEAR, 16, Dishonesty.neverAnswers()),
@@ -59,7 +58,7 @@ final class LostNodes implements AutoCloseable {
     this.consumer = devnet.consumerClient();
   }
 
-  /** From the submission to RUNNING at another device than the one that was asked first. */
+  /** Measures the time from submission to RUNNING when the first device asked hangs. */
   List<Long> askedMs(int jobs) {
     List<Long> times = new ArrayList<>();
     JobRequest request = LiveJobs.request(HANGING, SHORT);
@@ -88,7 +87,7 @@ final class LostNodes implements AutoCloseable {
     }
   }
 
-  /** From the assignment on chain to another device's RUNNING; the accept window is within it. */
+  /** Measures the time from assignment to RUNNING on another device, accept window included. */
   List<Long> assignedMs(int jobs) {
     List<Long> times = new ArrayList<>();
     JobRequest request = LiveJobs.request(MUTE, SHORT);
@@ -108,8 +107,8 @@ final class LostNodes implements AutoCloseable {
   }
 
   /**
-   * From kill -9 of the agent that runs a job to RUNNING at another device, while the consumer does
-   * nothing but wait for his result.
+   * Measures the time from kill -9 of a job's agent to RUNNING on another device, while the
+   * consumer only waits for the result.
    */
   List<Long> killedMs(int jobs) {
     List<Long> times = new ArrayList<>();
@@ -148,7 +147,7 @@ final class LostNodes implements AutoCloseable {
     return ran.getFirst();
   }
 
-  /** The agent in a process of its own, as an operator starts it. */
+  /** Starts the agent in a separate process, as a provider would. */
   private Process spawn(String name) {
     Path config = devnet.layout().agentConfig(name);
     List<String> command = TestJvm.assay("agent");
@@ -163,7 +162,7 @@ final class LostNodes implements AutoCloseable {
     }
   }
 
-  /** Some seconds of work. */
+  /** Returns a text that takes several seconds to embed. */
   private static String longText() {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < 150; i++) {

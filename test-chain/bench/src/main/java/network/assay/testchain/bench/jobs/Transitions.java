@@ -42,18 +42,18 @@ import network.assay.testchain.bench.report.Sleep;
 import network.assay.testchain.devnet.DevnetException;
 
 /**
- * Jobs through the coordinator's own tables, on its own PostgreSQL with fsync on: orders taken
- * (what comes at once is committed together), their payments claimed and sent (fifty a transaction,
- * by two coordinators), and the chain's events of its life (fifty a transaction). The chain itself,
- * the network and signatures are not in this figure.
+ * Measures job state transitions in the coordinator's PostgreSQL tables, with fsync on. Orders are
+ * inserted with group commit, two coordinators claim and send their payments, and the jobs' chain
+ * events are applied, each in batches of 50. The chain, the network and signature checks are not
+ * measured.
  */
 final class Transitions {
   private static final int BATCH = 50;
-  private static final int TAKERS = 64; // as many requests as the API takes at once
+  private static final int TAKERS = 64; // the API's limit on concurrent requests
   private static final Duration CLAIM = Duration.ofSeconds(5);
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
-  /** TAKEN, OPENED, FUNDED, ASSIGNED, RUNNING, COMMITTED, REPORTED. */
+  /** The transitions per job: TAKEN, OPENED, FUNDED, ASSIGNED, RUNNING, COMMITTED, REPORTED. */
   private static final int PER_JOB = 7;
 
   private final Database database;
@@ -72,9 +72,9 @@ final class Transitions {
   }
 
   /**
-   * What was measured.
+   * The result of a run.
    *
-   * @param fsyncUs what one small flush to this disk takes, for comparison
+   * @param fsyncUs the time of one small fsync on this disk, for comparison
    */
   record Measured(int jobs, long transitions, long nanos, long fsyncUs) {
     long perSecond() {
@@ -82,7 +82,7 @@ final class Transitions {
     }
   }
 
-  /** Runs that many jobs, after as many as a tenth of them for warming up. */
+  /** Measures the given number of jobs, after a warm-up with a tenth as many (at least 200). */
   static Measured run(Path folder, int jobs) {
     long fsyncUs = fsyncUs(folder);
     try (Database database = Database.embedded(folder.resolve("postgres"))) {
@@ -250,7 +250,7 @@ final class Transitions {
     return new JobEvent(name, job, values, block, index, "0x" + "01".repeat(32), hash);
   }
 
-  /** Well-formed; nobody checks it here. */
+  /** Returns a well-formed dummy signature, which this benchmark never verifies. */
   private static Signature signature() {
     byte[] bytes = new byte[65];
     bytes[31] = 1;
@@ -287,7 +287,7 @@ final class Transitions {
         salt);
   }
 
-  /** The median of a hundred flushes of 8 KiB. */
+  /** Returns the median time of 100 writes of 8 KiB with fsync, in microseconds. */
   private static long fsyncUs(Path folder) {
     List<Long> times = new ArrayList<>();
     try (FileChannel file =

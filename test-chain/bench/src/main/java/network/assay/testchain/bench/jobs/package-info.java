@@ -1,4 +1,4 @@
-/** {@code assay bench jobs}: how fast jobs become durable, begin, and begin again elsewhere. */
+/** {@code assay bench jobs}: measures how fast jobs are stored, started and failed over. */
 @NullMarked
 package network.assay.testchain.bench.jobs;
 

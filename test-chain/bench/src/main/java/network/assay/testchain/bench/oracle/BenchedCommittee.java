@@ -43,18 +43,18 @@ import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.devnet.TestChain;
 
 /**
- * The contracts on an Anvil of our own, and a committee of whole nodes in this process: gRPC with
- * mutual TLS, a durable file each, the chain followed and written by each for itself.
+ * The contracts on a private Anvil, and a committee of complete oracle nodes in this process. Each
+ * node uses gRPC with mutual TLS, has its own database, and accesses the chain itself.
  */
 final class BenchedCommittee implements AutoCloseable {
   private static final int EPOCH = 1;
   private static final long BLOCK_GAS = 300_000_000;
   private static final long START_MS_MAX = 120_000;
 
-  /** So many nodes share two cores and still keep the waiting times of machines of their own. */
+  /** The largest committee that can share two cores and still use the default timeouts. */
   private static final int STANDARD_N_MAX = 13;
 
-  /** A member, whether or not it runs. */
+  /** The identity of a committee member, which may or may not be running. */
   private record Member(Secp256k1.PrivateKey key, NodeCertificate tls, int port) {
     static Member of(int index) {
       return new Member(
@@ -74,9 +74,9 @@ final class BenchedCommittee implements AutoCloseable {
   private final AssayContracts contracts;
 
   /**
-   * Starts the chain with the contracts; blocks come with each transaction.
+   * Starts a chain that mines each transaction instantly, and deploys the contracts.
    *
-   * @param n members of the committee, 3f+1
+   * @param n the size of the committee, 3f+1
    */
   BenchedCommittee(Path folder, int n) {
     this.folder = folder;
@@ -125,7 +125,7 @@ final class BenchedCommittee implements AutoCloseable {
     return anvil.version();
   }
 
-  /** Processor time that the chain has used, in ns. */
+  /** Returns the CPU time that the chain's process has used, in ns. */
   long chainCpuNs() {
     return ProcessHandle.of(anvil.pid())
         .flatMap(process -> process.info().totalCpuDuration())
@@ -133,7 +133,7 @@ final class BenchedCommittee implements AutoCloseable {
         .toNanos();
   }
 
-  /** Starts the first {@code alive} members, and a block a second; returns when all know all. */
+  /** Starts {@code alive} members and one-second blocks, and waits until all are connected. */
   void start(int alive) {
     for (int i = 0; i < alive; i++) {
       var _ =
@@ -195,14 +195,14 @@ final class BenchedCommittee implements AutoCloseable {
     }
   }
 
-  /** Whether everything comes much later here than from machines of their own. */
+  /** Returns whether the committee is so large that sharing one machine slows it greatly. */
   boolean isCrowded() {
     return n() > STANDARD_N_MAX;
   }
 
   /**
-   * A job that is not agreed on within {@code attemptMs} has to be judged again, and nobody does so
-   * here: it would never be decided.
+   * Uses longer timeouts for a large committee. A job that is not agreed on within {@code
+   * attemptMs} must be judged again, which this benchmark never does.
    */
   private Timings timings() {
     return isCrowded()
@@ -210,7 +210,7 @@ final class BenchedCommittee implements AutoCloseable {
         : Timings.standard();
   }
 
-  /** Ends the last {@code count} nodes that run, and does not tell the others. */
+  /** Stops the last {@code count} running nodes without notifying the others. */
   void kill(int count) {
     for (int i = 0; i < count; i++) {
       engines.removeLast().close();
@@ -221,12 +221,12 @@ final class BenchedCommittee implements AutoCloseable {
     return engines;
   }
 
-  /** Sees the reports from now on that were never on chain before; one at a time. */
+  /** Starts watching for new reports on chain. Only one watch may be open at a time. */
   ReportWatch watch() {
     return new ReportWatch(chain, contracts, settled);
   }
 
-  /** The file of a node that runs. */
+  /** Returns the database of a running node. */
   SqliteStore store(int index) {
     return stores.get(index);
   }

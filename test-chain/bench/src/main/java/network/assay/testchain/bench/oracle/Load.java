@@ -23,38 +23,37 @@ import network.assay.testchain.bench.report.Sleep;
 import network.assay.testchain.devnet.DevnetException;
 
 /**
- * Gives every node every job: each checks the provider's signature and stands by its verdict. What
- * is measured begins with an idle committee and ends with the last verdict on chain: a later
- * beginning would count verdicts whose work was half done.
+ * Feeds every job to every node, which checks the provider's signature and submits its verdict. The
+ * measurement runs from an idle committee to the last verdict on chain. A later start would count
+ * verdicts whose work was already half done.
  */
 final class Load {
   private static final long STUCK_MS = 90_000;
   private static final long FILLED_MS = 4_000;
 
-  /** Until the nodes have read the last report and its confirmation, which is their work, too. */
+  /** The wait for the nodes to process the last report and its confirmation, which also counts. */
   private static final long FOLLOWED_MS = 1_500;
 
-  /** Little beside a verdict's way; each node's thread that asks more often takes its share. */
+  /** Short compared with a verdict's latency. Polling faster would take CPU from the nodes. */
   private static final long POLL_MS = 20;
 
-  /** Eight full heights: enough to find out how much the committee takes. */
+  /** The minimum number of verdicts in flight: eight full heights, enough to saturate the nodes. */
   private static final int UNDER_WAY_MIN = 2_048;
 
-  /** One full height of 31 nodes, who take seconds for each. */
+  /** The minimum for 31 nodes: one full height, since each takes them several seconds. */
   private static final int CROWDED_UNDER_WAY_MIN = 160;
 
   /**
-   * What came of it.
+   * The result of one load run.
    *
-   * @param perSecond verdicts on chain
-   * @param nodeCpuUs processor time a verdict and node that runs, this process's all included
-   * @param compilerCpuUs how much of that was Java's compiler, which works less the longer a node
-   *     runs
-   * @param signatureCpuUs how much was the provider's signature: no code of ours, and so a measure
-   *     of how fast the machine was
-   * @param chainCpuUs the chain's a verdict
-   * @param reportsSent by all nodes together: each beyond one a report is gas for nothing
-   * @param latencyMs from the 2f+1st node's observation to the block, sorted
+   * @param perSecond verdicts that reached the chain per second
+   * @param nodeCpuUs this whole process's CPU time per verdict and running node
+   * @param compilerCpuUs the JIT compiler's part of that, which shrinks the longer a node runs
+   * @param signatureCpuUs the part spent checking the provider's signature; this is library code,
+   *     so it indicates the machine's speed
+   * @param chainCpuUs the chain's CPU time per verdict
+   * @param reportsSent the report transactions of all nodes; more than one per report wastes gas
+   * @param latencyMs the sorted times from the (2f+1)th observation to the block
    */
   record Result(
       long perSecond,
@@ -86,9 +85,7 @@ final class Load {
   private final AtomicLong feedersNs = new AtomicLong();
   private volatile boolean failed;
 
-  /**
-   * @param wrong the last so many nodes judge everything wrongly
-   */
+  /** Creates a load in which the last {@code wrong} nodes submit only wrong verdicts. */
   Load(BenchedCommittee committee, List<OpenedJobs.Job> jobs, int wrong) {
     this.committee = committee;
     this.jobs = jobs;
@@ -98,8 +95,8 @@ final class Load {
   }
 
   /**
-   * As much as the committee takes: four seconds' worth of verdicts are under way, which fills
-   * blocks without piling up.
+   * Runs at the committee's maximum rate. Four seconds' worth of verdicts are kept in flight, which
+   * fills the blocks without building a backlog.
    */
   Result full() {
     int least = committee.isCrowded() ? CROWDED_UNDER_WAY_MIN : UNDER_WAY_MIN;
@@ -108,7 +105,7 @@ final class Load {
     }
   }
 
-  /** So many verdicts a second, evenly. */
+  /** Runs at a constant number of verdicts per second. */
   Result paced(int perSecond) {
     long began = System.nanoTime();
     try (ReportWatch watch = committee.watch()) {
@@ -211,7 +208,7 @@ final class Load {
         latencies(watch));
   }
 
-  /** Processor time of Java's compiler so far; 0 where the system does not list its threads. */
+  /** Returns the JIT compiler's CPU time so far, or 0 if /proc does not list the threads. */
   private static long compilerNs() {
     try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
       return threads.mapToLong(Load::compilerNs).sum();

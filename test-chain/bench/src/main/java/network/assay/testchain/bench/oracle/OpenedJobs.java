@@ -25,8 +25,8 @@ import network.assay.contracts.protocol.VerdictCode;
 import network.assay.testchain.bench.gas.GasChain;
 
 /**
- * Jobs of one provider and one prepaid consumer, accepted on chain, fifty in a transaction. Keys
- * are made from public words.
+ * Opens and accepts jobs on chain for one provider and one prepaid consumer, 50 per transaction.
+ * The keys are derived from public strings.
  */
 final class OpenedJobs {
   /** A cent. */
@@ -47,7 +47,7 @@ final class OpenedJobs {
       return accept.jobId();
     }
 
-    /** Whether the provider's device signed it: what every oracle checks. */
+    /** Returns whether the provider's device signed the Accept, as every oracle checks. */
     boolean isSigned(Eip712Domain market) {
       return Secp256k1.recover(accept.digest(market), signature)
           .filter(DEVICE.address()::equals)
@@ -58,7 +58,7 @@ final class OpenedJobs {
       return new PackedVerdict(id(), VerdictCode.OK, PRICE, Keccak.hashUtf8("result " + id()));
     }
 
-    /** What a node says that judges wrongly. */
+    /** Returns the verdict that a faulty node submits. */
     PackedVerdict wrongVerdict() {
       return new PackedVerdict(id(), VerdictCode.FRAUD, BigInteger.ZERO, Bytes32.ZERO);
     }

@@ -17,8 +17,8 @@ import network.assay.testchain.bench.report.Sleep;
 import network.assay.testchain.devnet.DevnetException;
 
 /**
- * Committees of several sizes on one machine, what they decide in a second, and what is left of it
- * when f members are dead or judge everything wrongly.
+ * Measures the verdicts per second of committees of several sizes on one machine, and their
+ * throughput when f members have crashed or submit wrong verdicts.
  */
 final class OracleBench {
   private static final long BLOCK_MS = 1_000;
@@ -32,7 +32,7 @@ final class OracleBench {
   private static final int TRICKLE_SHARE = 20;
   private static final int TRICKLE_PER_S = 30;
 
-  /** A compiler that works less than so long in a second has caught up. */
+  /** The JIT compiler counts as idle when it works less than this per second. */
   private static final long COMPILES_MS = 100;
 
   private final Path folder;
@@ -43,8 +43,10 @@ final class OracleBench {
   private final Map<String, String> versions = new TreeMap<>();
 
   /**
-   * @param percent of the standard number of verdicts
-   * @param progress gets a sentence for each step
+   * Creates the benchmark.
+   *
+   * @param percent the percentage of the default number of verdicts to run
+   * @param progress receives a message for each step
    */
   OracleBench(Path folder, int percent, Consumer<String> progress) {
     this.folder = folder;
@@ -52,9 +54,7 @@ final class OracleBench {
     this.progress = progress;
   }
 
-  /**
-   * @param sizes of committees: 4, 13, 31
-   */
+  /** Measures the committees of the given sizes, out of 4, 13 and 31. */
   BenchReport run(List<Integer> sizes) {
     rehearse();
     if (sizes.contains(4)) {
@@ -83,7 +83,7 @@ final class OracleBench {
     return new BenchReport("oracle", BenchReport.machine(how), versions, figures, Map.of(), goals);
   }
 
-  /** So that the first committee runs on code that is as far compiled as the last one's. */
+  /** Warms up the JIT, so that the first committee is not at a disadvantage against the last. */
   private void rehearse() {
     int count = REHEARSED * percent / 100;
     progress.accept(
@@ -97,7 +97,7 @@ final class OracleBench {
     }
   }
 
-  /** A committee that gets stuck has missed its goal; the others are measured all the same. */
+  /** Measures one committee. If it stalls, records a missed goal so that the others still run. */
   private void tryOut(int n, int verdicts, int goalPerSecond, boolean withFaults) {
     try {
       measure(n, verdicts, goalPerSecond, withFaults);
@@ -110,7 +110,8 @@ final class OracleBench {
   private void measure(int n, int verdicts, int goalPerSecond, boolean withFaults) {
     int full = verdicts * percent / 100;
     int paced = n == 4 ? PACED_PER_S * 10 : 0;
-    int faulty = withFaults ? full : 0; // as many, so that the idle beginning weighs the same
+    // the same count, so that the idle start has the same weight
+    int faulty = withFaults ? full : 0;
     int warm = n == 4 ? 2 * full : full;
     try (BenchedCommittee committee = new BenchedCommittee(folder.resolve("n" + n), n)) {
       int count = warm + full + paced + 2 * faulty;
@@ -168,9 +169,9 @@ final class OracleBench {
   }
 
   /**
-   * Java compiles code after some thousand uses. At full load a message stands for 256 verdicts, so
-   * what is done for each message would come to that long after the measurement: a trickle, with
-   * its many small heights, goes first.
+   * Warms up the JIT, which compiles code after a few thousand calls. At full load, one message
+   * carries 256 verdicts, so per-message code would be compiled too late. A slow phase with many
+   * small heights therefore runs first.
    */
   private void warmUp(BenchedCommittee committee, List<OpenedJobs.Job> jobs) {
     int trickle = committee.isCrowded() ? 0 : jobs.size() / TRICKLE_SHARE;
@@ -199,8 +200,8 @@ final class OracleBench {
   }
 
   /**
-   * Java compiles what is used most, and on a busy machine hardly comes to it: without a pause the
-   * measured verdicts would still run on half-compiled code.
+   * Pauses until the JIT compiler is idle. It gets little CPU on a busy machine, so the measurement
+   * would otherwise run on partly compiled code.
    */
   private static void letCompile() {
     CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();

@@ -8,7 +8,7 @@ import network.assay.testchain.bench.report.BenchmarkCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code assay bench oracle}. */
+/** {@code assay bench oracle}: measures the verdict throughput of oracle committees. */
 @Command(
     name = "oracle",
     description = {

@@ -13,8 +13,8 @@ import network.assay.testchain.bench.report.Sleep;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Sees, within some milliseconds, each report that the chain takes. One that comes again, from an
- * oracle that did not wait long enough for another's, settles nothing and is not counted.
+ * Polls the chain for accepted reports. A duplicate, from an oracle that did not wait long enough
+ * for another's transaction, settles nothing and is not counted.
  */
 final class ReportWatch implements AutoCloseable {
   private static final long POLL_MS = 20;
@@ -23,7 +23,7 @@ final class ReportWatch implements AutoCloseable {
    * A report in a block.
    *
    * @param atNs when its block was first seen, by {@link System#nanoTime}
-   * @param verdicts in it
+   * @param verdicts the number of verdicts in the report
    */
   record Seen(long seq, long atNs, int verdicts) {}
 
@@ -35,9 +35,7 @@ final class ReportWatch implements AutoCloseable {
   private long block;
   private volatile boolean closed;
 
-  /**
-   * @param heights whose reports were seen before; gets those that are seen now
-   */
+  /** Starts polling. Reports in {@code heights} are ignored, and new ones are added to it. */
   ReportWatch(GasChain chain, AssayContracts contracts, Set<Long> heights) {
     this.heights = heights;
     this.chain = chain;
@@ -80,7 +78,7 @@ final class ReportWatch implements AutoCloseable {
     }
   }
 
-  /** Reports in the order of the chain. */
+  /** Returns the reports seen so far, in chain order. */
   List<Seen> seen() {
     return List.copyOf(seen);
   }
@@ -89,7 +87,7 @@ final class ReportWatch implements AutoCloseable {
     return seen.stream().mapToLong(Seen::verdicts).sum();
   }
 
-  /** Verdicts of the last so many ms. */
+  /** Returns the number of verdicts seen in the last {@code ms} milliseconds. */
   long since(long ms) {
     long fromNs = System.nanoTime() - ms * 1_000_000;
     return seen.stream().filter(s -> s.atNs() - fromNs > 0).mapToLong(Seen::verdicts).sum();

@@ -1,4 +1,4 @@
-/** {@code assay bench oracle}: what a committee of real nodes decides in a second, on a chain. */
+/** {@code assay bench oracle}: measures how many verdicts per second a committee gets on chain. */
 @NullMarked
 package network.assay.testchain.bench.oracle;
 

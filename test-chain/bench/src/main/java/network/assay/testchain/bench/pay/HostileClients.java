@@ -21,8 +21,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Clients that send every payment up to three times, in any order, and hang up on some. Counted is
- * what the coordinator says that sessions owe, against what was wanted.
+ * Clients that send every payment up to three times, in random order, and abort some requests. The
+ * sessions' totals at the coordinator are then compared with the expected totals.
  */
 final class HostileClients {
   private static final int WINDOW = 24;
@@ -48,10 +48,10 @@ final class HostileClients {
   }
 
   /**
-   * Sends them.
+   * Sends the payments, and records the double charges and unpaid requests.
    *
-   * @param more requests that the first wallet bought one by one, its first one included
-   * @param each what every wallet bought before, its first one included
+   * @param more the requests that the first wallet bought sequentially, including its first
+   * @param each the requests that every wallet has already bought, including its first
    */
   void run(long more, long each) throws Exception {
     long doubled = 0;
@@ -109,7 +109,7 @@ final class HostileClients {
     }
   }
 
-  /** A connection may break under a request where another one hangs up: it is sent again. */
+  /** Sends one payment. Another request's abort can break its connection; the caller retries. */
   private boolean send(Wallet wallet, String payment, boolean hangsUp, Set<String> answered)
       throws InterruptedException {
     sent.incrementAndGet();

@@ -25,19 +25,19 @@ import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
 
-/** Sessions on a whole network: latency one by one, throughput, then clients that misbehave. */
+/** Measures paid sessions on a full network: throughput, latency and misbehaving clients. */
 final class PayBench {
   private static final int SESSIONS = 4;
 
-  /** Under way at once for one session. */
+  /** The number of concurrent requests per session. */
   private static final int WINDOW = 12;
 
   private static final int ONE_BY_ONE = 2_000;
 
-  /** Of each session in one round. */
+  /** The number of requests per session in one round. */
   private static final int AT_ONCE = 4_000;
 
-  /** The last one counts: in the first, just started, a request costs the JVM six times as much. */
+  /** Only the last round counts, because a request costs six times as much on a cold JVM. */
   private static final int ROUNDS = 3;
 
   private final Path folder;
@@ -82,7 +82,7 @@ final class PayBench {
     return devnet.rpc().read("the nonce", node -> node.nonceLatest(account.hex()));
   }
 
-  /** Agents are still coming when the network says that it is up. */
+  /** Opens a session with retries, because the agents may still be starting. */
   private static Wallet open(Devnet devnet, HttpClient http) throws Exception {
     long until = System.nanoTime() + Duration.ofSeconds(90).toNanos();
     while (true) {
@@ -125,7 +125,7 @@ final class PayBench {
     return sorted.get(Math.min(sorted.size() - 1, sorted.size() * percent / 100));
   }
 
-  /** The payment's part, as the coordinator measured it in this very request. */
+  /** Returns the time spent on the payment, from the response's Server-Timing header. */
   private static long payUs(HttpResponse<String> answer) {
     String timing = answer.headers().firstValue("Server-Timing").orElseThrow();
     String ms = timing.substring(timing.indexOf("dur=") + 4, timing.indexOf(','));
@@ -139,7 +139,7 @@ final class PayBench {
     return answer;
   }
 
-  /** Vouchers are signed before: the clients' part of a machine that does everything. */
+  /** Measures throughput. Vouchers are signed first, because the clients share this machine. */
   private void atOnce(List<Wallet> wallets, int first) throws Exception {
     List<List<String>> signed = new ArrayList<>();
     for (Wallet wallet : wallets) {
@@ -179,8 +179,8 @@ final class PayBench {
   }
 
   /**
-   * Of this process: clients, coordinator, agent and oracles. On a machine that others use, too, it
-   * says more than what passed in a second.
+   * Returns the CPU time of this process, which runs the clients, coordinator, agent and oracles.
+   * On a shared machine, it is more reliable than the requests per second.
    */
   private static long processorNs() {
     return ManagementFactory.getOperatingSystemMXBean()

@@ -6,7 +6,7 @@ import network.assay.testchain.bench.report.BenchmarkCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code assay bench pay}. */
+/** {@code assay bench pay}: measures the overhead of paying for each request. */
 @Command(
     name = "pay",
     description = {

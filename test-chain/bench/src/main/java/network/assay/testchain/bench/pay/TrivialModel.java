@@ -6,7 +6,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.oracle.replay.ModelRegistry;
 
-/** Answers at once, so that what is measured is everything but the model. */
+/** A stub model that responds instantly, so that only the overhead is measured. */
 final class TrivialModel implements WorkloadRuntime {
   private static final float[] VECTOR = {1, 0, 0, 0};
 

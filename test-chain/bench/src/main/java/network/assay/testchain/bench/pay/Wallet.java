@@ -40,7 +40,7 @@ final class Wallet {
   private final BigInteger price;
   private final Address acceptor;
 
-  /** Opens a session for so many requests, and buys the first. */
+  /** Opens a session with a budget for {@code requests} requests, and buys the first. */
   static Wallet open(
       HttpClient http, URI coordinator, Deployment at, Secp256k1.PrivateKey key, long requests)
       throws IOException, InterruptedException {
@@ -105,7 +105,7 @@ final class Wallet {
     return price;
   }
 
-  /** The header that pays request n, from 2 on. */
+  /** Returns the payment header for request {@code n}, which must be at least 2. */
   String payment(long n) {
     return payment(n, null);
   }
@@ -130,7 +130,7 @@ final class Wallet {
     return send(http, url, key, payment);
   }
 
-  /** Sends a payment and waits for no answer; always true. */
+  /** Sends a paid request and cancels it without waiting for the response. Returns true. */
   boolean hangUp(String payment) throws InterruptedException {
     var going = http.sendAsync(request(url, key, payment), HttpResponse.BodyHandlers.ofString());
     Thread.sleep(1);

@@ -1,4 +1,4 @@
-/** What it costs that a request is paid. */
+/** {@code assay bench pay}: measures the overhead of paying for each request. */
 @NullMarked
 package network.assay.testchain.bench.pay;
 

@@ -7,10 +7,10 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What every benchmark prints.
+ * The report that every benchmark prints.
  *
- * @param figures what was measured, by name; units are in the names
- * @param peers figures of others: published ones with their source, or measured in the same run
+ * @param figures the measurements, by names that include their unit
+ * @param peers other projects' figures, either published (with a source) or measured in this run
  */
 public record BenchReport(
     String name,
@@ -22,7 +22,7 @@ public record BenchReport(
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
-  /** One goal. It is met only by a value that was measured, and by more than its noise. */
+  /** A goal and its measured value. It is met only if the margin exceeds the value's noise. */
   public record Goal(String name, long value, long goal, String unit, boolean met) {
     public static Goal atLeast(String name, long value, long goal, String unit) {
       return new Goal(name, value, goal, unit, value >= goal);
@@ -37,7 +37,7 @@ public record BenchReport(
           name, Math.round(found.value()), goal, unit, found.value() - found.noise() >= goal);
     }
 
-    /** A cost that is below zero even with its noise was measured wrongly. */
+    /** Checks an upper limit. A cost that is negative even with its noise is invalid, and fails. */
     public static Goal atMost(String name, Estimate cost, long goal, String unit) {
       double most = cost.value() + cost.noise();
       return new Goal(name, Math.round(cost.value()), goal, unit, most >= 0 && most <= goal);
@@ -45,9 +45,9 @@ public record BenchReport(
   }
 
   /**
-   * This machine.
+   * Describes this machine for a report.
    *
-   * @param more what else is to know of it, or of how it was measured
+   * @param more further entries about the machine or the method of measurement
    */
   public static Map<String, String> machine(Map<String, String> more) {
     Map<String, String> machine = new TreeMap<>(more);
@@ -65,7 +65,7 @@ public record BenchReport(
     return JSON.writeValueAsString(this);
   }
 
-  /** For people: figures, peers, goals, one a line. */
+  /** Formats the figures, other projects' figures and goals as text, one per line. */
   public String toText() {
     StringBuilder text = new StringBuilder();
     figures.forEach((name, value) -> text.append("%-48s %,14d%n".formatted(name, value)));

@@ -24,20 +24,20 @@ import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.fixtures.PublicData;
 
 /**
- * Arrivals of real LLM requests (Azure's public data set of 2023, CC BY 4.0), an hour of one
- * service. When each came and how many tokens it took is real; what card it would ask and how long
- * a token takes is assumed: one with 24 GiB, 2,000 tokens a second in, 30 out.
+ * Replays one hour of real LLM requests (Azure's public data set of 2023, CC BY 4.0). Arrival times
+ * and token counts are real. The hardware is assumed: one GPU with 24 GiB, which processes 2,000
+ * input tokens or 30 output tokens per second.
  */
 public final class AzureTrace {
   public static final String FOLDER = "data/azure-llm";
   private static final int ROWS_MAX = 1_000_000;
 
-  /** The service's hour in these seconds: thousands of services like it at once. */
+  /** The factor by which arrivals are sped up, to simulate many such services at once. */
   private static final int COMPRESSION = 100;
 
   private AzureTrace() {}
 
-  /** One recorded request. Its time counts from the first. */
+  /** One recorded request. {@code atMs} is the time since the first request. */
   public record Row(long atMs, int inputTokens, int outputTokens) {}
 
   private record Arrival(long ms, long lastsMs) {}
@@ -49,7 +49,6 @@ public final class AzureTrace {
     }
   }
 
-  /** What a replay came to. */
   record Result(long arrivals, long placed, long refused, long mostAtOnce, Samples samples) {}
 
   /** The folder of the traces in the public data. */
@@ -92,7 +91,7 @@ public final class AzureTrace {
         .toList();
   }
 
-  /** The requests of one trace, of which there is at least one. */
+  /** Reads the requests of one trace, and throws if it has none. */
   public static List<Row> rows(Path file) {
     try (BufferedReader in = Files.newBufferedReader(file, UTF_8)) {
       List<Row> out = new ArrayList<>();

@@ -16,15 +16,15 @@ import network.assay.coordinator.match.OfferView;
 import network.assay.coordinator.match.Tee;
 
 /**
- * Nodes as a market of rented GPUs has them, out of a seed: eight kinds of card, one to eight cards
- * a node, twenty nodes an owner, prices around each kind's. Synthetic.
+ * Generates a synthetic fleet of GPU nodes from a seed: eight GPU models, one to eight GPUs per
+ * node, twenty nodes per provider, and prices scattered around each model's price.
  */
 final class Fleet {
   static final int REGIONS = 8;
   private static final long GIB = 1L << 30;
   private static final int NODES_OF_OWNER = 20;
 
-  /** A kind of card. Price in millionths of a token for a job. */
+  /** A GPU model. The price is in token base units per job; {@code shields} means TEE support. */
   record Kind(String model, int vramGib, int capability, int price, int weight, boolean shields) {}
 
   static final List<Kind> KINDS =

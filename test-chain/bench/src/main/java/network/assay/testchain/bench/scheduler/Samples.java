@@ -15,7 +15,7 @@ final class Samples {
     }
   }
 
-  /** In microseconds, rounded up. */
+  /** Returns a percentile of the durations in microseconds, rounded up. */
   long percentileUs(double percentile) {
     if (count == 0) {
       return 0;

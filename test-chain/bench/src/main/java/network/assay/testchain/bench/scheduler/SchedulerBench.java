@@ -13,7 +13,7 @@ import network.assay.testchain.bench.report.BenchReport.Goal;
 import network.assay.testchain.bench.report.Estimate;
 import network.assay.testchain.fixtures.PublicData;
 
-/** One run of everything, and what it came to beside the goals. */
+/** Runs all scheduler benchmarks once, and compares the results with the goals. */
 final class SchedulerBench {
   private static final long SEED = 20_261_121;
   private static final int JOBS = 50_000;
@@ -93,7 +93,7 @@ final class SchedulerBench {
     }
   }
 
-  /** Not run here: each needs a cluster of its own. */
+  /** Adds other schedulers' published figures. Measuring them would need a cluster each. */
   private void published() {
     peers.put(
         "kube-scheduler",

@@ -13,14 +13,14 @@ import network.assay.coordinator.match.Placement.Match;
 import network.assay.coordinator.match.Request;
 
 /**
- * A fleet that is kept at seven tenths of its cards in use: each placement beyond it ends the
- * oldest job. One thread does everything: placing, refusing with reasons, giving back.
+ * Keeps 70 % of a fleet's GPUs in use: each placement beyond that ends the oldest jobs. One thread
+ * places jobs, explains refusals and releases GPUs.
  */
 final class Steady {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
   private static final int USE_PERCENT = 70;
 
-  /** Jobs between two readings of the processor's clock. */
+  /** The number of jobs between two readings of the CPU clock. */
   private static final int TURN = 256;
 
   private record Running(OfferView offer, Request request, int cards) {}
@@ -45,7 +45,7 @@ final class Steady {
     }
   }
 
-  /** What some time of work came to; {@code cpuNs} and {@code wallNs} are of everything. */
+  /** The result of a run. {@code cpuNs} and {@code wallNs} include refusals and releases. */
   record Result(long placed, long refused, long cpuNs, long wallNs, Samples samples) {
     long placedPerCpuSecond() {
       return Math.round(placed * 1e9 / cpuNs);
@@ -56,7 +56,7 @@ final class Steady {
     }
   }
 
-  /** Works for this long of the thread's processor time. */
+  /** Places jobs until the thread has used {@code cpuNs} of CPU time. */
   Result work(long cpuNs) {
     samples = new Samples();
     placed = 0;

@@ -12,9 +12,9 @@ import network.assay.coordinator.match.Request;
 import network.assay.coordinator.match.Tee;
 
 /**
- * Jobs out of a seed. Of them 55 % ask one kind of card, 25 % either of two, 20 % any with enough
- * memory; 70 % one card, 12 % two, 10 % four, 8 % eight; a third a region, a tenth a TEE, a fifth a
- * reputation, a tenth exclude a device and its owner that failed them. Synthetic.
+ * Generates synthetic jobs from a seed. 55 % request one GPU model, 25 % either of two, and 20 %
+ * any with enough memory. 70 % need one GPU, 12 % two, 10 % four and 8 % eight. A third require a
+ * region, a tenth a TEE and a fifth a reputation. A tenth exclude a device and its provider.
  */
 final class Workload {
   private static final long GIB = 1L << 30;
@@ -75,7 +75,7 @@ final class Workload {
         : placed;
   }
 
-  /** A job that asks hardware, price and time, and else nothing. */
+  /** Returns a request that constrains only the hardware, the price and the run time. */
   static Request request(HardwareAsk ask, long priceMax, long windowS) {
     return new Request(
             0,

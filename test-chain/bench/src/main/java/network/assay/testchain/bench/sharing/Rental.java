@@ -1,8 +1,8 @@
 package network.assay.testchain.bench.sharing;
 
-/** An order for one GPU. It goes elsewhere if none is offered when it arrives. */
+/** A simulated order for one GPU. It is lost if no GPU is on offer when it arrives. */
 record Rental(long atMs, long durationMs) {
-  /** In token base units. */
+  /** The hourly rent, in token base units. */
   static final long PER_HOUR = 600_000;
 
   /** The rent for the time before the simulation ends. */

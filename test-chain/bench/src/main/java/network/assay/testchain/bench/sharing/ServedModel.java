@@ -4,9 +4,9 @@ import java.util.List;
 import network.assay.contracts.protocol.inference.TokenPrices;
 
 /**
- * An assumed model that needs one GPU of 48 GB.
+ * A hypothetical model that needs one GPU of 48 GB.
  *
- * @param inputPerS the speed of one request, whatever else runs; so is {@code outputPerS}
+ * @param inputPerS input tokens per second for one request at any load; likewise {@code outputPerS}
  * @param floor the lowest prices
  */
 public record ServedModel(
@@ -41,7 +41,7 @@ public record ServedModel(
         + 1_000L * request.outputTokens() / outputPerS;
   }
 
-  /** In token base units. */
+  /** Returns the request's cost at the lowest prices, in token base units. */
   public long floorAmount(Request request) {
     return floor.amount(request.inputTokens(), request.outputTokens()).longValueExact();
   }

@@ -2,9 +2,9 @@ package network.assay.testchain.bench.sharing;
 
 import java.util.List;
 
-/** What one GPU sold. */
+/** The sales totals of one GPU. */
 final class Tally {
-  /** In token base units. */
+  /** The revenue, in token base units. */
   long revenue;
 
   long requests;

@@ -14,7 +14,7 @@ import network.assay.oracle.verify.work.gemm.GemmCheck;
 import network.assay.testchain.bench.report.BenchReport.Goal;
 import network.assay.testchain.bench.report.Estimate;
 
-/** What an oracle pays to check the opened rows of a GPU challenge: processor time and memory. */
+/** Measures the CPU time and memory that an oracle needs to check a GPU challenge's opening. */
 final class CheckTimes {
   private static final int WARM_SIZE = 2_048;
   private static final int WARM_CHECKS = 30;
@@ -28,7 +28,7 @@ final class CheckTimes {
     this.progress = progress;
   }
 
-  /** GOALS: three rounds of 128 rows, one core, seeds included. */
+  /** Measures checking three rounds of 128 rows on one core, including operand generation. */
   void measure(Map<String, Long> figures, List<Goal> goals) {
     progress.accept("warming up");
     SampleWork warm = SampleWork.of(WARM_SIZE);

@@ -7,14 +7,14 @@ import java.lang.management.MemoryUsage;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** How much memory is alive at once while something runs: garbage is no need of it. */
+/** Measures the peak live heap of a task, excluding garbage. */
 final class LiveMemory {
   private LiveMemory() {}
 
   /**
-   * Collects all garbage again and again meanwhile, and asks what was left each time.
+   * Runs the task while repeatedly forcing garbage collections and reading the heap usage.
    *
-   * @return the most bytes that were there beyond those before
+   * @return the largest increase over the usage before the task, in bytes
    */
   static long mostBytes(Runnable work) {
     long before = bytes();

@@ -14,8 +14,8 @@ import java.util.Random;
 import network.assay.agent.gpu.matrix.OnnxMatMul;
 
 /**
- * The peer of a prover on a processor: ONNX Runtime's exact product of two matrices of eight-bit
- * integers, on as many threads as there are processors.
+ * The baseline for CPU provers: ONNX Runtime's exact product of two matrices of 8-bit integers,
+ * with one thread per core.
  */
 final class OnnxProduct implements AutoCloseable {
   private static final OrtEnvironment ENVIRONMENT =
@@ -33,7 +33,7 @@ final class OnnxProduct implements AutoCloseable {
   private final OnnxTensor c;
   private final int firstEntry;
 
-  /** Operands of four bits, as a prover has them. */
+  /** Creates random matrices with 4-bit entries, like those of a GPU challenge. */
   OnnxProduct(int n) throws OrtException {
     this.n = n;
     Random random = new Random(n);
@@ -65,7 +65,7 @@ final class OnnxProduct implements AutoCloseable {
             ENVIRONMENT, ByteBuffer.allocateDirect(1), new long[0], OnnxJavaType.UINT8);
   }
 
-  /** One product; its first entry is compared. */
+  /** Computes the product once, and verifies its first entry. */
   void multiply() {
     try {
       session.run(Map.of("a", a, "b", b, "zero", zero), Map.of("c", c)).close();

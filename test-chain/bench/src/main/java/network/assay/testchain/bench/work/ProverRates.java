@@ -13,7 +13,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.testchain.bench.report.BenchReport.Goal;
 import network.assay.testchain.bench.report.Estimate;
 
-/** What a round of matrix work takes on each engine that this machine has. */
+/** Measures the time of a round of matrix work on each engine that this machine has. */
 final class ProverRates {
   private static final int PROCESSOR_SIZE = 1_024;
   private static final int TUNED_SIZE = 8_192;
@@ -40,9 +40,9 @@ final class ProverRates {
   }
 
   /**
-   * Measures each engine beside the tuned library of its processor.
+   * Measures each engine, and compares it with the optimized library for its device.
    *
-   * @return whether there was a card
+   * @return whether a GPU was found
    */
   boolean measure() {
     for (String engine : List.of("java", "opencl", "cuda", "cuda-bf16", "cublas")) {
@@ -79,7 +79,7 @@ final class ProverRates {
     figures.put(figure + "_matrix_rate_percent", productUs * 100 / roundUs);
   }
 
-  /** A whole round on a GPU, hashing included, over cuBLASLt's product alone. */
+  /** Compares a whole GPU round, hashing included, with cuBLASLt's multiplication alone. */
   private void besideCublas(String engine) {
     Long library = figures.get("prove_cublas_n" + CARD_SIZE + "_product_alone_mops");
     Long round = figures.get("prove_" + engine + "_n" + CARD_SIZE + "_mops");

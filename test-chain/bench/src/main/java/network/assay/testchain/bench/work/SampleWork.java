@@ -23,14 +23,15 @@ import network.assay.contracts.protocol.work.OperandGenerator;
 import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 
 /**
- * Matrix work of which only the rows that will be opened were computed: a processor would need
- * hours for the others. Their roots are any numbers, which costs a verifier neither more nor less.
+ * Sample matrix work in which only the opened rows are computed, because a CPU would need hours for
+ * all. The other rows' roots are arbitrary, which does not change the cost of verification.
  */
 record SampleWork(WorkCommit commit, MatrixDraw draw, byte[] opening) {
   static SampleWork of(int n) {
     Bytes32 seed = Keccak.hashUtf8("assay bench work " + n);
     MatrixDraw draw = MatrixDraw.of(seed, 1, Keccak.hashUtf8("rows to open"), MatrixDraw.ROUNDS, n);
-    List<SortedSet<Integer>> drawn = List.copyOf(draw.rows().values()); // three of three rounds
+    // all three rounds are sampled
+    List<SortedSet<Integer>> drawn = List.copyOf(draw.rows().values());
     List<Merkle.Tree> rounds = new ArrayList<>();
     List<SortedMap<Integer, int[]>> opened = new ArrayList<>();
     for (int round = 0; round < MatrixDraw.ROUNDS; round++) {
@@ -55,7 +56,7 @@ record SampleWork(WorkCommit commit, MatrixDraw draw, byte[] opening) {
     return new SampleWork(commit, draw, write(work, rounds, opened));
   }
 
-  /** A row of A, and the row of C that it becomes, an entry at a time. */
+  /** A row of A and the resulting row of C, which is filled one entry at a time. */
   @SuppressWarnings("ArrayRecordComponent") // filled here, never compared
   private record Row(short[] operands, int[] entries) {
     void fill(int column, short[] b) {

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchReport.Goal;
 
-/** One run of everything, and what it came to beside the goals. */
+/** Runs all benchmarks of proving and checking work, and compares the results with the goals. */
 final class WorkBench {
   private final int repeats;
   private final int texts;
@@ -18,9 +18,11 @@ final class WorkBench {
   private final List<Goal> goals = new ArrayList<>();
 
   /**
-   * @param repeats of each measured time; the median counts
-   * @param texts to judge; 0: none
-   * @param progress gets a sentence for each step
+   * Creates the benchmark.
+   *
+   * @param repeats the repetitions of each timing, of which the median counts
+   * @param texts the number of texts whose embeddings are checked; 0 skips that part
+   * @param progress receives a message for each step
    */
   WorkBench(int repeats, int texts, Consumer<String> progress) {
     this.repeats = repeats;

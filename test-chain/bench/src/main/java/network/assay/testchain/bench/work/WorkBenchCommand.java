@@ -6,7 +6,7 @@ import network.assay.testchain.bench.report.BenchmarkCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code assay bench work}: what checking and proving work costs, and whom the checks hit. */
+/** {@code assay bench work}: measures the cost of proofs and checks, and the checks' accuracy. */
 @Command(
     name = "work",
     description = {

@@ -1,4 +1,4 @@
-/** {@code assay bench work}: what checking GPU work costs an oracle. */
+/** {@code assay bench work}: measures the cost of proving and checking GPU work. */
 @NullMarked
 package network.assay.testchain.bench.work;
 

@@ -45,15 +45,15 @@ import network.assay.contracts.protocol.internal.ServiceOptions;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Containers by podman's command line with runc, in a store of our own. The command line, for the
- * Docker-compatible interface drops CDI devices without a word.
+ * Runs containers with podman's command line and runc, in the agent's own image store. Podman's
+ * Docker-compatible API is not used, because it silently drops CDI devices.
  *
- * <p>Assumed, for safety: the kernel's namespaces, control groups and seccomp hold; podman passes
- * our limits on. For liveness: it answers within a minute.
+ * <p>Safety relies on the kernel's namespaces, cgroups and seccomp, and on podman applying our
+ * limits. Liveness relies on podman responding within a minute.
  */
 public final class PodmanEngine implements Engine {
 
-  /** The slowest loading that does not count as stalled. */
+  /** The slowest expected speed of loading an image, from which the timeout is derived. */
   private static final long LOAD_BYTES_PER_S = 2 << 20;
 
   private final ContainerHome home;
@@ -64,10 +64,12 @@ public final class PodmanEngine implements Engine {
   private final Optional<RentedMachines> machines;
   private final Optional<RentalDisks> disks;
 
-  /** By id. */
+  /** The inspected images, by image id. */
   private final Map<String, PodmanServices.Image> images = new ConcurrentHashMap<>();
 
-  /** If one of these disappears, the host has a fault, and the job is not merely unsupported. */
+  /**
+   * The CDI devices at startup. If one disappears, that is a host fault, not an unsupported job.
+   */
   private final Set<String> devicesAtStart;
 
   public PodmanEngine(ContainerHome home, PodmanSetup setup, Cdi cdi) throws IOException {
@@ -141,7 +143,7 @@ public final class PodmanEngine implements Engine {
     return id;
   }
 
-  /** Whether podman has the image of this id. Notes its user's name and its variables. */
+  /** Returns whether podman has this image, and caches its user name and environment. */
   private boolean inspect(String id) throws SandboxException, InterruptedException {
     Commands.Answer answer =
         podman.run(
@@ -161,9 +163,9 @@ public final class PodmanEngine implements Engine {
   }
 
   /**
-   * Podman names an image after the path that it is given, and names have no capitals and no
-   * leading dot, so it gets only the last part, which is a digest. It copies every layer to TMPDIR,
-   * which therefore must not be in memory.
+   * Loads an image. Podman names it after the given path, and names allow no capitals or leading
+   * dot, so only the last part of the path, a digest, is passed. Podman copies every layer to
+   * TMPDIR, which therefore must not be in memory.
    */
   @Override
   public String load(ImageDigest digest, OciImage image)
@@ -217,7 +219,7 @@ public final class PodmanEngine implements Engine {
       devices.write(cdi, spec.devices());
       return startThroughGate(spec, image, folder, gate);
     } finally {
-      // A service that restarts needs them again.
+      // Keep the devices of a supervised job, whose services need them to restart.
       if (!Files.exists(folder.supervised())) {
         devices.remove();
       }
@@ -225,8 +227,8 @@ public final class PodmanEngine implements Engine {
   }
 
   /**
-   * Made, then looked at from outside, then started: nothing of the stranger runs before its
-   * devices are known to be there and its way out is open.
+   * Creates the container, checks it from the host, and then starts it. The consumer's code does
+   * not run before its devices are verified and its network access is set up.
    */
   private Launch startThroughGate(ContainerSpec spec, String image, RunFolder folder, Gate gate)
       throws SandboxException, IOException, InterruptedException {
@@ -236,7 +238,7 @@ public final class PodmanEngine implements Engine {
     if (!created.ok()) {
       return refused(spec, created, folder);
     }
-    // With this log driver podman does not say the id.
+    // With this log driver, podman does not print the container id.
     String id = Files.readString(folder.engineId()).strip();
     boolean writable = spec.options().has(ContainerFeature.WRITABLE_ROOT);
     if (writable) {
@@ -309,7 +311,7 @@ public final class PodmanEngine implements Engine {
     return main != 0 && isInJob(folder, main) ? main : pid(folder).orElse(0);
   }
 
-  /** Podman keeps the process id of a container that was killed before it started. */
+  /** Checks the pid's cgroup. Podman keeps a stale pid for a container killed before its start. */
   private static boolean isInJob(RunFolder folder, long pid) throws IOException {
     String group = "libpod-" + Files.readString(folder.engineId()).strip();
     return CgroupCounters.groups(pid).stream().anyMatch(each -> each.endsWith(group));
@@ -368,7 +370,7 @@ public final class PodmanEngine implements Engine {
     return setup.ended().resolve(id);
   }
 
-  /** The container's id; by its labels where the file was not written any more. */
+  /** Returns the container's id from its file, or by label if the file was never written. */
   private Optional<String> id(RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
     Optional<String> noted =
@@ -418,11 +420,11 @@ public final class PodmanEngine implements Engine {
               ? new State.Ended(Integer.parseInt(parts[1]), counters(id.get()))
               : new State.Absent();
       case "stopped" -> {
-        // Its own cleanup has not run, or died: this runs it, and with it our wrapper.
+        // Podman's cleanup has not run or has crashed. Run it, which also saves the counters.
         Commands.Answer _ = podman.run("container", "cleanup", id.get());
         yield new State.Running();
       }
-      // Made, and never started: nothing of the stranger ran.
+      // The container was created but never started, so the job has not run.
       case "created", "configured", "initialized" -> new State.Absent();
       default ->
           isThere(id.get(), parts) || hasChanged(id.get(), parts[0])
@@ -455,8 +457,8 @@ public final class PodmanEngine implements Engine {
   }
 
   /**
-   * Whether a container that podman calls running is: where its conmon was killed nobody tells
-   * podman of the end, and it says so for ever.
+   * Checks that the container's processes still exist. If its conmon was killed, podman never
+   * learns of the exit and reports the container as running forever.
    */
   private static boolean isThere(String id, String[] state) throws IOException {
     return isOf(id, state[3], "cmdline") || isOf(id, state[2], "cgroup");
@@ -469,7 +471,7 @@ public final class PodmanEngine implements Engine {
     return again.ok() && !again.out().strip().equals(status);
   }
 
-  /** Another process may have got the number. */
+  /** Checks that a /proc file mentions the container, because the pid may have been reused. */
   private static boolean isOf(String id, String pid, String file) throws IOException {
     return StateFiles.read(Path.of("/proc", pid, file)).orElse("").contains(id);
   }
@@ -480,7 +482,7 @@ public final class PodmanEngine implements Engine {
         .orElseGet(Counters::unknown);
   }
 
-  /** Those that bear this run's labels; the one that was noted, without asking, where it was. */
+  /** Returns the run's container id as a list of at most one element. */
   private List<String> known(RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
     return id(folder).map(List::of).orElse(List.of());
@@ -493,7 +495,7 @@ public final class PodmanEngine implements Engine {
         podman.kill(id);
         continue;
       }
-      // Refused where it has ended meanwhile.
+      // Ignore the result: the command fails if the container has already exited.
       Commands.Answer _ = podman.run("kill", "--signal=KILL", id);
     }
   }

@@ -28,7 +28,7 @@ import network.assay.contracts.protocol.internal.ServiceOptions;
 /** The command line that creates a job's container, or one of its further services. */
 record PodmanOptions(
     PodmanSetup setup, ContainerSpec spec, RunFolder folder, ServiceOptions service) {
-  /** A container that never starts. Its program only has to exist, in any image. */
+  /** Returns the options of a holder: a container that holds the namespaces and never starts. */
   static PodmanOptions ofHolder(PodmanSetup setup, ContainerSpec job, RunFolder folder) {
     ContainerSpec holder =
         ContainerSpec.of(job.run(), job.image(), job.limits(), "/proc/self/exe")
@@ -90,7 +90,7 @@ record PodmanOptions(
     return words;
   }
 
-  /** The other options, the image and the command. */
+  /** Returns the options that all containers share, followed by the image and the command. */
   List<String> common(PodmanServices.Image image) throws IOException {
     List<String> words =
         new ArrayList<>(
@@ -160,7 +160,7 @@ record PodmanOptions(
     return words;
   }
 
-  /** As in Docker, it starts empty, and is not executable by default. */
+  /** Returns a tmpfs option. As in Docker, the mount starts empty and is noexec by default. */
   private static String tmpfs(ServiceOptions.Tmpfs tmpfs) {
     Set<String> options = new TreeSet<>(tmpfs.options());
     options.add("notmpcopyup");
@@ -177,7 +177,7 @@ record PodmanOptions(
         "--memory-swap=" + limits.memoryBytes() + "b",
         "--pids-limit=" + limits.pidsMax(),
         "--cpus=" + String.format(Locale.ROOT, "%.3f", limits.cpuMillis() / 1_000.0),
-        // Podman's own /dev/shm is mounted outside and stands in the way of a quick removal.
+        // Podman mounts its default /dev/shm on the host, which delays the container's removal.
         "--ipc=none",
         "--tmpfs=/dev/shm:rw,nosuid,nodev,noexec,mode=1777,size="
             + (service.shmBytes() > 0 ? service.shmBytes() : limits.memoryBytes()));

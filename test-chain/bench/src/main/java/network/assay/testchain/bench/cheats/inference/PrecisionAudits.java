@@ -29,8 +29,8 @@ import network.assay.oracle.node.store.OpeningStore.Verdict;
 import network.assay.testchain.bench.cheats.chain.Keys;
 
 /**
- * What the audits of less precise answers cost their provider. The nodes' AuditSampling,
- * PenaltyDraw and Failures decide each answer. The votes are derived, and no contract runs.
+ * Simulates what audits of less precise answers cost their provider. It uses the real classes
+ * AuditSampling, PenaltyDraw and Failures, but derives the votes and runs no contract.
  */
 final class PrecisionAudits {
   private static final Verdict FAILED = new Verdict(AuditResult.FAILED, false, 1);
@@ -47,21 +47,25 @@ final class PrecisionAudits {
           0,
           0);
 
-  /** Who audits, and what gets a quorum. */
+  /** The behaviour of the committee's oracles. */
   enum Oracles {
     HONEST,
-    /** f audit nothing. They send the cheapest failure first, and use up the others' gas ration. */
+    /**
+     * f oracles audit nothing, send the cheapest failure first and use up the others' gas ration.
+     */
     COLLUDING,
-    /** More than f are of release 0.5.0. A warning from those is not played. */
+    /**
+     * More than f oracles run release 0.5.0, which only refunds. Its warnings are not simulated.
+     */
     REFUNDING,
     /** More than f judge by the band or collude, so no failure gets a quorum. */
     BLIND
   }
 
   /**
-   * Answers that are sampled together.
+   * A run of answers that are sampled together.
    *
-   * @param price of each, in token base units
+   * @param price the price of each answer, in token base units
    */
   record Run(long price, int turns, boolean requestsAudits) {
     long total() {
@@ -69,7 +73,7 @@ final class PrecisionAudits {
     }
   }
 
-  /** In token base units. */
+  /** The provider's cost of a run, in token base units. */
   record Cost(long refunds, long penalties, boolean sampled) {
     long total() {
       return refunds + penalties;
@@ -126,9 +130,7 @@ final class PrecisionAudits {
     return new Cost(refunds, penalties, sampled);
   }
 
-  /**
-   * Hashing every sale would take minutes, so a request whose run has the right sample is reused.
-   */
+  /** Reuses a request with the wanted sampling result, as hashing every sale takes minutes. */
   private Claim answer(Run run, boolean sampled) {
     while (true) {
       Claim claim = respond(requests.computeIfAbsent(sampled, _ -> request(run)), run);

@@ -31,9 +31,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Podman as we call it: its version and fitness, a store and a configuration of our own, and a
- * wrapper around runc that saves the control group's counters before runc removes it. An
- * out-of-memory kill is visible nowhere else, and so the counters survive even our own death.
+ * Checks the installed podman and sets up the agent's own store and configuration for it. A wrapper
+ * around runc saves a container's cgroup counters before runc removes the cgroup. They are the only
+ * record of an out-of-memory kill, and the saved copy survives a crash of the agent.
  */
 public final class PodmanSetup {
   public static final String UID_MAP = "--uidmap=0:" + ContainerUser.OWNER + ":65536";
@@ -62,9 +62,9 @@ public final class PodmanSetup {
     this.description = description;
   }
 
-  /** Looks at podman on this machine. */
+  /** Configures podman, and checks whether it can run jobs on this machine. */
   public static PodmanSetup open(ContainerHome home) throws IOException, InterruptedException {
-    // Below /run, so that podman notices when the machine was started anew.
+    // The folder is under /run, so that podman can detect a reboot.
     Path volatileFolder = Path.of("/run/assay-" + home.journalId());
     Optional<String> missing =
         missing()
@@ -126,7 +126,7 @@ public final class PodmanSetup {
     return new PodmanSetup(home, volatileFolder, wrong(host), described);
   }
 
-  /** Podman's list of containers names its store's path. The images survive a move. */
+  /** Deletes podman's container database, which holds the store's old path. Images are kept. */
   private void forgetOldPath() throws SandboxException, IOException {
     try (Stream<Path> runs = Files.list(home.runs())) {
       if (runs.anyMatch(
@@ -183,7 +183,7 @@ public final class PodmanSetup {
     return home.state().resolve("tools");
   }
 
-  /** Where the wrapper leaves the counters of ended containers, by id. */
+  /** The folder where the runc wrapper saves the counters of ended containers, by id. */
   public Path ended() {
     return home.state().resolve("ended");
   }
@@ -197,15 +197,15 @@ public final class PodmanSetup {
     return new RunDevices(home, run);
   }
 
-  /** The control group above all our containers. */
+  /** Returns the name of the parent cgroup of all this agent's containers. */
   public String cgroup() {
     return "assay-" + home.journalId();
   }
 
-  /** Limits that a root without CAP_SYS_RESOURCE may set, too. */
+  /** Returns containers.conf, with ulimits that root can set even without CAP_SYS_RESOURCE. */
   private static String containersConf() throws IOException {
     long files = ProcessLimits.hardLimit("Max open files", FILES_MAX);
-    // Podman lowers its own to this, and nobody may raise it again.
+    // Podman lowers its own process limit to this value, and cannot raise it again.
     long processes = ProcessLimits.hardLimit("Max processes", PROCESSES_MAX);
     return """
     [containers]
@@ -301,7 +301,7 @@ public final class PodmanSetup {
     return command;
   }
 
-  /** Such a podman runs no container, but must not stop an agent that also sells models. */
+  /** Returns an error if podman is too old for containers. The agent can still sell models. */
   public Optional<String> tooOld() {
     return BEFORE_4_3
         .matcher(description)
