@@ -26,7 +26,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.JobState;
 
-/** Whether there is a committee that can answer, has something to lose, and does answer. */
+/** Checks that the committee can reach a quorum, has enough stake and reports jobs on time. */
 final class CommitteeChecks {
   private static final EventType<?> REPORT = SettlementAbi.ReportAccepted.TYPE;
   private static final EventType<?> INCOMPLETE = SettlementAbi.ReportIncomplete.TYPE;
@@ -45,14 +45,14 @@ final class CommitteeChecks {
     this.findings = findings;
   }
 
-  /** Digest, keys that can sign, and whether the market sends new jobs to this epoch. */
+  /** Checks the committee's digest and quorum, and that the market uses the current epoch. */
   void able() {
     findings.guarded(
         "committee",
         () -> {
           long epoch = contracts.committee().currentEpoch();
           Committee committee =
-              contracts.committee().committee(epoch); // refuses any n but 3f+1 in 4 to 31
+              contracts.committee().committee(epoch); // Throws unless n is 3f+1, from 4 to 31.
           findings.equal(
               "committee's digest",
               contracts.committee().epochDigest(epoch).hex(),
@@ -86,7 +86,7 @@ final class CommitteeChecks {
     return seated(contracts.committee().committee(contracts.committee().currentEpoch()));
   }
 
-  /** The last committee before this one, as long as it still answers for its jobs. */
+  /** Reports how long the previous committee remains responsible for its jobs. */
   void overlap(long nowS) {
     findings.ask(
         "committee before",
@@ -110,9 +110,9 @@ final class CommitteeChecks {
   }
 
   /**
-   * Each seated oracle's stake.
+   * Checks the stake of each committee member.
    *
-   * @param deployedS when the contracts were deployed: the first committee has its time from then
+   * @param deployedS the time of deployment, at which the first committee's grace period starts
    */
   void bonds(long nowS, long deployedS) {
     findings.guarded(
@@ -150,7 +150,7 @@ final class CommitteeChecks {
             check, got, "at least " + Units.dollars(want) + ", or anyone may remove it");
   }
 
-  /** Reports, and jobs whose time ran out without one. */
+  /** Reports the age of the latest report, and checks for overdue jobs. */
   void reports(RpcEndpoints rpc, long nowS) {
     findings.guarded(
         "reports",
@@ -226,7 +226,7 @@ final class CommitteeChecks {
         "last report", (nowS - header.timestampS()) + " s ago, in block " + number);
   }
 
-  /** Of the newest jobs, those that nobody reported, failed or expired after their deadline. */
+  /** Counts the recent jobs that are still running or committed after their deadline. */
   private CheckResult overdue(Map<Long, Long> runUntil, long nowS) {
     int asked = 0;
     int late = 0;

@@ -29,12 +29,12 @@ import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * Whether an address book names a sound deployment on this chain: code, wiring, signing domains,
- * parameters, roles, and a committee that can answer. Reads only; compared between two endpoints
- * where two are configured. {@link LivenessCheck} looks at what goes on there.
+ * Checks the deployment that an address book describes: its code, wiring, signing domains,
+ * parameters, roles and committee. It sends no transactions, and compares two endpoints if two are
+ * configured. {@link LivenessCheck} checks the network's current operation.
  */
 public final class DeploymentCheck {
-  /** EIP-170 allows 24,576. */
+  /** A parsing limit, well above the 24,576 bytes that EIP-170 allows. */
   private static final int CODE_BYTES_MAX = 1 << 16;
 
   private final RpcEndpoints rpc;
@@ -50,7 +50,7 @@ public final class DeploymentCheck {
     this.contracts = new AssayContracts(rpc, at);
   }
 
-  /** All checks. Where code is missing nothing that builds on it is asked. */
+  /** Runs all checks. If a core contract has no code, the remaining checks are skipped. */
   public static List<CheckResult> run(RpcEndpoints rpc, Deployment at) {
     return run(rpc, at, false);
   }
@@ -163,7 +163,7 @@ public final class DeploymentCheck {
         "the code of " + name, q -> q.node().code(address.hex(), q.blockNumber()));
   }
 
-  /** What runs is what was deployed: immutables are part of the code, so a hash covers them too. */
+  /** Compares each contract's code hash, which covers its immutables, with the address book. */
   private void codeHashes() {
     if (at.contracts().isEmpty()) {
       findings.add(
@@ -181,7 +181,7 @@ public final class DeploymentCheck {
                         each.codeHash().hex())));
   }
 
-  /** Each contract's own idea of the others. */
+  /** Checks that the contracts refer to each other by the addresses in the address book. */
   private void wiring() {
     wire("vault", at.vault(), TokenVaultAbi.token(), at.token());
     wire("vault", at.vault(), TokenVaultAbi.stake(), at.stake());
@@ -212,7 +212,7 @@ public final class DeploymentCheck {
     compare(name + "." + getter.function(), contract, getter, want);
   }
 
-  /** A wrong name or version here would make every wallet's signature worthless. */
+  /** Checks the EIP-712 domains. A wrong name or version would invalidate every signature. */
   private void domains() {
     Eip712Domain vault = Eip712Domain.assay(at.chainId(), at.vault());
     compare(
@@ -229,7 +229,7 @@ public final class DeploymentCheck {
         check, () -> Findings.equality(check, "" + reader.read(contract, getter), "" + want));
   }
 
-  /** Relations between parameters that no contract can see by itself. */
+  /** Checks constraints between the parameters of different contracts. */
   private void bounds() {
     findings.ask(
         "unbonding delay",

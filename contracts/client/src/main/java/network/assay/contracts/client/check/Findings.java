@@ -7,7 +7,7 @@ import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.ProtocolException;
 
-/** Collects what checks found. What cannot be asked is Inconclusive, and never left out. */
+/** Collects check results. A check that cannot be run is recorded as Inconclusive. */
 final class Findings {
   private final List<CheckResult> results = new ArrayList<>();
 
@@ -29,9 +29,7 @@ final class Findings {
         : new CheckResult.Rejected(check, got, want);
   }
 
-  /**
-   * A question without an answer is Inconclusive; an answer that is none, or a revert, is Rejected.
-   */
+  /** Runs a check. An RPC failure is Inconclusive, and a revert or malformed data is Rejected. */
   void ask(String check, Supplier<CheckResult> question) {
     guarded(check, () -> results.add(question.get()));
   }

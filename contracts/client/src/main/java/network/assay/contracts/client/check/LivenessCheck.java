@@ -15,8 +15,8 @@ import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.protocol.Address;
 
 /**
- * Whether a sound deployment works today: the committee's stake and reports, the vault's money, and
- * coins for gas of those who must send transactions.
+ * Checks that a deployment is currently operating: the committee's stake and reports, the vault's
+ * solvency, and the gas balances of the accounts that must send transactions.
  */
 public final class LivenessCheck {
   private final RpcEndpoints rpc;
@@ -27,10 +27,10 @@ public final class LivenessCheck {
   private final CommitteeChecks committee;
 
   /**
-   * What is enough.
+   * The required gas balance, and the accounts to check.
    *
-   * @param gasMin least balance of an account that sends transactions, wei
-   * @param payers accounts beside the oracles' that must have it: coordinators, relayers
+   * @param gasMin the minimum balance in wei of an account that sends transactions
+   * @param payers the accounts to check besides the oracles, such as coordinators and relayers
    */
   public record Limits(BigInteger gasMin, List<Address> payers) {
     public Limits {
@@ -46,7 +46,7 @@ public final class LivenessCheck {
     this.committee = new CommitteeChecks(contracts, new ContractReader(rpc), findings);
   }
 
-  /** All checks. Ask only where {@link DeploymentCheck} found code. */
+  /** Runs all checks. Call it only after {@link DeploymentCheck} has found the contracts' code. */
   public static List<CheckResult> run(RpcEndpoints rpc, Deployment at, Limits limits) {
     LivenessCheck check = new LivenessCheck(rpc, at, limits);
     check.findings.guarded(
@@ -67,7 +67,7 @@ public final class LivenessCheck {
     return rpc.header(Math.max(1, at.deployBlock())).timestampS();
   }
 
-  /** Every ledger, what was burned, and what accounts that we know may withdraw. */
+  /** Checks that the vault's tokens cover the burned total and contracts' ledgers and credits. */
   private void vault() {
     findings.ask(
         "vault's tokens",

@@ -7,19 +7,18 @@ import network.assay.contracts.client.assay.ModelCalls;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.Bytes32;
 
-/** Whether what a node runs is what the network's own list of models says. */
+/** Checks that a node's model matches the network's official entry in the model registry. */
 public final class ModelCheck {
   private ModelCheck() {}
 
   /**
-   * Compares one model with the governor's entry. Weights, tokenizer and precision are in the id;
-   * what may differ is how far apart two runs may lie.
+   * Compares one model with the governor's entry. The id already fixes the weights, tokenizer and
+   * precision, so only the tolerances can differ.
    *
-   * @param name for people
-   * @param bandPpb greatest relative L2 that the node accepts, in 10⁻⁹
-   * @param margin how many bands it takes to reject
-   * @return Rejected where working with it would be judged by other rules than registered, or by
-   *     none any more; Noted where nobody registered it
+   * @param name the model's display name
+   * @param bandPpb the largest relative L2 distance that the node accepts, in parts per billion
+   * @param margin the multiple of the band above which a result is rejected
+   * @return Rejected if the tolerances differ or the entry is revoked; Noted if there is no entry
    */
   public static CheckResult run(
       AssayContracts contracts, String name, Bytes32 id, long bandPpb, int margin) {

@@ -60,7 +60,7 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
   static final Structs.AnswerDeliveryTerms ANSWER_TERMS =
       new Structs.AnswerDeliveryTerms(10_000L, 10L, 100_000L, 30_000L, 600L);
 
-  /** An argument that is the address of another part of the deployment. */
+  /** Records and returns an argument that is the address of another contract or account. */
   private Address link(String argument) {
     return a.add(argument, address(argument));
   }
@@ -97,7 +97,7 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
     return contracts.stream().map(steps::at).toList();
   }
 
-  /** The address book names no view for the minter, because a successor is no fault. */
+  /** Records no getter for the minter, so that checks do not report a later change of minter. */
   String teamDollar() {
     return TeamDollarAbi.constructor(a.withoutViews().add("minter", plan.minter().orElseThrow()));
   }
@@ -115,7 +115,7 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
         committeeWiring());
   }
 
-  /** RateMarket is no listener: it asks the committee for its epoch whenever it opens a job. */
+  /** RateMarket is not a listener, because it reads the epoch whenever it opens a job. */
   private Structs.OracleCommitteeWiring committeeWiring() {
     return new Structs.OracleCommitteeWiring(
         link("settlement"),
@@ -378,7 +378,7 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
         link("guardian"));
   }
 
-  /** For both routers. */
+  /** Encodes the arguments of AnswerRouter and of AnswerRouterV2. */
   String answerRouter() {
     Arguments changeable = a.withoutViews();
     return AnswerRouterAbi.constructor(
@@ -407,7 +407,7 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
     return AccessManagerAbi.constructor(a.add("initialAdmin", steps.at("Governance")));
   }
 
-  /** Anyone executes, and only the timelock administers itself. */
+  /** Anyone may execute a proposal, and the timelock is its own only administrator. */
   String timelockController() {
     BigInteger delayS = BigInteger.valueOf(plan.governors().timelockDelayS());
     return TimelockControllerAbi.constructor(

@@ -7,27 +7,26 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Keccak;
 
-/** Where contracts will be, before they are: CREATE, CREATE2, and both one after the other. */
+/** Predicts the addresses of contracts created by CREATE, CREATE2, or CREATE2 and then CREATE. */
 public final class CreationAddresses {
   /**
-   * The deterministic deployment proxy, which stands at this address on nearly every chain:
-   * calldata is a salt and init code for CREATE2. Source:
-   * github.com/Arachnid/deterministic-deployment-proxy.
+   * The address of the deterministic deployment proxy on nearly every chain. Its calldata is a salt
+   * and init code for CREATE2. See github.com/Arachnid/deterministic-deployment-proxy.
    */
   static final Address DETERMINISTIC_PROXY =
       Address.fromHex("0x4e59b44847b379578588920ca78fbf26c0b4956c");
 
   private static final Bytes32 FACTORY_SALT = Keccak.hashUtf8("assay/contract-factory/1");
 
-  /** Greatest init code that EIP-3860 lets through. */
+  /** The largest init code that EIP-3860 allows. */
   private static final int INIT_CODE_BYTES_MAX = 49_152;
 
-  /** ContractFactory.PROXY. */
+  /** The init code of the factory's intermediate proxy, copied from ContractFactory.PROXY. */
   private static final String PROXY = "0x67363d3d37363d34f03d5260086018f3";
 
   private CreationAddresses() {}
 
-  /** The factory, which is the same for everybody. */
+  /** Returns the ContractFactory's address, which is the same for every deployer. */
   static Address factory() {
     return create2(
         DETERMINISTIC_PROXY,
@@ -35,7 +34,7 @@ public final class CreationAddresses {
         Keccak.hash(Hex.decode(factoryInitCode(), INIT_CODE_BYTES_MAX)));
   }
 
-  /** Calldata for {@link #DETERMINISTIC_PROXY} that makes the factory. */
+  /** Returns the calldata for {@link #DETERMINISTIC_PROXY} that creates the factory. */
   static String factoryCalldata() {
     return Hex.encode(
         Bytes.start()
@@ -52,7 +51,7 @@ public final class CreationAddresses {
     return binary.startsWith("0x") ? binary : "0x" + binary;
   }
 
-  /** As ContractFactory.addressOf: the first CREATE of a proxy that CREATE2 made. */
+  /** Mirrors ContractFactory.addressOf: the first CREATE of a proxy deployed with CREATE2. */
   static Address of(Address deployer, Bytes32 salt) {
     byte[] padded = Bytes.start().raw(new byte[12]).raw(deployer).raw(salt).toArray();
     Address proxy = create2(factory(), Keccak.hash(padded), Keccak.hash(Hex.decode(PROXY, 32)));
@@ -60,9 +59,9 @@ public final class CreationAddresses {
   }
 
   /**
-   * CREATE: the last 20 bytes of H(rlp([maker, nonce])). Source: Yellow Paper, (92).
+   * Returns a CREATE address: the last 20 bytes of H(rlp([maker, nonce])) (Yellow Paper, (92)).
    *
-   * @param nonce of the maker, a contract's first is 1; at most 127
+   * @param nonce the creator's nonce, from 1 (a contract's first) to 127
    */
   static Address made(Address maker, int nonce) {
     if (nonce < 1 || nonce > 127) {

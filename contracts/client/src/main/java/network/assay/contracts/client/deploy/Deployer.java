@@ -39,12 +39,12 @@ import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * Carries out a plan from one account. What is on the chain already is not sent again, whatever
- * happened to this process or its files: the place of each contract follows from the plan.
+ * Deploys a plan from one account. The plan determines every address, so contracts that already
+ * exist are skipped, even after a crash or the loss of local files.
  *
- * <p>Assumptions. Breaks safety: none; another sender can neither take a contract's place nor
- * change its code. Breaks liveness: the account runs out of coins; the chain has no deterministic
- * deployment proxy and refuses its keyless transaction.
+ * <p>Another sender can neither take a contract's address nor change its code. A deployment stalls
+ * if the account runs out of ETH, or if the chain lacks the deterministic deployment proxy and
+ * rejects the keyless transaction that creates it.
  */
 public final class Deployer {
   private static final long STEP_TIMEOUT_S = 180;
@@ -53,8 +53,8 @@ public final class Deployer {
   private static final Set<String> OUT_OF_GAS = Set.of("GasAboveCap", "CreationFailed");
 
   /**
-   * The keyless transaction that makes {@link DeploymentSteps#DETERMINISTIC_PROXY}, the account
-   * that it is from, and what that account must have to pay for it (100,000 gas at 100 gwei).
+   * The keyless transaction that creates {@link DeploymentSteps#DETERMINISTIC_PROXY}. The next two
+   * constants are its sender and its cost (100,000 gas at 100 gwei).
    */
   private static final String PROXY_TRANSACTION =
       "0xf8a58085174876e800830186a08080b853604580600e600039806000f350fe7fffffffffffffffffffffffffffffffffffffffffff"
@@ -75,9 +75,7 @@ public final class Deployer {
     this(rpc, sender, line -> {});
   }
 
-  /**
-   * @param progress gets a sentence for each step
-   */
+  /** Creates a deployer that passes a message to {@code progress} for each step. */
   public Deployer(RpcEndpoints rpc, TransactionSender sender, Consumer<String> progress) {
     this.rpc = rpc;
     this.sender = sender;
@@ -85,7 +83,7 @@ public final class Deployer {
     this.gas = new DeploymentGas(rpc, sender.address());
   }
 
-  /** Makes what is missing of the plan, and returns the address book once all of it is there. */
+  /** Creates the plan's missing contracts, and returns the address book once all exist. */
   public Deployment deploy(DeploymentPlan plan) {
     DeploymentSteps steps = DeploymentSteps.of(sender.address(), plan);
     makeFactory();
@@ -133,9 +131,9 @@ public final class Deployer {
   }
 
   /**
-   * Lists a model of a new deployment as the governor's. Sends only what is missing.
+   * Lists a model of a new deployment as the governor's, skipping steps that are already done.
    *
-   * @return false if the time for that has ended, so that the model needs a proposal
+   * @return false if the initial listing period has ended, so that the model needs a proposal
    */
   public boolean listFirst(Deployment at, ModelCalls.Terms terms, byte[] manifest) {
     AssayContracts contracts = new AssayContracts(rpc, at);
@@ -275,7 +273,7 @@ public final class Deployer {
   private void finish(DeploymentStep step, DeploymentSteps steps, Future<TxOutcome> first) {
     TxOutcome outcome = outcome(step.name(), first);
     if (outcome instanceof TxOutcome.Refused) {
-      // Its constructor may call an earlier contract that was missing then.
+      // Retries, as the constructor may call an earlier contract that did not exist yet.
       outcome = outcome(step.name(), submit(intent(step, steps)));
     }
     if (outcome instanceof TxOutcome.Refused refused

@@ -16,19 +16,18 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * Everything that a plan creates, and where. Addresses follow from the deployer, the plan and the
- * bytecode, and not from nonces: so the same plan names the same addresses again after any
- * interruption, another plan never mixes with it, and the contracts can hold each other's addresses
- * as immutables.
+ * The contracts that a plan creates, and their addresses. Addresses depend on the deployer, the
+ * plan and the bytecode, but not on nonces. An interrupted deployment therefore resumes at the same
+ * addresses, plans never collide, and contracts can hold each other's addresses as immutables.
  *
- * <p>A new contract is one more {@code add} here, a method in {@link Constructors}, and its
+ * <p>To add a contract, add a call of {@code add} here, a method in {@link Constructors}, and its
  * bytecode in {@link Bytecode}.
  */
 public final class DeploymentSteps {
-  /** {@link CreationAddresses#DETERMINISTIC_PROXY}. */
+  /** The address of the deterministic deployment proxy. */
   public static final Address DETERMINISTIC_PROXY = CreationAddresses.DETERMINISTIC_PROXY;
 
-  /** The proxy's code, for chains of one's own whose genesis block may hold it. */
+  /** The proxy's runtime code, for the genesis block of a private chain. */
   public static final String DETERMINISTIC_PROXY_CODE =
       "0x7fffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffe03601600081602082378035828234f58015156039578182"
           + "fd5b8082525050506014600cf3";
@@ -63,7 +62,7 @@ public final class DeploymentSteps {
     add("SignedWithdrawals", Constructors::signedWithdrawals);
   }
 
-  /** The steps of this plan when this account carries it out. */
+  /** Returns the steps of the plan for the given deployer account. */
   public static DeploymentSteps of(Address deployer, DeploymentPlan plan) {
     return new DeploymentSteps(deployer, plan, Optional.empty(), Set.of());
   }
@@ -79,17 +78,17 @@ public final class DeploymentSteps {
     return List.copyOf(steps);
   }
 
-  /** Names this plan, with this bytecode: part of every salt. */
+  /** Returns the hash of the plan and the bytecode, from which every salt is derived. */
   public Bytes32 fingerprint() {
     return fingerprint;
   }
 
-  /** The factory, which is the same for everybody. */
+  /** Returns the ContractFactory's address, which is the same for every deployer. */
   public static Address factory() {
     return CreationAddresses.factory();
   }
 
-  /** Calldata for {@link #DETERMINISTIC_PROXY} that makes the factory. */
+  /** Returns the calldata for {@link #DETERMINISTIC_PROXY} that creates the factory. */
   public static String factoryCalldata() {
     return CreationAddresses.factoryCalldata();
   }
@@ -120,7 +119,7 @@ public final class DeploymentSteps {
         .orElseGet(() -> at(plan.minter().isPresent() ? "TeamDollar" : "TestDollar"));
   }
 
-  /** The address book; {@code block} is one before which none of the contracts existed. */
+  /** Builds the address book. None of the contracts may have existed before {@code block}. */
   public Deployment book(long chainId, long block, Map<String, Deployment.Contract> contracts) {
     Optional<DeploymentPlan.Token> known = plan.token();
     return new Deployment(
@@ -138,7 +137,7 @@ public final class DeploymentSteps {
         contracts);
   }
 
-  /** Who is who, and where money and stake are. */
+  /** Adds the token, the device and oracle registries, the vault and the stake manager. */
   private void addCore() {
     if (plan.minter().isPresent()) {
       add("TeamDollar", Constructors::teamDollar);
@@ -192,7 +191,7 @@ public final class DeploymentSteps {
     step(name, Optional.empty(), at(name), constructor);
   }
 
-  /** A contract that another one makes in its constructor, as its {@code nonce}-th. */
+  /** Adds the {@code nonce}-th contract that the constructor of {@code maker} creates. */
   private void addMade(
       String name, String maker, int nonce, Function<Constructors, String> constructor) {
     step(name, Optional.of(maker), CreationAddresses.made(at(maker), nonce), constructor);

@@ -16,17 +16,17 @@ import network.assay.contracts.client.rpc.ScanProgress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads old blocks in ranges: their logs, then the headers of blocks that have logs. A query with
- * very many logs is halved. One with few is doubled, up to what the endpoint allows.
+ * Reads old blocks in ranges: first their logs, then the headers of the blocks that have logs. The
+ * range is halved after very many logs, and doubled after few, up to the endpoint's limit.
  */
 final class BlockRanges {
-  /** The first query: enough to learn how dense the logs are. */
+  /** The block count of the first query, which is enough to learn how dense the logs are. */
   private static final int FIRST_BLOCKS = 64;
 
-  /** Logs that one answer should have at most: some 12 MB of JSON, far from the answer's bound. */
+  /** The target limit on logs per response: about 12 MB of JSON, well below the size limit. */
   private static final int LOGS_WANTED_MAX = 20_000;
 
-  /** A range has up to this many log queries, which share the checks of its ends. */
+  /** The most log queries per range. They share one reorganisation check of the range's ends. */
   private static final int REQUESTS_MAX = 40;
 
   private static final int NARROW_BLOCKS = 500;
@@ -42,7 +42,10 @@ final class BlockRanges {
     this.size = Math.min(FIRST_BLOCKS, config.rangeBlocksMax());
   }
 
-  /** Blocks with logs, and the range's last one, of a range from {@code from} to {@code endMax}. */
+  /**
+   * Reads a range from {@code from} to at most {@code endMax}, and returns its blocks that have
+   * logs and its last block.
+   */
   List<BlockLogs> read(RpcNode node, long from, long endMax, @Nullable BlockRef tip) {
     ScanProgress scan = progress == null ? new ScanProgress() : progress;
     int width = Math.min(size, node.logBlocksMax());

@@ -10,8 +10,8 @@ import network.assay.contracts.client.rpc.RpcNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at one endpoint and says what comes next after the delivered blocks. Near the head blocks
- * are read one by one ({@link NearBlocks}), further back in ranges ({@link BlockRanges}).
+ * Queries one endpoint for the blocks that follow the delivered ones. Blocks near the head are read
+ * one by one ({@link NearBlocks}), and older ones in ranges ({@link BlockRanges}).
  */
 final class BlockReader {
   private final FollowerConfig config;
@@ -27,9 +27,11 @@ final class BlockReader {
   }
 
   /**
-   * @param window what was delivered, ascending; empty at the start
-   * @throws RpcException.Unavailable where the chain changed while it was read: look again
-   * @throws FollowException where the reorganisation is deeper than the window
+   * Compares the endpoint's chain with the delivered blocks, and reads any new ones.
+   *
+   * @param window the recently delivered blocks in ascending order; empty at the start
+   * @throws RpcException.Unavailable if the chain changed during the read; the caller should retry
+   * @throws FollowException if a reorganisation is deeper than the window
    */
   LookAhead look(RpcNode node, List<BlockRef> window) {
     long head = node.headNumber();
@@ -70,14 +72,13 @@ final class BlockReader {
   }
 
   private static boolean isOurs(RpcNode node, List<BlockRef> window, long head) {
-    // Stored heights are sparse where we caught up in ranges: the next stored one below the head
-    // decides.
+    // The window has gaps after a catch-up, so compare its highest block at or below the head.
     for (BlockRef ref : window.reversed()) {
       if (ref.number() <= head) {
         return hashAt(node, ref.number()).equals(Optional.of(ref.hash()));
       }
     }
-    return true; // below the whole window: a node that is still syncing
+    return true; // The head is below the whole window, so the node is still syncing.
   }
 
   private LookAhead reorganised(RpcNode node, List<BlockRef> window, long head) {

@@ -21,14 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the logs of some contracts block by block from the stored checkpoint, through
- * reorganisations, failing endpoints and restarts. What is delivered how often says {@link
- * ChainHandler}.
+ * Follows the logs of a set of contracts from a stored checkpoint, across reorganisations, endpoint
+ * failures and restarts. {@link ChainHandler} describes the delivery guarantees.
  *
- * <p>Assumptions. Breaks safety: an endpoint invents a branch or hides logs (deadlines and quorum
- * signatures are checked by the contracts all the same; whoever acts on a log with money compares
- * it first). With two endpoints health says so some blocks later. Breaks liveness: no endpoint
- * answers; a reorganisation deeper than the window.
+ * <p>The follower trusts its endpoint not to invent blocks or hide logs, so callers must
+ * cross-check a log before spending funds on it. The contracts still enforce deadlines and quorum
+ * signatures. With two endpoints, the health check reports a disagreement a few blocks later. The
+ * follower stalls if no endpoint responds, or after a reorganisation deeper than its window.
  */
 public final class ChainFollower implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChainFollower.class);
@@ -42,7 +41,7 @@ public final class ChainFollower implements AutoCloseable {
   /** A fast chain's window covers this time, even if that is more than the configured blocks. */
   private static final Duration WINDOW_MIN = Duration.ofSeconds(256);
 
-  /** A caller goes on with the old head if the endpoint takes longer than this. */
+  /** How long {@link #wake} waits before its caller continues with the old head. */
   private static final Duration WAKE_MAX = Duration.ofSeconds(3);
 
   private final RpcEndpoints rpc;
@@ -56,7 +55,7 @@ public final class ChainFollower implements AutoCloseable {
   private @Nullable Examined examined;
   private volatile boolean closed;
 
-  /** Closed from the first look at the idle pace until the end of the next at the normal pace. */
+  /** Blocks {@link #wake} from the first idle poll until the next normal poll has finished. */
   private volatile CountDownLatch awake = new CountDownLatch(0);
 
   private volatile BlockPace pace = BlockPace.UNKNOWN;
@@ -64,13 +63,11 @@ public final class ChainFollower implements AutoCloseable {
   private volatile @Nullable Thread comparing;
   private volatile Progress progress = new Progress(-1, -1, 0, false, "nothing read yet");
 
-  /**
-   * Last look: our height, the endpoint's, when (monotonic), whether it went well, and the trouble.
-   */
+  /** The last successful poll's delivered height, head and nanoTime, and any error since. */
   private record Progress(
       long height, long head, long atNanos, boolean looked, @Nullable String trouble) {}
 
-  /** A head that brought nothing new for this tip. */
+  /** A cached poll result that found no new blocks for this head and last delivered block. */
   private record Examined(String head, String tip, LookAhead result) {}
 
   public ChainFollower(
@@ -84,7 +81,7 @@ public final class ChainFollower implements AutoCloseable {
     this.second = new SecondLook(rpc, config, height());
   }
 
-  /** Starts the following thread; at most once. */
+  /** Starts the polling thread. It may be called only once. */
   public void start() {
     if (thread != null || closed) {
       throw new IllegalStateException("the follower " + config.name() + " was started before");
@@ -123,8 +120,8 @@ public final class ChainFollower implements AutoCloseable {
   }
 
   /**
-   * Ends the idle pace, and waits until the blocks that it skipped are delivered. Any number of
-   * callers cost no more than the normal pace. Never call it from the handler.
+   * Ends slow idle polling, and waits until the pending blocks are delivered. Concurrent callers
+   * cause no more requests than normal polling. Never call it from the handler.
    */
   public void wake() {
     boolean wasIdle = rpc.heads().isIdle();
@@ -152,10 +149,9 @@ public final class ChainFollower implements AutoCloseable {
   }
 
   /**
-   * One look at a freshly read head and, where there is something, one delivery. For a test that
-   * does not start the thread.
+   * Polls once and delivers any new blocks or rollback, for tests that do not start the thread.
    *
-   * @return true where something was delivered, so that the next look should come at once
+   * @return true if something was delivered, so that the caller should poll again at once
    */
   public boolean step() {
     return step(rpc.heads().poll());
@@ -204,7 +200,7 @@ public final class ChainFollower implements AutoCloseable {
     return step.orElseGet(() -> reader.look(node, window));
   }
 
-  /** If the node lacks the block, it lags or the shared head was reorganised away. */
+  /** Reads the next block, or does a full search if the node lags or the block was replaced. */
   private LookAhead child(RpcNode node, BlockHeader head) {
     try {
       return reader.child(node, head);
@@ -246,15 +242,12 @@ public final class ChainFollower implements AutoCloseable {
     window.removeIf(ref -> ref.number() > toBlock);
   }
 
-  /** Compares one range at once, for a test that calls {@link #step()} in its place. */
+  /** Cross-checks one range of delivered blocks, for tests that do not start the threads. */
   boolean compare() {
     return second.look();
   }
 
-  /**
-   * The last delivered height; startBlock − 1 before the first. Not for use while the following
-   * thread runs, but in tests.
-   */
+  /** Returns the last delivered height, or startBlock − 1. Only the polling thread may call it. */
   private long height() {
     return window.isEmpty() ? config.startBlock() - 1 : window.getLast().number();
   }
@@ -264,15 +257,14 @@ public final class ChainFollower implements AutoCloseable {
     return pace;
   }
 
-  /** The last delivered height as of the last look; −1 before the first look. */
+  /** Returns the delivered height as of the last successful poll, or −1 before the first. */
   public long deliveredHeight() {
     return progress.height;
   }
 
   /**
-   * UP only with a successful look within staleAfter and no trouble since; DEGRADED while behind,
-   * and where two endpoints do not confirm what was delivered; DOWN when stale, or when the handler
-   * or store fails.
+   * Returns DOWN if no poll succeeded within staleAfter. Returns DEGRADED after an error, while
+   * lagging, or if two endpoints do not confirm the delivered blocks. Otherwise returns UP.
    */
   public HealthReading health() {
     Progress p = progress;

@@ -7,34 +7,33 @@ import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.ChainLog;
 
 /**
- * Receives a chain's blocks in order, from one thread.
+ * Receives a chain's blocks in order, on one thread.
  *
- * <p><b>Delivery.</b> Heights strictly increase between two roll-backs. Near the head every block
- * is delivered, also one without logs; while catching up only blocks with logs and each range's
- * last block are. Logs come in the order of their index.
+ * <p>Heights strictly increase between rollbacks, and logs are ordered by index. Near the head of a
+ * slow chain every block is delivered. While catching up, or on a fast chain, blocks without logs
+ * may be skipped, except for the last block of each range.
  *
- * <p><b>Exactly once or at least once.</b> What a handler writes through {@code tx} commits
- * together with the checkpoint, so that after a crash it is there once or not at all. What it
- * writes anywhere else is delivered at least once: the commit may be lost after that write. Such a
- * consumer drops what it has by the identity (blockHash, logIndex).
+ * <p>Writes through {@code tx} commit together with the checkpoint, so they happen exactly once.
+ * Other effects happen at least once, because a crash can lose the commit. Deduplicate them by
+ * (blockHash, logIndex).
  *
- * <p>A handler that throws stops nothing: its transaction is rolled back, the follower reports DOWN
- * with the reason and delivers the same again later. It must not commit, nor keep the connection.
+ * <p>If a handler throws, its transaction is rolled back, the follower's health shows the error,
+ * and the same blocks are delivered again later. A handler must not commit or keep the connection.
  */
 public interface ChainHandler {
 
   /**
-   * Effects: whatever the consumer derives from the block.
+   * Processes one block and its matching logs.
    *
    * @param tx the checkpoint store's transaction
    */
   void onBlock(BlockHeader header, List<ChainLog> logs, Connection tx) throws SQLException;
 
   /**
-   * The chain dropped every delivered block above {@code toBlock}. Effects: the consumer must
-   * forget what it derived from them; the new branch follows.
+   * Discards everything derived from blocks above {@code toBlock}, which a reorganisation has
+   * removed. The new branch is delivered next.
    *
-   * @param toBlock the highest block that still stands; startBlock − 1 where none does
+   * @param toBlock the highest delivered block that is still valid, or startBlock − 1 if none is
    */
   void onRollback(long toBlock, Connection tx) throws SQLException;
 }

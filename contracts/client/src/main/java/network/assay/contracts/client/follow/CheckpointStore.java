@@ -5,10 +5,10 @@ import java.sql.SQLException;
 import java.util.List;
 import network.assay.contracts.client.rpc.BlockRef;
 
-/** Where a follower keeps which blocks were delivered. The last one is the checkpoint. */
+/** Stores the blocks that a follower has recently delivered. The last one is the checkpoint. */
 public interface CheckpointStore {
 
-  /** The consumer's share of a transaction. */
+  /** The handler's database work, which runs in the checkpoint's transaction. */
   @FunctionalInterface
   interface Work {
     void run(Connection tx) throws SQLException;
@@ -18,13 +18,11 @@ public interface CheckpointStore {
   List<BlockRef> window();
 
   /**
-   * Effects, in one durable transaction: the work, then the blocks added, then everything below the
-   * highest block at or under {@code keepFrom} forgotten.
+   * Runs the work, adds the blocks and prunes old ones, all in one durable transaction. Pruning
+   * keeps the highest block at or below {@code keepFrom}, and all later ones.
    */
   void append(List<BlockRef> blocks, long keepFrom, Work work);
 
-  /**
-   * Effects, in one durable transaction: the work, then all blocks above {@code toBlock} forgotten.
-   */
+  /** Runs the work and deletes all blocks above {@code toBlock}, in one durable transaction. */
   void rollback(long toBlock, Work work);
 }

@@ -1,9 +1,6 @@
 package network.assay.contracts.client.follow;
 
-/**
- * Following cannot go on as it is; the message says what a person must do, or what will be tried
- * again.
- */
+/** Thrown when a follower cannot continue. The message gives the remedy or announces a retry. */
 public final class FollowException extends RuntimeException {
   public FollowException(String message) {
     super(message);

@@ -6,18 +6,17 @@ import java.util.TreeSet;
 import network.assay.contracts.protocol.Address;
 
 /**
- * What is followed, and how.
+ * The settings of a {@link ChainFollower}.
  *
- * @param name for logs and health
- * @param addresses 1 to 64 contracts whose logs are wanted
- * @param startBlock the first block that matters: the deployment's
- * @param windowBlocks how deep a reorganisation is survived, at least 64; on a fast chain at least
- *     256 s
- * @param rangeBlocksMax blocks a log query spans at most while catching up, 1 to 100,000
- * @param pollInterval pause when there is nothing new; a chain with regular blocks is polled less
- *     often
- * @param staleAfter without a successful look at the chain for so long, health is DOWN
- * @param remedy what an operator does where the chain was reorganised deeper than the window
+ * @param name identifies the follower in logs and health reports
+ * @param addresses the 1 to 64 contracts whose logs are delivered
+ * @param startBlock the first block to read, usually the deployment's
+ * @param windowBlocks the deepest reorganisation that can be handled, at least 64 blocks; on a fast
+ *     chain the window covers at least 256 s
+ * @param rangeBlocksMax the most blocks in one log query while catching up, 1 to 100,000
+ * @param pollInterval the pause when nothing is new; longer on a chain with regular blocks
+ * @param staleAfter the time without a successful poll after which health is DOWN
+ * @param remedy the advice shown to the operator after a reorganisation deeper than the window
  */
 public record FollowerConfig(
     String name,
@@ -30,12 +29,12 @@ public record FollowerConfig(
     String remedy) {
   private static final int ADDRESSES_MAX = 64;
 
-  /** The store is the whole process's: what it signed and was paid is in it, too. */
+  /** The default advice. It spares the rest of the store, which holds signatures and payments. */
   private static final String REMEDY =
       "Look at the endpoints first. If the chain is right, forget the followed blocks and what was"
           + " made of them, and nothing else of the store: the rest of it cannot be had again";
 
-  /** With the remedy that fits any store. */
+  /** Creates a configuration with the default remedy. */
   public FollowerConfig(
       String name,
       Set<Address> addresses,
@@ -71,13 +70,16 @@ public record FollowerConfig(
     want(staleAfter.compareTo(pollInterval) > 0, "staleAfter above pollInterval", staleAfter);
   }
 
-  /** A window of 128 blocks, ranges of 100,000, a look every 250 ms, stale after 15 s. */
+  /**
+   * Returns the defaults: a 128-block window, 100,000-block ranges, polls every 250 ms, and
+   * staleness after 15 s.
+   */
   public static FollowerConfig of(String name, Set<Address> addresses, long startBlock) {
     return new FollowerConfig(
         name, addresses, startBlock, 128, 100_000, Duration.ofMillis(250), Duration.ofSeconds(15));
   }
 
-  /** The same with what this process's operator does after too deep a reorganisation. */
+  /** Returns a copy with the given advice for a reorganisation deeper than the window. */
   public FollowerConfig withRemedy(String sentence) {
     return new FollowerConfig(
         name,
@@ -90,7 +92,7 @@ public record FollowerConfig(
         sentence);
   }
 
-  /** Lower-case hexadecimal, sorted, as nodes are asked. */
+  /** Returns the addresses as sorted, lower-case hex strings for RPC requests. */
   Set<String> addressTexts() {
     Set<String> texts = new TreeSet<>();
     addresses.forEach(a -> texts.add(a.hex()));

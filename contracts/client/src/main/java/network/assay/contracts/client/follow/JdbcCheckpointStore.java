@@ -11,24 +11,24 @@ import network.assay.contracts.client.store.Store;
 import network.assay.contracts.client.store.Transactions;
 
 /**
- * A checkpoint in a table of the consumer's own database, SQLite or PostgreSQL. One table serves
- * several followers by name.
+ * Stores checkpoints in the caller's own SQLite or PostgreSQL database. Several followers can share
+ * the table under different names.
  */
 public final class JdbcCheckpointStore implements CheckpointStore {
-  /** The table; apply it with the database's own migrations ({@link #over} does so). */
+  /** The table's definition, for the database's migrations. {@link #over} applies it itself. */
   public static final String TABLE =
       "CREATE TABLE follower_block(follower TEXT NOT NULL, number BIGINT NOT NULL, hash TEXT NOT NULL, PRIMARY KEY(follower, number))";
 
   private final String follower;
   private final Transactions transactions;
 
-  /** Over any database that has {@link #TABLE}. */
+  /** Creates a store in a database that already has {@link #TABLE}. */
   public JdbcCheckpointStore(String follower, Transactions transactions) {
     this.follower = follower;
     this.transactions = transactions;
   }
 
-  /** Over a store, making the table where it lacks. */
+  /** Creates a checkpoint store in {@code store}, adding the table if it is missing. */
   public static JdbcCheckpointStore over(Store store, String follower) {
     store.migrate("follower", List.of(TABLE));
     return new JdbcCheckpointStore(follower, store);

@@ -2,23 +2,20 @@ package network.assay.contracts.client.follow;
 
 import java.util.List;
 
-/** What one look at the chain found. */
+/** The result of polling an endpoint for new blocks. */
 sealed interface LookAhead {
   /** The height that the endpoint reported. */
   long head();
 
-  /** Nothing new. */
+  /** There are no new blocks. */
   record Idle(long head) implements LookAhead {}
 
-  /**
-   * The endpoint is behind us, on our own branch: it lags, or the chain was cut and has not grown
-   * again.
-   */
+  /** The endpoint's head is below the last delivered block, on the same branch. */
   record Behind(long head) implements LookAhead {}
 
-  /** Blocks that extend what was delivered. */
+  /** New blocks extend the delivered chain. */
   record Next(long head, List<BlockLogs> blocks) implements LookAhead {}
 
-  /** Our branch is dead above {@code ancestor}. */
+  /** A reorganisation removed the delivered blocks above {@code ancestor}. */
   record Reorganised(long head, long ancestor) implements LookAhead {}
 }

@@ -13,11 +13,11 @@ import network.assay.contracts.client.rpc.RpcNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads blocks near the head one by one: parents by hash, logs by their block's hash, so that no
- * reorganisation slips between.
+ * Reads blocks near the head one by one. It checks parent hashes and fetches logs by block hash, so
+ * that a concurrent reorganisation cannot mix two branches.
  */
 final class NearBlocks {
-  /** Blocks that one look delivers at most: bounds memory and the length of a transaction. */
+  /** The most blocks per poll, which bounds memory use and the length of a transaction. */
   private static final int BLOCKS_MAX = 32;
 
   private final Set<String> addresses;
@@ -35,7 +35,7 @@ final class NearBlocks {
     @Nullable String parent = tip == null ? null : tip.hash();
     for (Optional<BlockHeader> found : node.headers(numbers)) {
       if (found.isEmpty()) {
-        break; // the chain became shorter meanwhile
+        break; // A reorganisation has shortened the chain.
       }
       BlockHeader header = found.get();
       if (parent != null && !header.parentHash().equals(parent)) {

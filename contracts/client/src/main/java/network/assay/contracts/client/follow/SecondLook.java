@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds what was delivered against two endpoints, a little later. A follower reads from one, which
- * could hide logs, or invent some; the blocks' hashes alone would not show it. With one endpoint
- * configured nothing is held against anything.
+ * Cross-checks delivered logs against two endpoints after a delay. A follower reads from a single
+ * endpoint, which could hide or invent logs without changing the block hashes. This class does
+ * nothing if only one endpoint is configured.
  */
 final class SecondLook {
   private static final Logger LOG = LoggerFactory.getLogger(SecondLook.class);
 
-  /** Below it endpoints differ by no reorganisation in passing. */
+  /** The minimum depth of compared blocks, so that short reorganisations cause no mismatch. */
   static final int DEPTH_BLOCKS = 16;
 
   private static final Duration DEPTH = Duration.ofSeconds(32);
@@ -31,10 +31,10 @@ final class SecondLook {
   private static final Duration PAUSE = Duration.ofSeconds(15);
   private static final int PAUSE_BLOCKS = 50;
 
-  /** Blocks with logs that wait while endpoints cannot be compared; older ones are let go. */
+  /** The most blocks with logs that await comparison. Beyond it, the oldest are dropped. */
   private static final int WAITING_MAX = 50_000;
 
-  /** Short in a message, and equal only for the same logs. */
+  /** A digest of the logs in a block range, which is short enough for an error message. */
   private record Events(int blocks, Bytes32 digest) {
     static Events of(SortedMap<Long, Bytes32> byBlock) {
       return new Events(byBlock.size(), Keccak.hashUtf8(byBlock.toString()));
@@ -54,9 +54,7 @@ final class SecondLook {
   private int rollbacks;
   private volatile @Nullable String trouble;
 
-  /**
-   * @param tip the last height that was delivered before; nothing up to it is looked at
-   */
+  /** Creates a checker for the blocks above {@code tip}, the last height already delivered. */
   SecondLook(RpcEndpoints rpc, FollowerConfig config, long tip) {
     this.rpc = rpc;
     this.config = config;
@@ -91,7 +89,7 @@ final class SecondLook {
     rollbacks++;
   }
 
-  /** What is wrong with the events; null while nothing is known to be. */
+  /** Returns a description of the current mismatch, or null if none is known. */
   @Nullable String trouble() {
     return trouble;
   }
@@ -110,7 +108,7 @@ final class SecondLook {
     }
   }
 
-  /** Looks at one range; true where the next one waits already. */
+  /** Compares the next range of blocks, and returns whether another range is ready. */
   boolean look() {
     long depth = rpc.heads().blocksIn(DEPTH, DEPTH_BLOCKS);
     long first;

@@ -1,7 +1,4 @@
-/**
- * Following the logs of a set of addresses block by block, exactly, through reorganisations and
- * restarts.
- */
+/** Follows the logs of a set of contracts block by block, across reorganisations and restarts. */
 @NullMarked
 package network.assay.contracts.client.follow;
 

@@ -7,14 +7,11 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Strict parsing of a node's answers. Everything throws IllegalArgumentException with got and want;
- * RpcNode names the endpoint.
+ * Strictly parses an RPC node's responses. Malformed data causes an IllegalArgumentException with
+ * the expected and actual values, to which RpcNode adds the endpoint's name.
  */
 final class Answers {
-  /**
-   * A transaction's logs are bounded by the block's gas: 8 gas a byte leave less than this in any
-   * block of ours.
-   */
+  /** The limit on a data field. At 8 gas per byte, no supported block can hold a larger log. */
   private static final int DATA_BYTES_MAX = 16 << 20;
 
   private static final int TOPICS_MAX = 4;

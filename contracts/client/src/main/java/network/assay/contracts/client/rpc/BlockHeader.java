@@ -3,10 +3,10 @@ package network.assay.contracts.client.rpc;
 import java.math.BigInteger;
 
 /**
- * What we use of a block's header.
+ * The fields of a block header that Assay uses.
  *
  * @param timestampS chain time, Unix seconds
- * @param baseFeePerGas wei per gas; 0 where the chain has none
+ * @param baseFeePerGas wei per gas; 0 if the chain has no base fee
  * @param logsBloom 256 bytes as 0x hexadecimal
  */
 public record BlockHeader(

@@ -5,15 +5,14 @@ import java.util.Map;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 
-/** Blocks by their time. */
+/** Finds blocks by their timestamps. */
 public final class BlockSearch {
   private BlockSearch() {}
 
   /**
-   * The first block of this time or later, in about twice as many reads as the logarithm of its
-   * distance from the head.
+   * Returns the first block at or after a time, in about 2 × log2(distance from the head) reads.
    *
-   * @param head whose time is not before the one looked for
+   * @param head the latest block, whose timestamp must not be before {@code timeS}
    * @param at reads a header by its height
    * @param timeS chain time, Unix seconds
    */
@@ -38,7 +37,7 @@ public final class BlockSearch {
     return lastUpTo(rpc).applyAsLong(timeS);
   }
 
-  /** The same for several times. Their searches share one head, and read no block twice. */
+  /** Returns that search as a function of the time. Its calls share one head and a block cache. */
   public static LongUnaryOperator lastUpTo(RpcEndpoints rpc) {
     BlockHeader head = rpc.heads().poll();
     Map<Long, BlockHeader> known = new HashMap<>();
@@ -56,10 +55,7 @@ public final class BlockSearch {
         head.timestampS() <= timeS ? head.number() : firstFrom(head, at, timeS + 1).number() - 1;
   }
 
-  /**
-   * @param low a block before the time
-   * @param first one that is not
-   */
+  /** Bisects between {@code low}, a block before the time, and {@code first}, which is not. */
   private static BlockHeader between(
       long low, BlockHeader first, LongFunction<BlockHeader> at, long timeS) {
     BlockHeader high = first;

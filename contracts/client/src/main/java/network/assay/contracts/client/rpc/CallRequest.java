@@ -6,13 +6,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message to be executed without being mined.
+ * A call that a node simulates without mining it.
  *
- * @param from the pretended sender; null for none
+ * @param from the simulated sender; null for none
  * @param to the contract; null for a creation
- * @param data calldata or init code, 0x
- * @param valueWei wei sent along
- * @param gasLimit gas to run with; 0 for the node's own bound
+ * @param data calldata or init code, as 0x hex
+ * @param valueWei the value to send with the call
+ * @param gasLimit the gas limit; 0 for the node's default
  */
 public record CallRequest(
     @Nullable String from, @Nullable String to, String data, BigInteger valueWei, long gasLimit) {

@@ -5,14 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/** What a node's logs must satisfy before anybody sees them. */
+/** Validates the logs that an RPC node returns before they are used. */
 public final class LogChecks {
   private LogChecks() {}
 
-  /**
-   * The block's logs in ascending index; refuses foreign addresses, other blocks and repeated
-   * indices.
-   */
+  /** Sorts a block's logs by index, rejecting other addresses, other blocks and duplicates. */
   public static List<ChainLog> ofBlock(
       RpcNode node, BlockHeader header, Set<String> addresses, List<ChainLog> logs) {
     List<ChainLog> sorted = new ArrayList<>(logs);

@@ -12,8 +12,8 @@ import org.web3j.rlp.RlpType;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A block's header as the chain hashes it, from what every endpoint tells. Source: Yellow Paper
- * 4.4; EIP-1559, 4895, 4844, 4788, 7685, 7928 and 7843 for the members that older blocks lack.
+ * Rebuilds the hashed RLP encoding of a block header from its JSON-RPC fields. See Yellow Paper
+ * 4.4, and EIP-1559, 4895, 4844, 4788, 7685, 7928 and 7843 for fields that older blocks lack.
  */
 public final class RawHeader {
   private static final int MEMBER_BYTES_MAX = 256;
@@ -43,7 +43,7 @@ public final class RawHeader {
           "blockAccessListHash",
           "#slotNumber");
 
-  /** What endpoints report with a header, although it is not hashed with it. */
+  /** The fields that endpoints return with a header, but that are not part of its hash. */
   private static final Set<String> NOT_HASHED =
       Set.of(
           "hash",
@@ -60,10 +60,10 @@ public final class RawHeader {
   private RawHeader() {}
 
   /**
-   * RLP of the header.
+   * Returns the RLP encoding of a block's header.
    *
-   * @throws RpcException.Malformed where it does not hash to the block's hash: an endpoint that
-   *     lies, or a chain whose headers have members that we do not know
+   * @throws RpcException.Malformed if it does not hash to the block's hash, because the endpoint is
+   *     faulty or the chain's headers have unknown fields
    */
   public static byte[] read(RpcNode node, long number) {
     return node.call(

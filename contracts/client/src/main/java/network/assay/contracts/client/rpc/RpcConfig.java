@@ -8,16 +8,16 @@ import java.util.Set;
 import network.assay.contracts.support.EndpointList;
 
 /**
- * Where the chain is asked, and with what patience.
+ * The RPC endpoints of a chain, with their timeouts and retry limits.
  *
- * @param urls 1 to 8 HTTP or WebSocket endpoints, in order of preference; two or more are compared
- *     where money moves
- * @param chainId the only chain that we will talk to
- * @param connectTimeout to the first byte of a connection
- * @param callTimeout for a whole call, body included
- * @param roundsMax how often the whole list is tried before a read gives up
- * @param backoffFirst pause after a failed round; doubles up to backoffMax
- * @param answerBytesMax a longer answer is refused while it is read
+ * @param urls 1 to 8 HTTP or WebSocket endpoints in order of preference; with two or more, reads
+ *     that affect payments are cross-checked
+ * @param chainId the chain that every endpoint must serve
+ * @param connectTimeout the timeout for opening a connection
+ * @param callTimeout the timeout for a whole call, including the response body
+ * @param roundsMax how often the whole list is tried before a read fails
+ * @param backoffFirst the pause after the first failed round, which doubles up to backoffMax
+ * @param answerBytesMax the size limit of a response, enforced while it is read
  */
 public record RpcConfig(
     List<URI> urls,
@@ -32,7 +32,7 @@ public record RpcConfig(
   /** The URL schemes of an endpoint. */
   public static final Set<String> SCHEMES = Set.of("http", "https", "ws", "wss");
 
-  /** More endpoints than this are no safer, only slower to give up. */
+  /** More endpoints would add no safety, and would make failing reads slower. */
   private static final int URLS_MAX = 8;
 
   public RpcConfig {
@@ -70,8 +70,8 @@ public record RpcConfig(
   }
 
   /**
-   * 2 s to connect, 10 s a call, 3 rounds, 100 ms to 2 s between them, answers up to 32 MiB (2,000
-   * blocks of logs).
+   * Returns the defaults: timeouts of 2 s to connect and 10 s per call, 3 rounds with a backoff of
+   * 100 ms to 2 s, and responses of up to 32 MiB (2,000 blocks of logs).
    */
   public static RpcConfig of(List<URI> urls, long chainId) {
     return new RpcConfig(
@@ -85,7 +85,7 @@ public record RpcConfig(
         32 << 20);
   }
 
-  /** An endpoint whose URL ends in {@code #trusted} answers alone while no other responds. */
+  /** Whether the URL ends in {@code #trusted}, which allows using it alone if others are down. */
   public static boolean isTrusted(URI url) {
     return "trusted".equals(url.getFragment());
   }

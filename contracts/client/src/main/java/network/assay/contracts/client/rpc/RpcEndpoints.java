@@ -18,15 +18,14 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * All configured endpoints of one chain.
+ * All configured RPC endpoints of one chain.
  *
- * <p>{@link #read} needs one answer and fails over; {@link #compareRead} is for whatever moves
- * money: with two or more endpoints configured it wants the same answer, about the same block, from
- * two of them, and refuses otherwise, unless the only one that responds is {@linkplain
- * RpcConfig#isTrusted trusted}.
+ * <p>{@link #read} needs one response and fails over. {@link #compareRead} is for reads that affect
+ * payments. If several endpoints are configured, it requires two identical responses about the same
+ * block, unless the only endpoint that responds is {@linkplain RpcConfig#isTrusted trusted}.
  *
- * <p>Assumptions. Breaks safety: all endpoints lie alike. Breaks liveness: none (with one endpoint)
- * or fewer than two (where answers are compared) can be reached.
+ * <p>The comparison cannot detect endpoints that return the same false data. Plain reads need one
+ * reachable endpoint, and compared reads need two.
  */
 public final class RpcEndpoints implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RpcEndpoints.class);
@@ -48,17 +47,17 @@ public final class RpcEndpoints implements AutoCloseable {
   }
 
   /**
-   * Connects and checks the chain id of every endpoint that answers; one that does not answer yet
-   * is checked before its first use.
+   * Connects and checks each endpoint's chain id. An endpoint that does not respond yet is checked
+   * before its first use.
    *
-   * @throws RpcException.WrongChain where one endpoint serves another chain
-   * @throws RpcException.Unavailable where none answers
+   * @throws RpcException.WrongChain if an endpoint serves another chain
+   * @throws RpcException.Unavailable if no endpoint responds
    */
   public static RpcEndpoints open(RpcConfig config) {
     return open(config, System::nanoTime);
   }
 
-  /** The same with the monotonic clock that paces the polling. */
+  /** Opens the endpoints with a custom monotonic clock, which paces the polling. */
   static RpcEndpoints open(RpcConfig config, LongSupplier clockNs) {
     RpcEndpoints endpoints = new RpcEndpoints(config, clockNs);
     try {
@@ -71,8 +70,8 @@ public final class RpcEndpoints implements AutoCloseable {
   }
 
   /**
-   * Asks an endpoint which chain it serves: for commands whose user named only urls. A process that
-   * moves money by itself has the chain id in its configuration.
+   * Asks an endpoint for its chain id, for commands that were given only URLs. A service that moves
+   * funds unattended must take the chain id from its configuration instead.
    */
   public static long askChainId(URI url) {
     try (RpcNode node = new RpcNode(url, RpcConfig.of(List.of(url), 1))) {
@@ -112,9 +111,7 @@ public final class RpcEndpoints implements AutoCloseable {
     return config.chainId();
   }
 
-  /**
-   * Tells lists of endpoints apart without revealing their API keys, as a key for cached answers.
-   */
+  /** Returns a cache key for this list of endpoints that does not reveal their API keys. */
   public String fingerprint() {
     return Keccak.hashUtf8(config.urls().toString()).hex();
   }
@@ -211,17 +208,17 @@ public final class RpcEndpoints implements AutoCloseable {
     return endpoints.stream().filter(Endpoint::isUsable).map(Endpoint::node).toList();
   }
 
-  /** What {@link #compareRead} hands to its question: the endpoint, and the height to ask about. */
+  /** The endpoint and block height that {@link #compareRead} passes to its callback. */
   public record Question(RpcNode node, long blockNumber) {}
 
   /**
-   * Asks two endpoints about the same block and returns what both said; with one endpoint
-   * configured it is a plain read.
+   * Queries two endpoints at the same block and returns their common result. With only one endpoint
+   * configured, this is a plain read.
    *
-   * @param ask must ask about {@link Question#blockNumber()}, not about "latest", and return a
-   *     value with equals
-   * @throws RpcException.Disagreement where the answers or the block's hashes differ
-   * @throws RpcException.Unavailable where fewer than two endpoints answer
+   * @param ask must query {@link Question#blockNumber()}, not "latest", and return a value that
+   *     implements equals
+   * @throws RpcException.Disagreement if the results or the block hashes differ
+   * @throws RpcException.Unavailable if fewer than two endpoints respond
    */
   public <T> T compareRead(String what, Function<Question, T> ask) {
     return size() == 1
@@ -247,14 +244,14 @@ public final class RpcEndpoints implements AutoCloseable {
     }
   }
 
-  /** eth_call at one block, compared where two endpoints are configured. */
+  /** Runs eth_call, comparing two endpoints at the same block if several are configured. */
   public String compareCall(String what, CallRequest message) {
     return endpoints.size() == 1
         ? read(what, node -> node.call(message))
         : compareRead(what, q -> q.node().call(message, q.blockNumber()));
   }
 
-  /** eth_getBalance would be asked at "latest"; pinned to the compared block. Wei. */
+  /** Returns an account's balance in wei, cross-checked with {@link #compareRead}. */
   public BigInteger compareBalance(String address) {
     return compareRead(
         "the balance of " + address,
@@ -267,25 +264,25 @@ public final class RpcEndpoints implements AutoCloseable {
   }
 
   /**
-   * Hands a signed transaction to every endpoint that responds.
+   * Sends a signed transaction to every endpoint that responds.
    *
-   * @return empty where at least one took it or had it already; otherwise the most telling refusal
+   * @return empty if any endpoint accepted or already had it, otherwise the most informative error
    */
   public Optional<RpcException> broadcast(String signedTransaction) {
     return failover.broadcast(signedTransaction);
   }
 
   /**
-   * How often an endpoint answered again after it had not. One that was started anew has forgotten
-   * the transactions that it had not mined.
+   * Counts how often endpoints have recovered from a failure. A restarted node has lost its pending
+   * transactions.
    */
   public long returns() {
     return endpoints.stream().mapToLong(Endpoint::recoveries).sum();
   }
 
   /**
-   * UP: all answer; DEGRADED: some, or too few to compare; DOWN: none has answered since its last
-   * failure. It never waits, but starts a test of each endpoint that reads have not reached lately.
+   * Returns UP if all endpoints respond, DOWN if none does, and otherwise DEGRADED. It does not
+   * block, but starts a probe of each endpoint that reads have not used recently.
    */
   public HealthReading health() {
     if (size() > 1) {
