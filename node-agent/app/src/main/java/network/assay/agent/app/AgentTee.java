@@ -42,23 +42,23 @@ import network.assay.oracle.verify.attest.nvidia.Rim;
 import network.assay.oracle.verify.attest.wire.SavedFile;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** The trusted hardware that a configuration names; without one the agent attests nothing. */
+/** Opens the TEE that the configuration names. Without one, the agent attests nothing. */
 public final class AgentTee {
 
   /**
-   * What the operator chose.
+   * The {@code tee} section of the configuration.
    *
    * @param kind {@code dstack}, {@code configfs-tsm}, {@code azure-vtpm}, {@code nitro} or {@code
    *     simulator}
    * @param collateral a bundle or folder of this machine's collateral, from {@code assay attest
-   *     collateral}; read anew for every job
-   * @param simulatorSecretFile everything simulated follows from its bytes
-   * @param simulator the whole sentence that allows it
-   * @param gpus whether every GPU of the machine is attested beside the host
-   * @param eventLog of a TD: the log that explains its RTMRs, usually {@link BootLog#CCEL}
-   * @param tpm a TPM's quote beside the host's
+   *     collateral}; reread for every job
+   * @param simulatorSecretFile the secret from which the simulator derives its keys
+   * @param simulator the exact confirmation sentence that enables the simulator
+   * @param gpus whether all GPUs of the machine are attested together with the host
+   * @param eventLog the log that explains a TDX guest's RTMRs, usually {@link BootLog#CCEL}
+   * @param tpm a TPM whose quote is added to the host's evidence
    * @param containers whether containers are sold at grade attested
-   * @param socket of dstack's guest agent
+   * @param socket the socket of dstack's guest agent
    */
   public record Choice(
       String kind,
@@ -85,9 +85,9 @@ public final class AgentTee {
   }
 
   /**
-   * A TPM beside the host.
+   * A TPM whose quote is added to the host's evidence.
    *
-   * @param key persistent handle of its attestation key, such as 0x81000003
+   * @param key the persistent handle of its attestation key, such as 0x81000003
    * @param pcrs SHA-256 registers, each from 0 to 23
    * @param certificates files of the key's certificate and its issuers, PEM or DER
    * @param eventLog the log that explains the registers, usually {@link BootLog#TPM}
@@ -118,9 +118,9 @@ public final class AgentTee {
   private AgentTee() {}
 
   /**
-   * Opens it and has it make one report: an offer that says ATTESTED must be able to keep it.
+   * Opens the TEE and, except on dstack, requests a test report before ATTESTED is offered.
    *
-   * @throws ConfigProblem in one sentence
+   * @throws ConfigProblem with the reason in one sentence
    */
   static Tee open(Choice choice, long chainId, Clock clock, Gpu cards) {
     try {
@@ -151,9 +151,9 @@ public final class AgentTee {
   }
 
   /**
-   * Makes no first report. If the GPU or the quoting service fails after the VM's boot, the agent
-   * must still start, to claim its pay. It sells nothing attested until the oracles have accepted
-   * its evidence.
+   * Opens the TEE without a test report. If the GPU or the quoting service fails after the VM's
+   * boot, the agent must still start, to claim its pay. It sells nothing attested until the oracles
+   * have accepted its evidence.
    */
   private static Tee onDstack(Choice choice, Clock clock, Gpu gpu) {
     choice.checkpoints().ifPresent(CheckpointHosting::requireInMemory);
@@ -248,7 +248,7 @@ public final class AgentTee {
     }
   }
 
-  /** What holds at the time, the latest of each. */
+  /** Reads the collateral that is valid at that time, and keeps the newest item for each key. */
   static List<Collateral.Item> collateral(Path path, Instant at) throws PortException {
     List<Collateral.Item> latest;
     try {
@@ -277,14 +277,14 @@ public final class AgentTee {
     return latest.values().stream().map(AgentTee::forVerifier).toList();
   }
 
-  /** Manifests that were imported as files are looked for by the version that they are of. */
+  /** Keys an NVIDIA RIM by its version, which is how verifiers look up imported RIMs. */
   private static Collateral.Item forVerifier(CollateralItem item) {
     if (item.kind() == Collateral.Kind.NVIDIA_RIM) {
       try {
         String version = Rim.parse(item.raw()).version().toLowerCase(Locale.ROOT);
         return item.as(item.kind(), Rim.BY_VERSION + version).forVerifier();
       } catch (AttestException unreadable) {
-        // An oracle cannot read it either, and says which one is missing.
+        // An oracle cannot parse it either, and will report the RIM as missing.
       }
     }
     return item.forVerifier();

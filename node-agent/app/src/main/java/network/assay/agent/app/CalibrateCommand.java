@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures what a card of a class does in a challenge. */
+/** Measures a reference GPU in a GPU challenge, and prints the profile for its device class. */
 @Command(
     name = "calibrate",
     description = {

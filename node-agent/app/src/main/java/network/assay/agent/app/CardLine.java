@@ -16,19 +16,19 @@ import network.assay.contracts.protocol.TelemetrySample;
 import network.assay.contracts.service.Amounts;
 
 /**
- * One card of this machine.
+ * The status of one GPU of this machine.
  *
  * @param uuid the driver's identifier
- * @param memoryBytes of its own; absent where the driver does not tell
- * @param cdi the CDI device by which containers get it; absent where no CDI file has it
- * @param health "ok" with its temperature, or what is wrong
+ * @param memoryBytes the dedicated memory; absent if the driver does not report it
+ * @param cdi the CDI device name for containers; absent if no CDI file lists the GPU
+ * @param health "ok" with the temperature, or a description of the problem
  */
 public record CardLine(
     String uuid, String name, Optional<Long> memoryBytes, Optional<String> cdi, String health) {
   private static final long HOT_MILLI_C = 95_000;
 
   /**
-   * Every card as the driver tells it now.
+   * Reads the current status of every GPU from the driver.
    *
    * @param cdiNames all CDI devices of this machine
    */
@@ -56,14 +56,14 @@ public record CardLine(
     return lines;
   }
 
-  /** Adds why containers do not get this GPU, if they do not. */
+  /** Appends the reason if this GPU is withheld from containers. */
   CardLine with(Availability availability) {
     String note =
         availability.withheld(uuid).map(why -> "; not offered for containers: " + why).orElse("");
     return new CardLine(uuid, name, memoryBytes, cdi, health + note);
   }
 
-  /** Adds why models keep this GPU from new containers, if they do. */
+  /** Appends the reason if this GPU is reserved for models instead of new containers. */
   CardLine with(SharedCards shared) {
     if (!shared.isInBetterUse(uuid)) {
       return this;

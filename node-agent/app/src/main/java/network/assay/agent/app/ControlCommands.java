@@ -38,12 +38,12 @@ final class ControlCommands {
 
   private ControlCommands() {}
 
-  /** An amount of the agent's JSON. */
+  /** Formats an amount in base units from the agent's JSON as dollars. */
   static String dollars(JsonNode baseUnits) {
     return Amounts.dollars(new BigInteger(baseUnits.asString("0")));
   }
 
-  /** The running agent that is meant. */
+  /** The options that select a running agent, and the HTTP client for it. */
   static final class Running {
     private static final int DEFAULT_PORT = 7371;
 
@@ -83,12 +83,12 @@ final class ControlCommands {
       return configured;
     }
 
-    /** What it shows under this path. */
+    /** Sends a GET request for this path and returns the response body. */
     String ask(String path) throws IOException {
       return new String(answer(request(path).build()).body().toArray(), UTF_8);
     }
 
-    /** The same for a path that release 0.4.0 does not have. */
+    /** Like {@code ask}, but explains the 404 of an agent of release 0.4.0 or older. */
     String askNew(String path) throws IOException {
       BoundedHttp.Answer answer = answer(request(path).build());
       if (!answer.isOk()) {

@@ -11,8 +11,8 @@ import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.support.AtomicWriter;
 
 /**
- * Whether this agent takes no more jobs. A file in its folder, so that a restart does not take some
- * after all.
+ * The flag that stops this agent from accepting jobs. It is a file in the data folder, so that it
+ * survives a restart.
  */
 final class DrainSwitch {
   private final Path file;
@@ -38,7 +38,7 @@ final class DrainSwitch {
     }
   }
 
-  /** Turns it on, with an end for the running rentals. */
+  /** Starts draining, and records when the running rentals must end. */
   void endRentalsAt(Instant end) {
     set(true);
     try {

@@ -11,15 +11,15 @@ import network.assay.agent.execute.Phase;
 /**
  * Why an agent earns nothing right now, and what it waits for.
  *
- * @param because a sentence; empty while it works
- * @param waitsFor what will happen by itself, one sentence each
+ * @param because the reason as a sentence; empty while the agent is working
+ * @param waitsFor the pending events that need no action, one sentence each
  */
 public record Idleness(String because, List<String> waitsFor) {
   public Idleness {
     waitsFor = List.copyOf(waitsFor);
   }
 
-  /** For an agent that sells only inference. */
+  /** Returns the idle state of an agent that sells only inference. */
   static Idleness of(Optional<InferenceStatus> inference) {
     boolean selling =
         inference.stream()
@@ -29,11 +29,11 @@ public record Idleness(String because, List<String> waitsFor) {
   }
 
   /**
-   * Judges from what the agent knows of itself.
+   * Derives the idle state from the agent's jobs and offers.
    *
-   * @param trouble what keeps it from working at all; empty where nothing does
-   * @param offerUntilS until when its offer stands; 0 where none does
-   * @param offerTrouble why no offer could be published; empty where that is not known
+   * @param trouble the problem that prevents all work; empty if there is none
+   * @param offerUntilS the expiry of the active offer; 0 if there is none
+   * @param offerTrouble why no offer could be published; empty if unknown
    */
   static Idleness of(
       String trouble, boolean draining, List<JobLine> jobs, long offerUntilS, String offerTrouble) {

@@ -12,16 +12,16 @@ import network.assay.oracle.verify.work.Band;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Compares the models that an agent offers with the network's list: its stake answers for them. */
+/** Checks the offered models against the registry, since a mismatch puts the stake at risk. */
 final class ListedModels {
   private static final Logger LOG = LoggerFactory.getLogger(ListedModels.class);
 
   private ListedModels() {}
 
   /**
-   * Says in the log what the list has of each.
+   * Checks each model's registry entry and logs the result.
    *
-   * @throws ConfigProblem where the network revoked one, or registered it with another band
+   * @throws ConfigProblem if a model is revoked, or registered with a different tolerance band
    */
   static void require(List<ModelId> models, AssayContracts contracts) {
     for (ModelId model : models) {

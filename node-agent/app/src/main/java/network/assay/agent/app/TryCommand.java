@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Runs one container here, exactly as a job would run, and says what came of it. */
+/** Runs one container locally, exactly as a job would run, and prints the outcome. */
 @Command(
     name = "try",
     description = "Run a container locally as a job would run, without a network or payment.",

@@ -48,14 +48,14 @@ record TrySpec(
     Optional<String> folder) {
   static final long IMAGE_BYTES_MAX = 64L << 30;
 
-  /** An input: where the container finds it, and where it lies here. */
+  /** An input, with its path in the container and its file on this machine. */
   record In(String path, Path file) {}
 
   static TrySpec load(Path file) {
     return ConfigLoader.load(file, Map.of(), TrySpec.class, ConfigLoader.folderOf(file));
   }
 
-  /** The container; every input is read once for its content root. */
+  /** Builds the container's specification, reading each input to compute its content root. */
   ContainerSpec container(RunId run) throws IOException {
     List<InputFile> in = new ArrayList<>();
     for (In one : inputs) {
@@ -88,7 +88,7 @@ record TrySpec(
     throw new IOException("The input " + wanted.path() + " is missing.");
   }
 
-  /** An outcome for programs; what is unknown is absent. */
+  /** The outcome as printed by {@code --json}. Unknown values are absent. */
   record Shown(
       String sandbox,
       EndReason reason,

@@ -1,4 +1,4 @@
-/** The node agent as a process: configuration, wiring, command line. Decides nothing. */
+/** The agent's configuration, wiring and command line. The job logic is in {@code execute}. */
 @NullMarked
 package network.assay.agent.app;
 

@@ -18,11 +18,11 @@ import network.assay.contracts.client.send.TxOutcome;
 import network.assay.contracts.protocol.Address;
 
 /**
- * Sends a transaction and waits for it. A purpose (such as "accept/17") may need several tries; a
- * try under way, also one of an earlier life, is waited for before another is begun.
+ * Sends a transaction and waits for it. A purpose, such as "accept/17", may need several attempts.
+ * A pending attempt, even one from before a restart, is awaited before a new one starts.
  */
 public final class ChainTransactions {
-  /** A transaction that needs more tries than this fails for a reason that trying does not cure. */
+  /** The most attempts for one purpose. Beyond that, retrying is assumed not to help. */
   private static final int TRIES_MAX = 10_000;
 
   private final TransactionSender sender;
@@ -35,10 +35,10 @@ public final class ChainTransactions {
   }
 
   /**
-   * Returns when the transaction was mined with success.
+   * Sends a transaction, and returns once it is mined successfully.
    *
-   * @param purpose what it is for; two calls with one purpose never send at the same time
-   * @param intent makes the intent with an id
+   * @param purpose names the action; only one transaction per purpose is pending at a time
+   * @param intent builds the transaction intent for a given id
    */
   public void send(String purpose, Function<String, TxIntent> intent)
       throws PortException, InterruptedException {
@@ -51,8 +51,8 @@ public final class ChainTransactions {
         await(purpose, sender.submit(intent.apply(id)));
         return;
       } catch (IntentConflict e) {
-        // An earlier life is still sending something else for this purpose: what it wanted then is
-        // done or fails by itself.
+        // A different transaction for this purpose is pending from before a restart. It will be
+        // mined or fail on its own.
         throw new PortException(purpose + ": an earlier transaction is still pending", e);
       }
     }

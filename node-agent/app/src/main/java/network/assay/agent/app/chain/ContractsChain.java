@@ -54,15 +54,15 @@ public final class ContractsChain implements Chain {
   private final ChainTransactions transactions;
 
   /**
-   * Jobs found to be bound to our order and offer: a job's binding never changes once an offer is
-   * joined.
+   * The jobs known to be bound to our order and offer. A binding never changes, so it can be
+   * cached.
    */
   private final Set<Long> bound = ConcurrentHashMap.newKeySet();
 
   private final Optional<MeteredChain> metered;
   private final long waitingPauseS;
 
-  /** A device's number never changes. */
+  /** Caches each device's index in the registry, which never changes. */
   private final Map<Address, Long> indices = new ConcurrentHashMap<>();
 
   private final Map<Address, Supplier<Long>> meteredJobs = new ConcurrentHashMap<>();
@@ -111,7 +111,7 @@ public final class ContractsChain implements Chain {
     return rpc.heads().isFast() ? waitingPauseS : 0;
   }
 
-  /** Past blocks give the margins at once, which matters after a restart close to a deadline. */
+  /** Estimates the block interval from past blocks, so that margins are right after a restart. */
   private void readPace() {
     try {
       pace.set(rpc.read("the block interval", RpcNode::pace));
@@ -156,8 +156,8 @@ public final class ContractsChain implements Chain {
   }
 
   /**
-   * Whether the market holds the job under our card: then provider and price are ours. Asked until
-   * it is found so once, for a report changes what the market keeps.
+   * Whether the market's job matches our {@code JobCard}, and thus our provider and price. A match
+   * is cached, because a report changes what the market stores.
    */
   private boolean isBound(Ticket ticket) {
     long jobId = ticket.jobId();
@@ -167,7 +167,7 @@ public final class ContractsChain implements Chain {
     return bound.contains(jobId);
   }
 
-  /** The card from ASSIGNED on: everything on it is in what was signed, but our device's number. */
+  /** Builds an assigned job's record from the signed order and offer, and the device's index. */
   private JobCard card(Ticket ticket) {
     return new JobCard(
         JobCard.termsOf(ticket.orderHash(), ticket.offerHash()),
@@ -308,7 +308,7 @@ public final class ContractsChain implements Chain {
             .isPresent());
   }
 
-  /** One claim moves everything, for all jobs: the second caller finds nothing left. */
+  /** Claims the pay of all jobs at once, so a second caller finds nothing left. */
   @Override
   public synchronized void claim() throws PortException, InterruptedException {
     if (!read(() -> contracts.settlement().claimable(provider)).isZero()) {

@@ -26,7 +26,7 @@ import network.assay.contracts.protocol.payment.Voucher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Jobs that are paid by the second, in the words of those with a fixed price. */
+/** Adapts per-second jobs in the RateMarket to the interface of fixed-price jobs. */
 final class MeteredChain {
   private static final Logger LOG = LoggerFactory.getLogger(MeteredChain.class);
 
@@ -35,13 +35,13 @@ final class MeteredChain {
   private final Address provider;
   private final ChainTransactions transactions;
 
-  /** When a job was first seen final: the market does not say since when it is. */
+  /** When each job was first seen FINAL. The market does not record that time. */
   private final Map<Long, Long> finalAtS = new ConcurrentHashMap<>();
 
   /** Whether a job's last verdict is FRAUD, for as long as it can be appealed. */
   private final Map<Long, Boolean> fraud = new ConcurrentHashMap<>();
 
-  /** The last reading of each running job. Retries wait for the close on it, without any call. */
+  /** The last reading of each running job, so that retries before its close need no RPC call. */
   private final Map<Long, RateFacts> running = new ConcurrentHashMap<>();
 
   MeteredChain(AssayContracts contracts, Address provider, ChainTransactions transactions) {
@@ -91,10 +91,10 @@ final class MeteredChain {
     return fraud.getOrDefault(jobId, false);
   }
 
-  /** When the money is used up, or the time that the specification allows. */
+  /** Returns when the job's escrow runs out or its time limit is reached, whichever is first. */
   private static long endsAtS(Ticket ticket, RateFacts job) {
     if (ticket.spec().has(ContainerFeature.RENTAL)) {
-      return job.runUntil(); // It can be extended.
+      return job.runUntil(); // A rental can be extended.
     }
     long allowedS =
         ticket
@@ -111,8 +111,8 @@ final class MeteredChain {
   }
 
   /**
-   * Ends a job that nothing came of: its time now, and once nobody can report it any more the job
-   * itself. To be called until the job is over.
+   * Abandons a job without a result: stops it now, and closes it once it can no longer be reported.
+   * Call this repeatedly until the job is over.
    */
   void giveUp(Ticket ticket, JobCard card, long nowS) throws PortException, InterruptedException {
     long jobId = ticket.jobId();

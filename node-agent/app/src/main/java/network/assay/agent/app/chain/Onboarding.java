@@ -41,10 +41,10 @@ public final class Onboarding {
   }
 
   /**
-   * Registers the device unless it is.
+   * Registers the device unless it is already registered.
    *
-   * @param descriptorHash of whatever describes the machine; found by its hash
-   * @throws PortException where the key belongs to somebody else or was taken out of service
+   * @param descriptorHash the hash of the machine's description
+   * @throws PortException if the device has another provider or class, or was deactivated
    */
   public void register(Bytes32 deviceClass, Bytes32 descriptorHash, long chainTimeS)
       throws PortException, InterruptedException {
@@ -52,8 +52,8 @@ public final class Onboarding {
     Device known = ContractsChain.read(() -> contracts.devices().device(device));
     if (!known.known()) {
       requireOwner("Registering the device", "");
-      // The hour is rounded so that a restart meets its own transaction, should that still be under
-      // way.
+      // Round the expiry to the hour, so that a restart builds the same transaction as one that may
+      // still be pending.
       long expiry = (chainTimeS / REGISTRATION_VALID_S + 2) * REGISTRATION_VALID_S;
       DeviceRegistration registration =
           new DeviceRegistration(provider, device, deviceClass, descriptorHash, expiry);

@@ -31,9 +31,9 @@ import network.assay.contracts.protocol.challenge.ChallengeDraws;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.challenge.ClassConfirmation;
 
-/** One challenge from its nonces to its results. */
+/** Answers one GPU challenge: derives the seed, computes, commits and opens the sample. */
 public final class ChallengeAnswer implements AutoCloseable {
-  /** Below what an oracle takes at once (256 KiB). */
+  /** The size of an upload chunk, below an oracle's message limit of 256 KiB. */
   private static final int CHUNK_BYTES = 192 * 1024;
 
   private final MatrixEngine engine;
@@ -51,9 +51,9 @@ public final class ChallengeAnswer implements AutoCloseable {
   }
 
   /**
-   * What a challenge came to.
+   * The outcome of a challenge.
    *
-   * @param results the oracles' own words, by which anybody may judge
+   * @param results the oracles' signed results, which any third party can verify
    */
   public record Said(
       Finding finding, ClassProfile profile, List<Signed<ChallengeResult>> results) {}
@@ -62,7 +62,7 @@ public final class ChallengeAnswer implements AutoCloseable {
     T to(ReceivedChallenge oracle) throws PortException;
   }
 
-  /** All at once: what one oracle waits for must not cost another's clock. */
+  /** Calls all oracles in parallel, so that a slow one does not use up another's time limit. */
   private <T> List<T> each(List<ReceivedChallenge> oracles, Call<T> call)
       throws PortException, InterruptedException {
     List<Callable<T>> tasks = new ArrayList<>();
@@ -79,10 +79,10 @@ public final class ChallengeAnswer implements AutoCloseable {
   }
 
   /**
-   * Answers.
+   * Answers a challenge.
    *
    * @param quorum 2f+1 oracles that began the same challenge
-   * @return what their results say of this device's class
+   * @return the oracles' results, and whether they confirm this device's class
    */
   Said to(List<ReceivedChallenge> quorum) throws PortException, InterruptedException {
     ReceivedChallenge first = quorum.getFirst();
@@ -117,7 +117,7 @@ public final class ChallengeAnswer implements AutoCloseable {
     return parts;
   }
 
-  /** One pass over the card for all oracles. */
+  /** Computes the opening once on the GPU, and streams it to all oracles. */
   private List<Signed<ChallengeResult>> open(
       ChallengeProver prover,
       Bytes32 randomness,

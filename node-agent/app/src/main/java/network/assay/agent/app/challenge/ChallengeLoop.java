@@ -25,17 +25,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits at every oracle for a challenge, and answers once 2f+1 of them began the same one. A card
- * that is at work for a job answers more slowly: so a class is best confirmed before jobs come.
+ * Listens to every oracle for a GPU challenge, and answers once 2f+1 have begun the same one. A GPU
+ * that is running a job answers more slowly, so a class is best confirmed while it is idle.
  */
 public final class ChallengeLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChallengeLoop.class);
   private static final long PAUSE_MS = 1_000;
 
-  /** After as many the word is old, and the next challenge is near. */
+  /** The most attempts to report a confirmation. After that it is stale and is dropped. */
   private static final int TELLS_MAX = 30;
 
-  /** Takes what oracles found: with it the device's class counts as confirmed. */
+  /** Receives the oracles' results when they confirm the device's class. */
   @FunctionalInterface
   public interface Listener {
     void confirmed(ChallengeAnswer.Said said) throws PortException;
@@ -56,10 +56,10 @@ public final class ChallengeLoop implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * Starts waiting.
+   * Starts listening for challenges.
    *
-   * @param committee the current one, read from the chain; may throw where the chain is silent
-   * @param coordinator is told of each confirmation
+   * @param committee reads the current committee from the chain; may throw if the RPC fails
+   * @param coordinator is notified of each confirmation
    */
   public ChallengeLoop(
       GrpcChallenges link,
@@ -80,7 +80,7 @@ public final class ChallengeLoop implements AutoCloseable {
         Thread.ofPlatform().daemon(true).name("assay-challenges").start(this::answerEach);
   }
 
-  /** Waits at these from now on, and at nobody else. */
+  /** Replaces the set of oracles that the loop listens to. */
   public synchronized void listenTo(Set<Address> oracles) {
     listeners.forEach((oracle, thread) -> {
       if (!oracles.contains(oracle)) {
@@ -97,7 +97,7 @@ public final class ChallengeLoop implements AutoCloseable {
     }
   }
 
-  /** What the last challenge came to: one line for people. */
+  /** Returns the result of the last challenge as one readable line. */
   public String standing() {
     return standing;
   }
@@ -190,7 +190,7 @@ public final class ChallengeLoop implements AutoCloseable {
     }
   }
 
-  /** Beside the next challenge, whose clocks do not wait for a coordinator. */
+  /** Reports a confirmation to the coordinator. Runs apart, so that it delays no challenge. */
   private void tell(ChallengeAnswer.Said said, long of) {
     for (int i = 0; i < TELLS_MAX && !closed && slot == of; i++) {
       try {

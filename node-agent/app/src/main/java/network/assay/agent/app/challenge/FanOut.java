@@ -8,7 +8,7 @@ import java.util.List;
 import network.assay.agent.app.link.GrpcChallenges;
 import network.assay.agent.execute.PortException;
 
-/** The same bytes to several oracles; one that fails is left out, the last one's failure counts. */
+/** Writes the same bytes to several oracles. Drops failed uploads, and throws when none is left. */
 final class FanOut extends OutputStream {
   private final List<GrpcChallenges.Upload> open;
 

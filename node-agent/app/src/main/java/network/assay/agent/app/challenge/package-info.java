@@ -1,4 +1,4 @@
-/** Answers oracles' GPU challenges; docs/PROTOCOL.md, 17. */
+/** Answers the oracles' GPU challenges. See docs/PROTOCOL.md, section 17. */
 @NullMarked
 package network.assay.agent.app.challenge;
 

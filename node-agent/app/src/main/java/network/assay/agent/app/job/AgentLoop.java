@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The agent's heartbeat: reads the chain, lets time pass for the jobs, listens for assignments,
- * keeps an offer out. Each is a periodic task.
+ * The agent's periodic tasks: polling the chain, advancing the jobs, receiving assignments and
+ * renewing offers.
  */
 public final class AgentLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AgentLoop.class);
@@ -29,11 +29,11 @@ public final class AgentLoop implements AutoCloseable {
   private static final long RPC_DELAY_MAX_S = 120;
 
   /**
-   * How often to do what.
+   * The intervals of the periodic tasks.
    *
-   * @param tick between two ticks of the jobs
-   * @param look between two looks at the chain
-   * @param retry after a failed round of anything else
+   * @param tick the interval at which the jobs advance
+   * @param look the interval at which the chain is polled
+   * @param retry the interval at which the other tasks repeat or retry
    */
   public record Rhythm(Duration tick, Duration look, Duration retry) {
     public static Rhythm standard() {
@@ -53,9 +53,9 @@ public final class AgentLoop implements AutoCloseable {
   private volatile String coordinatorTrouble = "";
 
   /**
-   * A loop at rest.
+   * Creates the loop without starting it.
    *
-   * @param books makes the book of jobs around this loop's clock and executor
+   * @param books creates the job book from this loop's clock and executor
    */
   public AgentLoop(Ports ports, Rhythm rhythm, Function<AgentLoop, JobBook> books) {
     this.ports = ports;
@@ -67,7 +67,7 @@ public final class AgentLoop implements AutoCloseable {
     return tasks.executor();
   }
 
-  /** Now, by the chain as last read. */
+  /** Returns a clock that gives the last chain time read, and an estimate of the RPC delay. */
   public Supplier<Moment> clock() {
     return () -> {
       Reading last = reading;
@@ -96,10 +96,10 @@ public final class AgentLoop implements AutoCloseable {
   }
 
   /**
-   * Reads the chain once, takes up the journal's jobs and starts.
+   * Reads the chain once, resumes the journal's jobs and starts the periodic tasks.
    *
-   * @param offers one for each unit that is sold
-   * @throws PortException where the chain cannot be read: without its time no job may be judged
+   * @param offers one publisher for each pricing unit that is sold
+   * @throws PortException if the chain cannot be read, because deadlines need the chain's time
    */
   public void start(OfferPublisher... offers) throws PortException {
     readChainTime();
@@ -124,14 +124,14 @@ public final class AgentLoop implements AutoCloseable {
     }
   }
 
-  /** A coordinator that is back may have nothing for us: that it takes our offer shows it, too. */
+  /** Renews the offer. Success shows that the coordinator is reachable, even without jobs. */
   private void renew(OfferPublisher publisher) throws PortException {
     if (publisher.renew(reading.chainTimeS())) {
       coordinatorTrouble = "";
     }
   }
 
-  /** Keeps a key out to which consumers may seal inputs. */
+  /** Keeps a current input key published, to which consumers may seal inputs. */
   public void publish(InputKeyRing keys) {
     tasks.every("publish the input key", rhythm.retry(), () -> keys.publish(ports.coordinator()));
   }
@@ -154,7 +154,7 @@ public final class AgentLoop implements AutoCloseable {
       left.ifPresent(
           why -> LOG.info("assignment {} ignored: {}", JobIds.text(assignment.jobId()), why));
     } catch (PortException e) {
-      // Open assignments are sent again whenever the stream is opened.
+      // The coordinator resends open assignments whenever the stream is reopened.
       LOG.warn(
           "assignment {} could not be checked: {}",
           JobIds.text(assignment.jobId()),
@@ -162,7 +162,7 @@ public final class AgentLoop implements AutoCloseable {
     }
   }
 
-  /** Beside the stream: fetching an input must not keep back what comes after it. */
+  /** Handles an order that is not on chain yet in its own task, so the stream is not blocked. */
   private void asked(Assignment assignment) {
     coordinatorTrouble = "";
     tasks.execute(() -> {
@@ -180,7 +180,7 @@ public final class AgentLoop implements AutoCloseable {
     });
   }
 
-  /** Said at once, so that another device is asked; else the consumer waits for our silence. */
+  /** Tells the coordinator at once, so that it asks another device without a timeout. */
   private void decline(Assignment assignment, String why) {
     LOG.info(
         "order of job {} not accepted before it is paid: {}", JobIds.text(assignment.jobId()), why);
@@ -204,12 +204,12 @@ public final class AgentLoop implements AutoCloseable {
     });
   }
 
-  /** What keeps the agent from working; empty where nothing does. */
+  /** Returns the problem that prevents all work, or an empty string if there is none. */
   public String trouble() {
     return chainTrouble.isEmpty() ? coordinatorTrouble : chainTrouble;
   }
 
-  /** Stops everything; what was under way is taken up at the next start. */
+  /** Stops all tasks. Unfinished jobs resume at the next start. */
   @Override
   public void close() {
     tasks.close();

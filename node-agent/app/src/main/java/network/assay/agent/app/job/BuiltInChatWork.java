@@ -16,7 +16,7 @@ import network.assay.contracts.protocol.matrix.DrawnAnswer;
 import network.assay.contracts.protocol.work.ChatAnswer;
 import network.assay.contracts.protocol.work.Conversation;
 
-/** A chat: the answer is the one unit in the journal, and each oracle is shown all of it. */
+/** A chat job. The answer is the journal's only unit, and is opened in full to each oracle. */
 final class BuiltInChatWork implements JobWork {
   private static final int SEALED_BYTES_MAX = ChatAnswer.BYTES_MAX + ResultSealing.OVERHEAD_BYTES;
 

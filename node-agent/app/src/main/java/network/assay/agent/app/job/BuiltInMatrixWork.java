@@ -40,11 +40,11 @@ import network.assay.contracts.protocol.work.MatrixOpening;
 import network.assay.contracts.protocol.work.MatrixRoots;
 
 /**
- * Matrix work: each round is a unit in the journal, the roots of its rows as its rows, and what the
- * consumer gets of it as its result. Rows that are to be opened are computed once more.
+ * A matrix job. Each round is one unit in the journal, which stores the Merkle roots of its rows
+ * and its part of the result. Sampled rows are recomputed when they are opened.
  */
 final class BuiltInMatrixWork implements JobWork {
-  /** Of a run window: the rest is for evidence. */
+  /** The work may use 1/2 of the run window. The rest is reserved for evidence. */
   private static final int PART_OF_WINDOW = 2;
 
   private final Ticket ticket;
@@ -123,7 +123,7 @@ final class BuiltInMatrixWork implements JobWork {
     return input.operands(ticket.jobId(), round, before);
   }
 
-  /** The tree over the rows' roots of a finished round. */
+  /** Returns the Merkle tree over the row roots of a finished round. */
   private Merkle.Tree rowRoots(int round) {
     return tree(journal.unit(ticket.jobId(), round).rows());
   }
@@ -202,7 +202,7 @@ final class BuiltInMatrixWork implements JobWork {
     return new MatrixOpening.Proved(roots.get(round), work.path(round));
   }
 
-  /** Rows of a finished round once more. */
+  /** Recomputes the given rows of a finished round. */
   private SortedMap<Integer, int[]> again(MatrixInput input, int round, SortedSet<Integer> wanted) {
     TreeMap<Integer, int[]> rows = new TreeMap<>();
     try {

@@ -18,14 +18,14 @@ import network.assay.oracle.verify.training.Trainer;
 import network.assay.oracle.verify.training.TrainingInput;
 
 /**
- * A training: each checkpoint is a unit in the journal, from the first on; it goes on from the
- * last.
+ * A training job. Each checkpoint, including the initial state, is one unit in the journal. After a
+ * restart, training resumes from the last one.
  */
 final class BuiltInTrainingWork implements JobWork {
-  /** Parameters × samples that a slow core surely does in a second. */
+  /** A lower bound on the throughput of a slow core, in parameters × samples per second. */
   private static final long WORK_PER_S = 50_000_000L;
 
-  /** Of a run window: the rest is for evidence. */
+  /** The work may use 1/2 of the run window. The rest is reserved for evidence. */
   private static final int PART_OF_WINDOW = 2;
 
   private final Ticket ticket;

@@ -51,11 +51,11 @@ import network.assay.contracts.protocol.internal.ContainerSetup;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a job's container and keeps what came of it as the journal's unit 0: the evidence as its
- * rows, the result's plaintext as its result. A run that an earlier life began is taken up.
+ * Runs a job's container and stores the outcome as unit 0 in the journal, with the evidence as its
+ * rows and the plaintext as its result. A run that began before a restart is resumed.
  */
 sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
-  /** A sandbox that fails so often for one job will not do it at all. */
+  /** After this many sandbox failures the job is failed instead of retried. */
   private static final int SANDBOX_TRIES_MAX = 5;
 
   private static final Set<EndReason> MAY_BE_HOST_FAULTS =
@@ -78,7 +78,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
    */
   private volatile @Nullable StoredUnit witnessed;
 
-  /** What it was lent: the cards, and the ports outside that lead to those that it serves. */
+  /** The GPUs allocated to the job, and the host port for each of its served ports. */
   record Lent(List<GpuPool.Card> cards, SortedMap<Integer, Integer> ports) {}
 
   ContainerWork(Ticket ticket, Ports ports) {
@@ -111,7 +111,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     return containers.get().refusal(ticket.spec()).map(why -> "UNSUPPORTED: " + why);
   }
 
-  /** Runs it, unless its result is in the journal already. */
+  /** Runs the container, unless its result is already stored. */
   @Override
   public WorkOutcome run(LiveLog log)
       throws WorkRefusedException, PortException, InterruptedException {
@@ -126,7 +126,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     FilePackage.Input files = files(here, input());
     Lent lent = new Lent(cards(here), served(here));
     ModelWait.await(here.shared(), lent.cards(), jobId, coordinator);
-    // The loan comes from the journal too, and only the pool's cards are attested.
+    // The allocation is read from the untrusted journal, and only pool GPUs are attested.
     if (isAttested()
         && here.cards().cards().stream().filter(lent.cards()::contains).count()
             != lent.cards().size()) {
@@ -176,7 +176,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     return !JobIds.isMetered(ticket.jobId()) && (isMemoryFault || !job.paysForFailure());
   }
 
-  /** What the consumer is told of a failed GPU. Clearing the fault does not revive the job. */
+  /** Returns the consumer's message about a failed GPU. It stays even if the fault is cleared. */
   Optional<String> gpuFault() {
     if (gpuFault.isEmpty() && job.gpus() > 0 && containers.isPresent()) {
       Availability host = containers.get().availability();
@@ -200,7 +200,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     try {
       if (!outcome.delivered()) {
         String exit = outcome.exitCode().isPresent() ? " " + outcome.exitCode().getAsInt() : "";
-        // The detail may quote what the container said, and goes to the coordinator.
+        // The detail may quote the container's output, and is sent to the coordinator.
         String detail = ticket.spec().hidesFailures() ? "" : ": " + outcome.detail();
         throw new WorkRefusedException(outcome.reason() + exit + detail);
       }
@@ -215,7 +215,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     return WorkOutcome.COMPLETED;
   }
 
-  /** Keeps what a failed run wrote, if that fits a result. */
+  /** Stores a failed run's outputs, or only its evidence if they do not fit in a result. */
   private void keepFailure(Sandbox sandbox, ContainerOutcome outcome, Lent lent, LiveLog log)
       throws WorkRefusedException, IOException {
     if (!outcome.delivered()) {
@@ -253,19 +253,19 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     return input;
   }
 
-  /** What fails for a moment is tried again; what stays broken is said, so that it is refunded. */
+  /** Returns a retryable error, or fails the job for a refund after too many sandbox errors. */
   PortException failed(Exception e) throws WorkRefusedException {
     int failures = sandboxFailures + 1;
     sandboxFailures = failures;
     if (failures >= SANDBOX_TRIES_MAX) {
-      // An engine's complaint may quote the container, too.
+      // An engine's error message may also quote the container's output.
       String last = ticket.spec().hidesFailures() ? "" : "; last error: " + e.getMessage();
       throw new WorkRefusedException("SANDBOX_FAILED: " + failures + " times" + last, e);
     }
     return new PortException("sandbox: " + e.getMessage(), e);
   }
 
-  /** The ports outside that lead to what it serves; its consumer is told where they are. */
+  /** Allocates host ports for the job's served ports, and reports them to the consumer. */
   private SortedMap<Integer, Integer> served(Containers here)
       throws PortException, WorkRefusedException {
     if (job.serve().isEmpty()) {
@@ -279,7 +279,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     return served;
   }
 
-  /** The job's state once it has its image. */
+  /** Returns the progress message for a job whose image is ready. */
   private static String ready(Containers here, SortedMap<Integer, Integer> served) {
     if (served.isEmpty()) {
       return "The image is ready.";
@@ -355,7 +355,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
             new RunOptions(job.features(), secrets, setup, volume(), !isRepeated(ticket.spec())));
   }
 
-  /** Its result must then equal that of other nodes, which may be of an older release. */
+  /** Whether other nodes, possibly of an older release, must reproduce the job's result. */
   static boolean isRepeated(JobSpec spec) {
     return spec.replicas().isPresent()
         || spec.container().orElseThrow().has(ContainerFeature.REPLAYED);
@@ -402,7 +402,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
   }
 
   private void store(byte[] evidence, byte[] result) {
-    // After a restart, an attested job asks the sandbox again, which may have to run it anew.
+    // After a restart, an attested job asks the sandbox again, which may have to rerun it.
     if (!isAttested() || journal.unitCount(ticket.jobId()) == 0) {
       journal.putUnit(ticket.jobId(), 0, evidence, result);
     }
@@ -430,7 +430,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     return ticket.spec().replicas().isPresent();
   }
 
-  /** One unit with one row: what came of it. */
+  /** Describes the run as one unit, whose only row is the container's evidence. */
   @Override
   public Made made() {
     StoredUnit unit = unit();
@@ -444,13 +444,13 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
         unit.result());
   }
 
-  /** Of replicated work it is shown later. */
+  /** Returns the container's evidence. A replica withholds it until its opening. */
   @Override
   public byte[] section() {
     return isReplicated() ? new byte[0] : unit().rows();
   }
 
-  /** The consumer's word takes the place of rows; or what came of it, for those who compare. */
+  /** Returns the consumer's Acceptance or, for a replica, the data that the oracles compare. */
   @Override
   public byte[] opening(WorkCommit commit, List<Bytes32> seeds) {
     if (!isReplicated()) {

@@ -30,9 +30,9 @@ import network.assay.contracts.protocol.WorkCommit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One job's evidence, read from the journal and made where it is missing. Each step finds what an
- * earlier life already wrote: the ciphertext is sealed once, the WorkCommit decided once, the
- * bundle assembled once.
+ * One job's evidence, read from the journal or created if it is missing. Each step reuses what was
+ * stored before a restart, so the ciphertext, the WorkCommit and the bundle are each created only
+ * once.
  */
 final class Evidence {
   private final Ticket ticket;
@@ -69,10 +69,7 @@ final class Evidence {
             new IllegalStateException("expected " + artifact + " in the journal, got nothing"));
   }
 
-  /**
-   * The signed commitment to finished work; everything in it is durable before the signature is
-   * made.
-   */
+  /** Returns the signed WorkCommit. Its content is stored durably before it is signed. */
   Signed<WorkCommit> commit() {
     long jobId = ticket.jobId();
     if (isCommitted()) {
@@ -206,15 +203,15 @@ final class Evidence {
     return journal.artifact(ticket.jobId(), Artifact.BUNDLE);
   }
 
-  /** Whether the consumer's acceptance is here. */
+  /** Whether the consumer's Acceptance is stored. */
   boolean isAccepted() {
     return journal.artifact(ticket.jobId(), Artifact.ACCEPTANCE).isPresent();
   }
 
   /**
-   * Keeps the consumer's acceptance of this result.
+   * Verifies and stores the consumer's Acceptance of this result.
    *
-   * @param bytes hostile
+   * @param bytes untrusted bytes from the coordinator
    */
   void accepted(byte[] bytes) throws PortException {
     WorkCommit commit = commit().message();

@@ -11,15 +11,15 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.content.InputSealing;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 
-/** What a consumer sent for his container. */
+/** Decrypts and parses the input that a consumer sent for a container. */
 final class GivenFiles {
   private GivenFiles() {}
 
   /**
-   * The files by path below {@code /assay/in}.
+   * Returns the input files by their path below {@code /assay/in}.
    *
-   * @param input as it travelled and lies in the journal: hostile, and maybe sealed
-   * @throws ProtocolException by name; of a sealed input without a word of what is in it
+   * @param input the untrusted and possibly sealed input, as received
+   * @throws ProtocolException if the input is invalid; the message reveals no sealed content
    */
   static FilePackage.Input of(Ticket ticket, InputKeys keys, byte[] input) {
     ContainerJob job = ticket.spec().container().orElseThrow();

@@ -18,18 +18,18 @@ import network.assay.contracts.protocol.content.InputSealing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes keys for sealed inputs, has the hardware vouch for them, and keeps their secrets in memory
- * alone: no disk ever holds what opens an input, and a restart gives back the jobs whose inputs it
- * cannot read any more.
+ * Creates the keys for sealed inputs, and has the TEE attest them if there is one. Private keys are
+ * kept only in memory, so no disk holds anything that decrypts an input. After a restart, jobs
+ * whose inputs can no longer be decrypted are failed and refunded.
  */
 public final class InputKeyRing implements InputKeys {
-  /** A consumer has the second half of it to seal and order. */
+  /** A key's lifetime. It is replaced halfway, which leaves consumers an hour to order. */
   private static final long LIFE_S = 2 * 3_600;
 
-  /** One an hour: a week, longer than any job waits and runs. */
+  /** The number of private keys kept. At one new key an hour, they cover more than a week. */
   private static final int KEPT_MAX = 200;
 
-  /** A coordinator that lost its database forgot it. */
+  /** The key is republished at this interval, in case the coordinator lost its database. */
   private static final long REPUBLISH_NS = 300_000_000_000L;
 
   private final DeviceSigner signer;
@@ -42,7 +42,7 @@ public final class InputKeyRing implements InputKeys {
 
   private record Published(Signed<InputKey> key, Tee.Attestation evidence, long toldNs) {}
 
-  /** A ring without keys; {@link #publish} makes the first. */
+  /** Creates an empty key ring. {@link #publish} creates the first key. */
   public InputKeyRing(DeviceSigner signer, Tee tee, Clock clock) {
     this.signer = signer;
     this.tee = tee;
@@ -50,15 +50,15 @@ public final class InputKeyRing implements InputKeys {
   }
 
   /**
-   * Tells the coordinator the current key, where it is new or was not told for a while.
+   * Publishes the current key if it is new or due to be republished.
    *
-   * @throws PortException where the hardware or the coordinator does not answer; ask again
+   * @throws PortException if the TEE or the coordinator does not respond; the caller should retry
    */
   public void publish(Coordinator coordinator) throws PortException {
     Published known = current;
     long nowNs = clock.monotonicNs();
     if (known == null || known.key().message().validUntil() - nowS() <= LIFE_S / 2) {
-      // Kept before it is told: while the coordinator is away no second one is made.
+      // Store the key before publishing it, so that a coordinator outage creates no more keys.
       known = made(nowNs - REPUBLISH_NS);
       current = known;
     }

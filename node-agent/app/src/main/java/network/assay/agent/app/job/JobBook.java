@@ -37,13 +37,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All jobs of this agent: takes assignments in, takes up again what the journal has, and keeps each
- * moving.
+ * Holds all jobs of this agent. It admits assignments, resumes the journal's jobs, and drives each
+ * job forward.
  */
 public final class JobBook {
   private static final Logger LOG = LoggerFactory.getLogger(JobBook.class);
 
-  /** Each with its input, and one look at the chain a round. */
+  /** Bounds the promises, because each keeps its input in memory and costs RPC requests. */
   private static final int PROMISES_MAX = 64;
 
   /** A block that was mined before the deadline may be seen after it. */
@@ -64,16 +64,16 @@ public final class JobBook {
   private final Map<Long, JobDriver> drivers = new ConcurrentHashMap<>();
   private final Map<Long, Moment> lastLooks = new ConcurrentHashMap<>();
 
-  /** Accepted before they were on chain, where they may come at any moment. */
+  /** The jobs that were accepted before they were on chain, and may be opened at any moment. */
   private final Map<Long, Promise> promises = new ConcurrentHashMap<>();
 
   /**
-   * A book without jobs; call {@link #resume} next.
+   * Creates an empty job book. Call {@link #resume} next.
    *
-   * @param bootId random, new at every start of the process
-   * @param concurrentMax what the offer says: jobs at a time; finished ones that wait for their
-   *     verdict do not count on the worker, but the contract counts them until they are reported
-   * @param executor runs effects, many at a time, most of them waiting
+   * @param bootId a random id that is new at every start of the process
+   * @param concurrentMax the offer's limit on concurrent jobs; a finished job frees its worker
+   *     slot, but the contract counts it until it is reported
+   * @param executor runs many effects concurrently, most of which block
    */
   public JobBook(
       DeviceProfile self,
@@ -91,15 +91,15 @@ public final class JobBook {
     this.signer = signer;
     this.machine = new JobMachine(self, policy);
     this.worker = new Worker(ports, signer, telemetry, bootId, concurrentMax);
-    // Joined jobs are bounded on chain; reported ones wait here for their bucket. The bound is
-    // against a flood.
+    // The contract limits running jobs, but reported jobs stay here until their pay is released.
+    // This limit only guards against a flood.
     this.jobsMax = 1_000 + concurrentMax;
     this.executor = executor;
     this.unpaid = new UnpaidOrders(ports.chain(), self.device());
     this.now = now;
   }
 
-  /** Takes up every job that is not over, where its journal entry left it. */
+  /** Resumes every unfinished job from its journal entry, and loads the promises. */
   public void resume() {
     for (Journal.Entry entry : ports.journal().unfinished()) {
       Ticket ticket = ticket(entry.assignment());
@@ -114,8 +114,8 @@ public final class JobBook {
   }
 
   /**
-   * An assignment that was admitted before is not asked again whether it can be run: it must be
-   * finished or failed.
+   * Rebuilds an admitted job's ticket. The check for support is skipped, because the job must be
+   * finished or failed in any case.
    */
   private Ticket ticket(Assignment assignment) {
     return switch (Admission.examine(assignment, self, spec -> true)) {
@@ -130,9 +130,9 @@ public final class JobBook {
   }
 
   /**
-   * Judges what the coordinator sent, and starts the job if it is ours.
+   * Validates an assignment from the coordinator, and starts the job if it is admitted.
    *
-   * @return why it was left alone; empty where the job was started or known
+   * @return why it was ignored; empty if the job was started or is already known
    */
   public Optional<String> offerAssignment(Assignment assignment) throws PortException {
     if (drivers.containsKey(assignment.jobId())
@@ -171,7 +171,7 @@ public final class JobBook {
         : refusal.toString();
   }
 
-  /** What runs under our card was accepted by our device's key: it must be finished or failed. */
+  /** Returns why to ignore the job. A job that this device has accepted is never ignored. */
   private Optional<String> reasonToLeave(Ticket ticket, ChainFacts facts) throws PortException {
     if (facts.state() == JobState.RUNNING && facts.bound()) {
       return Optional.empty();
@@ -191,10 +191,10 @@ public final class JobBook {
   }
 
   /**
-   * Accepts an order that is not on chain yet, if it is one for us: what binds us is only what the
-   * contract makes of it, under the terms of our own offer.
+   * Accepts a suitable order that is not on chain yet. The Accept binds the device only once the
+   * contract opens the job, under the terms of the device's own offer.
    *
-   * @return why it was left alone; empty where the Accept was handed in
+   * @return why the order was declined; empty if the Accept was sent
    */
   public Optional<String> offerAsked(Assignment assignment) throws PortException {
     if (drivers.containsKey(assignment.jobId())
@@ -233,7 +233,7 @@ public final class JobBook {
     return wrong;
   }
 
-  /** The coordinator lost what a job of ours is about: it has it back as far as we have it. */
+  /** Resends a job's assignment and input, if still stored, to a coordinator that lost them. */
   public void remind(long jobId) throws PortException {
     Optional<Journal.Entry> known = ports.journal().find(jobId);
     Optional<byte[]> input = ports.journal().artifact(jobId, Artifact.INPUT);
@@ -242,7 +242,7 @@ public final class JobBook {
     }
   }
 
-  /** A promise's job comes from the chain itself: whoever opened it may be dead by now. */
+  /** Checks on chain whether a promised job was opened, as the coordinator may have crashed. */
   private void look(Promise promise) {
     Ticket ticket = ticket(promise.assignment());
     try {
@@ -251,7 +251,7 @@ public final class JobBook {
       if (facts.bound() && (facts.state() == JobState.RUNNING || facts.liableUntilS() > 0)) {
         begin(promise, ticket);
       } else if (facts.state() != JobState.NONE || isPast(promise)) {
-        // Opened without our Accept, or never: then it is assigned to us as any other, or not.
+        // It expired, or was opened without our Accept and arrives as a normal assignment.
         forget(promise);
       }
     } catch (PortException e) {
@@ -287,7 +287,7 @@ public final class JobBook {
     }
   }
 
-  /** Reads the chain for every job and tells it; to be called every block or so. */
+  /** Reads each job's state from the chain and passes it on. Call this about once per block. */
   public void look() {
     boolean arePromisesDue = arePromisesDue();
     promises.values().stream().filter(each -> arePromisesDue || isPast(each)).forEach(this::look);
@@ -340,7 +340,7 @@ public final class JobBook {
     }
   }
 
-  /** Lets time pass; to be called several times a second. */
+  /** Sends a tick to every job and removes the finished ones. Call it several times a second. */
   public void tick() {
     drivers.values().forEach(driver -> driver.post(new Event.Tick()));
     drivers.values().removeIf(JobDriver::isOver);
@@ -351,12 +351,12 @@ public final class JobBook {
     return drivers.values().stream().flatMap(driver -> driver.kept().stream()).toList();
   }
 
-  /** How many jobs use the machine, or are counted by the market of fixed prices. */
+  /** Returns the number of jobs that use the machine or count in the fixed-price market. */
   public long occupying() {
     return occupants().count();
   }
 
-  /** How many of those are interruptible rentals. */
+  /** Returns how many of the {@link #occupying} jobs are interruptible rentals. */
   public int interruptible() {
     return Math.toIntExact(
         occupants().filter(job -> job.ticket().spec().has(ContainerFeature.INTERRUPTIBLE)).count());
@@ -369,7 +369,7 @@ public final class JobBook {
         .filter(job -> !Vacancy.hasVacated(ports.journal(), job.jobId(), job.phase()));
   }
 
-  /** What is going on, for {@code status}. */
+  /** Returns the unfinished jobs, for {@code status}. */
   public List<JobLine> lines() {
     return drivers.values().stream()
         .map(driver ->
@@ -381,7 +381,7 @@ public final class JobBook {
         .toList();
   }
 
-  /** The newest jobs, finished ones too, as the journal has them. */
+  /** Returns the newest jobs in the journal, including finished ones. */
   public List<JobLine> recent(int limit) {
     return ports.journal().recent(limit).stream()
         .map(entry ->
@@ -390,7 +390,7 @@ public final class JobBook {
         .toList();
   }
 
-  /** One job, for people. */
+  /** One job's line in the status output. */
   public record JobLine(String jobId, String phase, String note, String trouble) {
 
     /** Whether the job only waits for a challenge or liability window to end. */

@@ -22,16 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one job moving: feeds events to the machine, writes a new phase down before anything is
- * done about it, and runs what is wanted, each want once at a time and again after a pause where it
- * failed.
+ * Drives one job. It feeds events to the state machine, persists a new phase before acting on it,
+ * and runs the requested effects: one at a time per key, retried with backoff.
  */
 final class JobDriver {
   private static final Logger LOG = LoggerFactory.getLogger(JobDriver.class);
   private static final long PAUSE_MS_MIN = 200;
   private static final long PAUSE_MS_MAX = 5_000;
 
-  /** When a want that failed may be tried again. */
+  /** The backoff of a failed effect: when it may be retried, and the current delay. */
   private record Pause(long untilMs, long lengthMs) {}
 
   private final JobMachine machine;
@@ -64,12 +63,12 @@ final class JobDriver {
     return job;
   }
 
-  /** Empty until the chain has been read. */
+  /** Returns the job with its evidence, or empty if it is closed or the chain is not read yet. */
   synchronized Optional<KeptJob> kept() {
     return job.chain().filter(_ -> job.phase() != Phase.CLOSED).map(_ -> effects.kept(job));
   }
 
-  /** The last thing that went wrong, for {@code status}; empty where nothing did. */
+  /** Returns the last error for {@code status}, or an empty string if there is none. */
   synchronized String trouble() {
     return trouble;
   }
@@ -88,12 +87,11 @@ final class JobDriver {
         .isPresent();
   }
 
-  /** Whether nothing is left to do for this job. */
   synchronized boolean isOver() {
     return forgotten;
   }
 
-  /** Lets the machine judge an event, and starts what it wants. */
+  /** Applies an event to the state machine, and starts the resulting effects. */
   synchronized void post(Event event) {
     if (forgotten) {
       return;
@@ -111,7 +109,7 @@ final class JobDriver {
     job = step.job();
     Set<String> wanted = new HashSet<>();
     step.effects().forEach(effect -> wanted.add(effect.key()));
-    // Work that nobody wants any more is stopped; everything else ends by itself soon.
+    // Cancel an execution that is no longer needed. The other effects are short-lived.
     Future<?> working = running.get(new Effect.Execute().key());
     if (working != null && !wanted.contains(new Effect.Execute().key())) {
       working.cancel(true);
@@ -143,8 +141,8 @@ final class JobDriver {
     } catch (PortException | RuntimeException e) {
       failed(effect, String.valueOf(e.getMessage()));
     } catch (Error e) {
-      // Out of memory, a native library that does not load: the want must not count as running for
-      // ever.
+      // After an Error, such as out of memory or a native library that fails to load, the effect
+      // must not stay marked as running.
       failed(effect, e.toString());
       throw e;
     }

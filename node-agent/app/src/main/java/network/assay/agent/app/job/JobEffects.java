@@ -32,7 +32,7 @@ import network.assay.contracts.protocol.matrix.EntryOpening;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Does what the machine wants for one job. Every effect may be done again at any time. */
+/** Executes the state machine's effects for one job. Every effect is safe to repeat. */
 final class JobEffects {
   private static final Logger LOG = LoggerFactory.getLogger(JobEffects.class);
 
@@ -62,7 +62,7 @@ final class JobEffects {
             ticket, work, ports.journal(), signer, new BundleAssembler(signer, ports.tee()));
   }
 
-  /** Does one effect for the job as it stands; empty where nothing is to be told. */
+  /** Executes one effect, and returns the resulting event if there is one. */
   Optional<Event> run(Effect effect, AgentJob job) throws PortException, InterruptedException {
     if (Vacancy.hasVacated(job.jobId(), job.phase())) {
       executor.execute(vacancy::report);
@@ -89,7 +89,7 @@ final class JobEffects {
       case Effect.EndRun _ -> {
         work.end();
         if (ticket.spec().has(ContainerFeature.RENTAL)) {
-          vouchers.redeem(0); // Its last snapshot may take longer than the market waits.
+          vouchers.redeem(0); // The last snapshot may outlast the market's deadline.
         }
         yield Optional.empty();
       }
@@ -136,7 +136,7 @@ final class JobEffects {
       }
       case Effect.AnswerDemands _ -> {
         answerDemands();
-        yield Optional.empty(); // what came of it, the next look at the chain tells
+        yield Optional.empty(); // The next poll of the chain shows the result.
       }
       case Effect.ClaimPay _ -> {
         ports.chain().claim();
@@ -210,8 +210,7 @@ final class JobEffects {
   }
 
   /**
-   * Everything that could make the work impossible is looked at before we sign that we have the
-   * input.
+   * Returns why the input is unusable, if it is. This must be checked before the Accept is signed.
    */
   Optional<String> wrongInput(byte[] input) {
     int want = ticket.spec().inputBytes();
@@ -279,7 +278,7 @@ final class JobEffects {
     }
   }
 
-  /** Live telemetry is a courtesy: the bundle holds every batch again. */
+  /** Sends live telemetry on a best-effort basis. The bundle also contains every batch. */
   private void sendLive(AgentJob job, SignedBatch batch) {
     job.committee()
         .map(Committee::keys)
@@ -335,7 +334,7 @@ final class JobEffects {
     ports.oracles().opening(committee(job), oracle, opening.signed(), opening.content());
   }
 
-  /** Of grade ACCEPTED the consumer's word takes the place of rows; one effect asks at a time. */
+  /** Fetches the Acceptance that is the opening at grade ACCEPTED, one caller at a time. */
   private synchronized void awaitAcceptance() throws PortException {
     if (!evidence.isAccepted()) {
       evidence.accepted(
@@ -347,7 +346,7 @@ final class JobEffects {
     }
   }
 
-  /** A sandbox that is broken must not keep the consumer's money: what is left goes later. */
+  /** Ignores a failed stop, so that a broken sandbox does not delay the consumer's refund. */
   private void stopIfPossible() {
     try {
       work.stop();

@@ -12,8 +12,8 @@ import network.assay.contracts.protocol.WorkCommit;
 import network.assay.contracts.protocol.matrix.EntryOpening;
 
 /**
- * One job's work, and everything in which kinds of work differ for an agent. All that comes of it
- * is in the journal: another object of a later life goes on where this one stopped.
+ * The workload-specific part of a job. All progress is stored in the journal, so a new instance
+ * continues the work after a restart.
  */
 interface JobWork {
 
@@ -33,28 +33,28 @@ interface JobWork {
   }
 
   /**
-   * Why work cannot be done on this input; empty where it can. Asked before we sign that we have
-   * it.
+   * Returns why the input is unusable, or empty if it is valid. Called before the Accept.
    *
-   * @param input with the length and root that the specification names
+   * @param input an input whose length and content root match the specification
    */
   Optional<String> unusable(byte[] input) throws WorkRefusedException;
 
   /**
-   * Works through whatever is missing in the journal.
+   * Runs the part of the work that is not yet in the journal.
    *
-   * @throws WorkRefusedException where it cannot be done, or ended badly: the job fails
-   * @throws PortException where the machine failed: nobody knows yet what came of it
+   * @throws WorkRefusedException if the work is impossible or failed, which fails the job
+   * @throws PortException if the machine failed, so that the outcome is unknown and the call is
+   *     retried
    */
   WorkOutcome run(LiveLog log) throws WorkRefusedException, PortException, InterruptedException;
 
-  /** What finished work is committed to with. */
+  /** Returns the values for the WorkCommit of the finished work. */
   Made made();
 
   /**
    * The parts of a WorkCommit that depend on the work.
    *
-   * @param plaintext of the result, to be sealed
+   * @param plaintext the result before it is sealed
    */
   @SuppressWarnings("ArrayRecordComponent") // sealed at once, never compared
   record Made(
@@ -66,7 +66,7 @@ interface JobWork {
       Bytes32 plaintextRoot,
       byte[] plaintext) {}
 
-  /** Section 13 of the bundle; empty where there is none. */
+  /** Returns section 13 of the bundle, or no bytes if the workload has none. */
   default byte[] section() {
     return new byte[0];
   }
@@ -79,20 +79,20 @@ interface JobWork {
     return false;
   }
 
-  /** Its paid time is over: what it has done by now is what {@link #run} ends with. */
+  /** Ends the work because its paid time is over. {@link #run} completes with what is done. */
   default void end() throws PortException {}
 
-  /** One entry of committed matrix work, for whom the court lets demand it. */
+  /** Opens one entry of a committed matrix product, in answer to a demand on chain. */
   default EntryOpening entry(int round, int i, int j) throws PortException {
     throw new PortException("only matrix work has entries that can be demanded");
   }
 
-  /** Hands in what the sealed result refers to, before it: whoever sees it finds them. */
+  /** Uploads the result's large files. They go first, so that its references always resolve. */
   default void deliver() throws PortException {}
 
-  /** Ends what may still run of it. */
+  /** Stops any part of the work that is still running. */
   default void stop() throws PortException {}
 
-  /** Removes what it left outside the journal. */
+  /** Removes the work's data outside the journal. */
   default void forget() throws PortException {}
 }

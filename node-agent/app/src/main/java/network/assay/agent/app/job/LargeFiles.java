@@ -20,8 +20,8 @@ import network.assay.contracts.protocol.StoredFile;
 import network.assay.contracts.protocol.content.ContentHasher;
 
 /**
- * What a container reads and writes and no memory holds: files come and go sealed through the
- * coordinator's store, segment by segment.
+ * Transfers a container's inputs and outputs that are too large for memory. They are streamed in
+ * sealed segments through the coordinator's store.
  */
 final class LargeFiles {
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -34,7 +34,7 @@ final class LargeFiles {
     this.coordinator = coordinator;
   }
 
-  /** An input, opened while it arrives; whoever reads it checks its root. */
+  /** Streams and decrypts an input. The caller must check its content root. */
   InputStream open(StoredFile file) throws IOException {
     try {
       return SealedFile.open(
@@ -47,8 +47,8 @@ final class LargeFiles {
   }
 
   /**
-   * Finds how the outputs that are too long for the result will be sealed, each with a key of its
-   * own. Nothing is kept but these references: the same bytes come again from file and key.
+   * Picks a key for each output that is too large for the result, and computes its sealed root.
+   * Only these references are stored, because the file and the key reproduce the ciphertext.
    */
   SortedMap<String, StoredFile> references(ContainerEvidence evidence, Sandbox sandbox, RunId run)
       throws IOException {
@@ -80,7 +80,7 @@ final class LargeFiles {
     }
   }
 
-  /** Hands in what the result refers to; what is there already is not sent again. */
+  /** Uploads the files that the result refers to, skipping what is already uploaded. */
   void deliver(Journal journal, Sandbox sandbox, RunId run) throws PortException {
     FilePackage.Result result =
         FilePackage.readResult(

@@ -38,7 +38,7 @@ final class LiveLog implements AutoCloseable {
   private static final String TOO_FAST =
       "assay: Lines are missing here. The log was too fast to send.";
 
-  /** Sealed, even of three bytes each, they fit {@link LogLine#CHARS_MAX}. */
+  /** Once sealed, this many characters of three bytes each fit {@link LogLine#CHARS_MAX}. */
   private static final int SEALED_CHARS_MAX = 1_000;
 
   private final long jobId;
@@ -55,7 +55,9 @@ final class LiveLog implements AutoCloseable {
   private volatile boolean reachable;
 
   /**
-   * @param seal where the coordinator must not read what the job says
+   * Starts the sender thread.
+   *
+   * @param seal encrypts each line, if the coordinator must not read the log
    */
   LiveLog(long jobId, Coordinator coordinator, Clock clock, Optional<UnaryOperator<String>> seal) {
     this.seal = seal;
@@ -70,7 +72,7 @@ final class LiveLog implements AutoCloseable {
     rotates = true;
   }
 
-  /** Takes a line to be told; beyond the bound it is dropped. */
+  /** Queues a line for sending. A line beyond the limit is dropped unless the log rotates. */
   void say(long seq, String kind, String text) {
     if (seq >= LogLine.LINES_MAX && !rotates) {
       return;
@@ -110,7 +112,7 @@ final class LiveLog implements AutoCloseable {
     lastLines.add(text);
   }
 
-  /** Takes what the job used so far; only the newest is told. */
+  /** Records the job's resource usage so far. Only the newest value is sent. */
   void uses(Counters counters) {
     if (!counters.equals(Counters.unknown())) {
       used.set(counters);

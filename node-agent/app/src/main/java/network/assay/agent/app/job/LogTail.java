@@ -15,16 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows a container's log file from its beginning, so that a line has the same number in every
- * life of the agent. Stdout and stderr are one pipe: all of it is told as stdout. Now and then also
- * says what the container used so far.
+ * Follows a container's log file from its beginning, so that a line keeps its number after a
+ * restart of the agent. Stdout and stderr share one pipe, and are both reported as stdout. The
+ * container's resource usage is also reported periodically.
  */
 final class LogTail implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogTail.class);
 
   private static final long LOOK_MS = 200;
 
-  /** Looks between two at the counters. */
+  /** The number of log polls between two readings of the usage counters. */
   private static final int COUNT_EVERY = 10;
 
   private static final int CHUNK_BYTES = 64 * 1024;
@@ -69,7 +69,7 @@ final class LogTail implements AutoCloseable {
       try {
         Thread.sleep(LOOK_MS);
       } catch (InterruptedException e) {
-        // Closed: one last look.
+        // The tail was closed. Read the log one last time.
         over = true;
       }
     }
@@ -79,7 +79,7 @@ final class LogTail implements AutoCloseable {
     }
   }
 
-  /** Reads on from where the last look ended. */
+  /** Reads the bytes that were added since the last poll. */
   private void look() {
     try {
       if (rotates) {
@@ -88,7 +88,7 @@ final class LogTail implements AutoCloseable {
         readWhole();
       }
     } catch (IOException e) {
-      // Not there yet, cut to its limit, or gone already: the log's root tells what was kept.
+      // The log is missing or truncated. The evidence has the root of what was kept.
       LOG.debug("log of {}: {}", run, e.getMessage());
     }
   }
@@ -104,7 +104,7 @@ final class LogTail implements AutoCloseable {
     }
   }
 
-  /** While the job runs, one look reads a bounded part, so that a flood costs little CPU. */
+  /** Reads a bounded amount per poll while the job runs, so that a flood costs little CPU. */
   private void readRotating() throws IOException {
     for (int parts = 0; parts < PARTS_PER_LOOK || over; parts++) {
       Sandbox.LogPart part = sandbox.log(run, read);
@@ -134,7 +134,7 @@ final class LogTail implements AutoCloseable {
     }
   }
 
-  /** A progress bar redraws its line without ending it, so one state in a while is sent. */
+  /** Adds a byte to the line. A line that a progress bar redraws is sent only periodically. */
   private void add(byte b) {
     if (redrawn) {
       if (line.size() > 0 && System.nanoTime() - redrawnNs > REDRAW_NS) {
@@ -158,7 +158,7 @@ final class LogTail implements AutoCloseable {
     redrawn = false;
   }
 
-  /** Takes what is there, and ends. */
+  /** Reads the rest of the log, and stops following it. */
   @Override
   public void close() {
     over = true;

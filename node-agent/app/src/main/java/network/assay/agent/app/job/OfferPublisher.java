@@ -25,13 +25,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a signed offer out with the coordinator; one publisher for each unit that is sold. */
+/** Keeps a signed offer published at the coordinator. Each pricing unit has its own publisher. */
 public final class OfferPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(OfferPublisher.class);
 
-  /**
-   * A coordinator that was restarted forgot us: tell it again even where the offer still stands.
-   */
+  /** A valid offer is republished at this interval, in case the coordinator has restarted. */
   private static final long REPUBLISH_MS = 15_000;
 
   /** How many more concurrent jobs an offer must allow than its terms say. */
@@ -64,11 +62,11 @@ public final class OfferPublisher {
   private List<Bytes32> listed = List.of();
 
   /**
-   * A desk without an offer.
+   * Creates a publisher that has no offer yet.
    *
-   * @param models asked before each round, because the governor may revoke a program
-   * @param hardware asked before each round, because a GPU or a feature may be withdrawn
-   * @param draining asked before each round; while it says so, the offer is withdrawn
+   * @param models polled before each round, because the governor may revoke a program
+   * @param hardware polled before each round, because a GPU or a feature may be withdrawn
+   * @param draining polled before each round; the offer is withdrawn while it returns true
    */
   public OfferPublisher(
       OfferTerms terms,
@@ -109,7 +107,7 @@ public final class OfferPublisher {
     return this;
   }
 
-  /** Call before the first round. This offer lists the hardware's limits after this change. */
+  /** Sets a function that adjusts the offer's resource limits. Call before the first round. */
   public OfferPublisher withLimits(UnaryOperator<Resources> change) {
     limits = change;
     return this;
@@ -137,7 +135,7 @@ public final class OfferPublisher {
     return this;
   }
 
-  /** Call before the first round. These are listed while the oracles would pay for them. */
+  /** Lists these capabilities while the oracles accept the TEE. Call before the first round. */
   public OfferPublisher withAttestedContainers(Supplier<List<Bytes32>> capabilities) {
     attestedContainers = capabilities;
     return this;
@@ -153,15 +151,15 @@ public final class OfferPublisher {
     return tee.obstacle().isEmpty() ? terms.grades() : terms.grades() & ~Grade.ATTESTED.bit();
   }
 
-  /** The coordinator was away: the next round tells it the offer again. */
+  /** Makes the next round republish the offer, for example after a coordinator outage. */
   public void tellAgain() {
     forgotten = true;
   }
 
   /**
-   * Publishes an offer where none stands or half of its time is over.
+   * Publishes the offer if it is new, changed or due, or withdraws it while draining.
    *
-   * @return whether the coordinator took one now, and so works
+   * @return whether the coordinator accepted an offer in this call, and is thus reachable
    */
   public boolean renew(long chainTimeS) throws PortException {
     try {
@@ -174,17 +172,17 @@ public final class OfferPublisher {
     }
   }
 
-  /** The offer that was published last, as far as it still stands. */
+  /** Returns the last published offer, unless it has expired or was withdrawn. */
   public Optional<Signed<Offer>> standing(long chainTimeS) {
     return Optional.ofNullable(standing).filter(offer -> offer.message().expiry() > chainTimeS);
   }
 
-  /** Why the last round failed; empty where it did not. */
+  /** Returns why the last round failed, or an empty string if it succeeded. */
   public String trouble() {
     return trouble;
   }
 
-  /** A newer offer for no jobs replaces the standing one, and its nonce prevents a replay. */
+  /** Withdraws the offer by publishing one for zero jobs, whose nonce prevents a replay. */
   private boolean withdraw(long chainTimeS) throws PortException {
     if (withdrawn && !forgotten) {
       return false;
@@ -242,8 +240,8 @@ public final class OfferPublisher {
   }
 
   /**
-   * The wall clock as the nonce: it only has to grow, also over restarts and lost journals. The
-   * market counts a device's volume over all offers, so this one's ceiling starts from there.
+   * Builds an offer. Its nonce is the wall clock, which grows even if the journal is lost. The
+   * market sums a device's volume over all offers, so the limit is added to the current volume.
    */
   private Offer offer(long chainTimeS, int concurrentMax, BigInteger asked) throws PortException {
     return new Offer(

@@ -7,17 +7,16 @@ import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Offer;
 
 /**
- * What this operator sells.
+ * The terms of a provider's offer.
  *
- * @param price per job or second, as the unit says, token base units
- * @param volumeMax sum of the prices of all jobs that may join before the offer is renewed
+ * @param price the price of a job or a second, depending on the unit, in base units
+ * @param volumeMax the total price of the jobs that may be matched before the offer is renewed
  * @param regions bit set
  * @param grades bit set, bit {@code 1 << grade}
- * @param ttlS how long an offer stands, chain seconds; it is renewed at half of that
+ * @param ttlS the offer's lifetime in chain seconds; it is renewed halfway
  * @param unit {@link Offer#FIXED} or {@link Offer#RATE}
- * @param pricePerSecond beside a fixed price: what a second of a container costs; empty where none
- *     are sold so
- * @param pricePerRequest what a request of a session costs; empty where none are sold
+ * @param pricePerSecond the price of a metered container; empty if none are sold
+ * @param pricePerRequest the price of a request in a session; empty if none are sold
  */
 public record OfferTerms(
     Bytes32 deviceClass,
@@ -33,7 +32,7 @@ public record OfferTerms(
     Optional<BigInteger> pricePerSecond,
     Optional<BigInteger> pricePerRequest) {
 
-  /** The other offer of this operator: containers by the second, if they are sold. */
+  /** Returns the terms of the second offer, for metered containers, if they are sold. */
   public Optional<OfferTerms> bySecond() {
     return pricePerSecond.map(each ->
         new OfferTerms(

@@ -24,11 +24,11 @@ import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.JobSpec;
 
 /**
- * Lends jobs what only one can have at a time: whole cards, and ports of this machine. What is lent
- * is written down first, so that a job has the same after a restart, and no two ever share one.
+ * Allocates exclusive resources to jobs: whole GPUs and host ports. An allocation is journaled
+ * first, so a job keeps it after a restart and no two jobs share a resource.
  */
 public final class ResourceAllocator {
-  /** While a job is in one of these, its container may be there. */
+  /** The phases in which a job's container may be running. */
   private static final Set<Phase> WORKING =
       EnumSet.of(Phase.ACCEPTED, Phase.EXECUTING, Phase.FAILING);
 
@@ -41,9 +41,9 @@ public final class ResourceAllocator {
   }
 
   /**
-   * The job's cards; the same each time.
+   * Allocates the job's GPUs, or returns those that it already has.
    *
-   * @throws PortException where too few are free now
+   * @throws PortException if too few are free
    */
   List<Card> cards(long jobId, int count, GpuPool pool, SharedCards shared) throws PortException {
     if (count == 0) {
@@ -64,7 +64,7 @@ public final class ResourceAllocator {
         .toList();
   }
 
-  /** The cards that were lent to this job; empty before it starts. */
+  /** Returns the GPUs allocated to this job, which are none before it starts. */
   List<Card> cardsOf(long jobId) {
     return journal.artifact(jobId, Artifact.CARDS).stream()
         .flatMap(bytes -> lines(bytes).stream())
@@ -94,9 +94,9 @@ public final class ResourceAllocator {
   }
 
   /**
-   * The ports outside that lead to a job's served ports; the same each time.
+   * Allocates a host port for each served port, or returns the job's existing allocation.
    *
-   * @throws PortException where too few are free now
+   * @throws PortException if too few are free
    */
   SortedMap<Integer, Integer> ports(long jobId, List<Integer> served, PublicPorts range)
       throws PortException {
@@ -118,9 +118,9 @@ public final class ResourceAllocator {
   }
 
   /**
-   * What the job has, or else what is chosen now.
+   * Returns the job's existing allocation, or makes and stores a new one.
    *
-   * @param choose given all that other jobs have
+   * @param choose picks the resources, given those that other jobs hold
    */
   private List<String> lend(
       long jobId, Artifact kind, Function<Set<String>, Optional<List<String>>> choose)

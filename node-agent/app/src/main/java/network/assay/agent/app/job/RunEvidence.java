@@ -12,7 +12,7 @@ import network.assay.contracts.protocol.ContainerEvidence;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 
-/** What this device says of a container that ended. */
+/** Builds the device's evidence for a container that has ended. */
 final class RunEvidence {
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -24,9 +24,9 @@ final class RunEvidence {
   private RunEvidence() {}
 
   /**
-   * Of replicated work it has a salt, new each time: what counts is the one in the journal.
+   * Builds the evidence. A replica's salt is new in each call, so only the journaled copy counts.
    *
-   * @param cards lent to the job; if a cluster assigned others, the evidence names those
+   * @param cards the job's GPUs; if a cluster assigned others, the evidence names those
    */
   static ContainerEvidence of(Ticket ticket, ContainerOutcome outcome, List<GpuPool.Card> cards) {
     ContainerJob job = ticket.spec().container().orElseThrow();
@@ -57,7 +57,7 @@ final class RunEvidence {
       return outcome.succeeded() ? 0 : ContainerEvidence.ENDED;
     }
     int own = outcome.exitCode().orElse(0);
-    // By the second, that code would say that the paid time ran out.
+    // For a job paid by vouchers, the code ENDED would mean that the paid time ran out.
     boolean ambiguous = own == ContainerEvidence.ENDED && job.has(ContainerFeature.VOUCHERS);
     return own > 0 && !ambiguous ? own : RULE_BROKEN;
   }

@@ -20,7 +20,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.ResultSealing;
 
-/** Works jobs through, at most so many at a time, with telemetry running beside each. */
+/** Runs a limited number of jobs at a time, and records telemetry for each. */
 final class Worker {
   private final Ports ports;
   private final DeviceSigner signer;
@@ -29,10 +29,10 @@ final class Worker {
   private final Semaphore slots;
 
   /**
-   * A worker.
+   * Creates a worker.
    *
-   * @param bootId random, new at every start of this process
-   * @param concurrentMax jobs worked on at a time; more wait
+   * @param bootId a random id that is new at every start of this process
+   * @param concurrentMax the most jobs that run at a time; further jobs wait
    */
   Worker(
       Ports ports,
@@ -48,9 +48,9 @@ final class Worker {
   }
 
   /**
-   * Works through whatever is missing in the journal.
+   * Waits for a free slot, then runs the job's remaining work.
    *
-   * @param live gets each telemetry batch
+   * @param live receives each telemetry batch
    */
   WorkOutcome work(Ticket ticket, JobWork work, Consumer<SignedBatch> live)
       throws WorkRefusedException, PortException, InterruptedException {
@@ -64,7 +64,7 @@ final class Worker {
     }
   }
 
-  /** The coordinator shows the log to anybody. */
+  /** Returns the cipher for a sealed log's lines, because the coordinator makes logs public. */
   private static Optional<UnaryOperator<String>> seal(Ticket ticket) {
     Order order = ticket.order();
     return ticket.spec().hasSealedLog()

@@ -1,4 +1,4 @@
-/** Drives jobs: runs what the job machine wants, and tells it what came of it. */
+/** Drives jobs: executes the state machine's effects, and feeds their results back as events. */
 @NullMarked
 package network.assay.agent.app.job;
 

@@ -1,4 +1,4 @@
-/** What the agent remembers through a power cut, in one SQLite file. */
+/** The agent's crash-safe journal, stored in one SQLite file. */
 @NullMarked
 package network.assay.agent.app.journal;
 

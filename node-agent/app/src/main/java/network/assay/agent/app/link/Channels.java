@@ -3,12 +3,12 @@ package network.assay.agent.app.link;
 import io.grpc.ManagedChannel;
 import network.assay.contracts.protocol.Bytes32;
 
-/** Opens channels to servers that are known by their key, not by a name. */
+/** Opens gRPC channels to servers that are authenticated by a pinned key instead of a name. */
 @FunctionalInterface
 public interface Channels {
 
   /**
-   * A channel that speaks only to the server with this key.
+   * Opens a channel that connects only to the server with this key.
    *
    * @param pin SHA-256 of the server's TLS SubjectPublicKeyInfo
    */

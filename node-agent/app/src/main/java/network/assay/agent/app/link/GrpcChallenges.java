@@ -29,12 +29,12 @@ import network.assay.contracts.wire.ChallengeRequest;
 import network.assay.contracts.wire.OracleChallengeGrpc;
 import network.assay.contracts.wire.SignedStruct;
 
-/** One challenge's way to one oracle at a time. Every answer's signature is checked here. */
+/** The gRPC client for the oracles' GPU challenges. It verifies the signature of every response. */
 public final class GrpcChallenges {
   private static final int AWAIT_S = 30;
   private static final int CALL_S = 20;
 
-  /** A check of many rows may wait for its turn behind other devices'. */
+  /** The timeout of an opening, whose check may be queued behind those of other devices. */
   private static final int OPENING_S = 600;
 
   private static final int CHUNK_WAIT_S = 60;
@@ -42,9 +42,6 @@ public final class GrpcChallenges {
   private final GrpcOracles oracles;
   private final Eip712Domain committeeDomain;
 
-  /**
-   * @param committeeDomain of what oracles sign
-   */
   public GrpcChallenges(GrpcOracles oracles, Eip712Domain committeeDomain) {
     this.oracles = oracles;
     this.committeeDomain = committeeDomain;
@@ -56,7 +53,7 @@ public final class GrpcChallenges {
         .withDeadlineAfter(patienceS, TimeUnit.SECONDS);
   }
 
-  /** Waits for a slot that draws this device; refused where none came in time. */
+  /** Waits until the oracle challenges this device, and throws if it does not in time. */
   public ReceivedChallenge await(Committee committee, Address oracle, Signed<AgentHello> hello)
       throws PortException {
     try {
@@ -94,7 +91,7 @@ public final class GrpcChallenges {
     return read;
   }
 
-  /** Stops the oracle's clock; answers with its part of the draw. */
+  /** Sends the commitment, which stops the oracle's timer, and returns its revealed seed. */
   public Signed<ChallengeReveal> commit(
       ReceivedChallenge to, Signed<ChallengeCommit> commit, List<Signed<ChallengeNonce>> nonces)
       throws PortException {
@@ -114,7 +111,7 @@ public final class GrpcChallenges {
     }
   }
 
-  /** Begins an opening. */
+  /** Starts the upload of an opening. */
   public Upload open(ReceivedChallenge to, Address device, List<Signed<ChallengeReveal>> reveals)
       throws PortException {
     BlockingClientCall<ChallengeChunk, SignedStruct> call =
@@ -128,7 +125,7 @@ public final class GrpcChallenges {
     return upload;
   }
 
-  /** An opening on its way to one oracle. */
+  /** A streaming upload of an opening to one oracle. */
   public final class Upload {
     private final Address oracle;
     private final BlockingClientCall<ChallengeChunk, SignedStruct> call;
@@ -142,7 +139,7 @@ public final class GrpcChallenges {
       write(ChallengeChunk.newBuilder().setData(ByteString.copyFrom(data)).build());
     }
 
-    /** False of gRPC says that the oracle has answered already: {@link #result} says what. */
+    /** Writes a chunk. If the oracle has already responded, {@link #result} reports it. */
     private void write(ChallengeChunk chunk) throws PortException {
       try {
         boolean _ = call.write(chunk, CHUNK_WAIT_S, TimeUnit.SECONDS);
@@ -156,7 +153,7 @@ public final class GrpcChallenges {
       }
     }
 
-    /** Ends the opening and waits for what the oracle found. */
+    /** Completes the upload and waits for the oracle's signed result. */
     public Signed<ChallengeResult> result() throws PortException {
       try {
         call.halfClose();

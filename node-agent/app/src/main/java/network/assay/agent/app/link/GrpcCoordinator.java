@@ -62,7 +62,7 @@ import network.assay.contracts.wire.WatchRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The coordinator over gRPC. What it sends is bounded and parsed here, and believed nowhere. */
+/** The gRPC client for the coordinator. Responses are size-limited and parsed, but not trusted. */
 public final class GrpcCoordinator implements Coordinator, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcCoordinator.class);
   private static final int CHUNK_BYTES = 192 * 1024;
@@ -204,7 +204,7 @@ public final class GrpcCoordinator implements Coordinator, AutoCloseable {
     }
   }
 
-  /** One assignment that cannot be read must not hide those after it. */
+  /** Parses an assignment, or logs and skips a malformed one so that the stream continues. */
   private static Optional<Assignment> parse(network.assay.contracts.wire.Assignment sent) {
     try {
       if (sent.getSpec().size() > EvidenceBundle.SPEC_BYTES_MAX) {
@@ -388,7 +388,7 @@ public final class GrpcCoordinator implements Coordinator, AutoCloseable {
         key -> signer.hostKey(orderHash, key));
   }
 
-  /** Tells what oracles found of this device's class; refused where that confirms nothing now. */
+  /** Sends the oracles' challenge results. Throws if they do not confirm the device's class. */
   public void confirmed(ClassProfile profile, List<Signed<ChallengeResult>> results)
       throws PortException {
     ConfirmationMessage message =

@@ -20,17 +20,17 @@ import network.assay.contracts.wire.ObjectState;
 import network.assay.contracts.wire.SignedStruct;
 import org.jspecify.annotations.Nullable;
 
-/** Large files over gRPC: both ways go on where they broke, and hold one chunk in memory. */
+/** Resumable uploads and downloads of large files over gRPC, with one chunk in memory at a time. */
 final class GrpcObjects {
   private static final int CHUNK_BYTES = 192 * 1024;
 
-  /** The coordinator takes no more at once. */
+  /** The most bytes that the coordinator accepts in one call. */
   private static final long PART_BYTES = 64L << 20;
 
-  /** A call that takes longer is taken up anew. */
+  /** The timeout of one call. A later call resumes the transfer. */
   private static final int CALL_S = 120;
 
-  /** So often in a row without a byte more. */
+  /** The most consecutive attempts without progress. */
   private static final int TRIES_MAX = 5;
 
   private static final long PAUSE_MS = 500;
@@ -70,7 +70,7 @@ final class GrpcObjects {
     return new Incoming(jobId, root, bytes);
   }
 
-  /** An object as it arrives. */
+  /** A download stream that reconnects at its current offset. */
   private final class Incoming extends InputStream {
     private final long jobId;
     private final Bytes32 root;
@@ -155,7 +155,7 @@ final class GrpcObjects {
     }
   }
 
-  /** Sends what is not there yet. */
+  /** Uploads the part of the file that the coordinator does not have yet. */
   void put(long jobId, Bytes32 root, long bytes, ObjectSource source) throws PortException {
     int tries = 0;
     long before = -1;
@@ -198,7 +198,7 @@ final class GrpcObjects {
         }
         ObjectPart.Builder part = ObjectPart.newBuilder().setData(ByteString.copyFrom(data));
         if (!call.write((first ? part.setQuery(query) : part).build())) {
-          break; // the coordinator has said something
+          break; // The coordinator has already responded.
         }
         first = false;
         left -= data.length;

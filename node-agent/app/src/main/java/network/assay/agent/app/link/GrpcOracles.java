@@ -33,7 +33,7 @@ import network.assay.contracts.wire.TelemetryNonceRequest;
 
 /** Oracles over gRPC: their addresses can change, and their TLS pins come from the chain. */
 public final class GrpcOracles implements Oracles, AutoCloseable {
-  /** A little below what the wire allows (docs: 256 KiB). */
+  /** The size of an upload chunk, below the protocol's message limit of 256 KiB. */
   private static final int CHUNK_BYTES = 192 * 1024;
 
   private static final int CALL_S = 20;
@@ -43,13 +43,13 @@ public final class GrpcOracles implements Oracles, AutoCloseable {
   private final Address device;
   private final Map<Peer, ManagedChannel> open = new ConcurrentHashMap<>();
 
-  /** A rotated key is another peer, even where it listens at the same place. */
+  /** The cache key of a channel. A rotated TLS key needs a new channel to the same endpoint. */
   private record Peer(Endpoint endpoint, Bytes32 pin) {}
 
   /**
-   * No connection is made before the first call.
+   * Creates the client. No connection is made before the first call.
    *
-   * @param endpoints by the oracle's signing address
+   * @param endpoints the endpoints, keyed by each oracle's signing address
    */
   public GrpcOracles(Map<Address, Endpoint> endpoints, Channels channels, Address device) {
     this.endpoints = Map.copyOf(endpoints);
@@ -57,7 +57,7 @@ public final class GrpcOracles implements Oracles, AutoCloseable {
     this.device = device;
   }
 
-  /** From now on they listen there. Calls that are under way elsewhere end as they would. */
+  /** Replaces the oracles' endpoints. Calls in progress to removed endpoints still finish. */
   public void listenAt(Map<Address, Endpoint> now) {
     endpoints = Map.copyOf(now);
     open.entrySet()
@@ -164,8 +164,7 @@ public final class GrpcOracles implements Oracles, AutoCloseable {
       if (at == 0) {
         chunk.setJobId(jobId).setTotalBytes(bundle.length);
       }
-      // False: the oracle has answered already, be it with a refusal; reading the answer says
-      // which.
+      // False means that the oracle has already responded. The caller reads that response.
       if (!call.write(chunk.build())) {
         return;
       }

@@ -8,14 +8,14 @@ import network.assay.contracts.service.Tls;
 import network.assay.contracts.service.relay.ServiceRelayClient;
 
 /**
- * TLS 1.3 to servers with pinned keys; the agent shows no certificate, its messages carry the
- * device's signature.
+ * Opens TLS 1.3 channels to servers with pinned keys. The agent presents no client certificate,
+ * because its messages carry the device's signature.
  */
 public final class PinnedChannels implements Channels {
-  /** The largest answer is a chunk of 256 KiB. */
+  /** The size limit of a response. The largest valid one is a chunk of 256 KiB. */
   private static final int ANSWER_BYTES_MAX = 1 << 20;
 
-  /** Keeps a mapping in a NAT alive, and notices a dead coordinator behind an idle stream. */
+  /** Keep-alive pings preserve NAT mappings, and detect a dead server on an idle stream. */
   private static final long KEEP_ALIVE_S = 30;
 
   @Override

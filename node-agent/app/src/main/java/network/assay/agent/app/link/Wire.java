@@ -14,7 +14,7 @@ import network.assay.contracts.protocol.TypedStruct;
 import network.assay.contracts.support.PrintableText;
 import network.assay.contracts.wire.SignedStruct;
 
-/** Between the protocol's types and protobuf; bounds every field before it is parsed. */
+/** Converts between the protocol's types and protobuf, checking lengths before parsing. */
 public final class Wire {
   private static final int DESCRIPTION_CHARS_MAX = 300;
 
@@ -31,7 +31,7 @@ public final class Wire {
         .build();
   }
 
-  /** Reads a peer's struct; a refusal names the peer and what was wrong. */
+  /** Parses a peer's signed struct. The exception names the peer and the problem. */
   public static <T extends TypedStruct> Signed<T> read(
       String peer, SignedStruct struct, StructType type, Function<byte[], T> reader)
       throws PortException {
@@ -44,7 +44,7 @@ public final class Wire {
     }
   }
 
-  /** Only the words: for messages whose signature is not here. */
+  /** Parses only the struct's content, and ignores its signature. */
   static <T extends TypedStruct> T words(
       SignedStruct struct, StructType type, Function<byte[], T> reader) {
     if (struct.getWords().size() != type.wordsLength()) {
@@ -67,7 +67,7 @@ public final class Wire {
   private static PortException failed(String peer, Status status, Exception cause) {
     String description = String.valueOf(status.getDescription());
     int length = Math.min(description.length(), DESCRIPTION_CHARS_MAX);
-    // A peer's words end in our log: one line, no commands to a terminal.
+    // The peer's text is logged, so remove line breaks and terminal control characters.
     String printable = PrintableText.of(description.substring(0, length), " ");
     String message = peer + ": " + status.getCode() + " " + printable;
     return switch (status.getCode()) {

@@ -1,4 +1,4 @@
-/** Oracles and coordinator over gRPC. */
+/** The agent's gRPC clients for the oracles and the coordinator. */
 @NullMarked
 package network.assay.agent.app.link;
 

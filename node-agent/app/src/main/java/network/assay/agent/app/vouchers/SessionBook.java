@@ -25,12 +25,12 @@ import network.assay.contracts.protocol.payment.Sessions;
 import network.assay.contracts.protocol.payment.Voucher;
 
 /**
- * Who may have requests served here, until when, and what each owes. The coordinator is believed
- * nothing: escrow and end are read from the chain, and every request must bring its consumer's word
- * for one price more than was served.
+ * Tracks the open sessions, their deadlines and what each owes. The coordinator is not trusted:
+ * escrow and deadline are read from the chain, and the consumer's highest voucher must cover all
+ * served requests and the new one.
  */
 final class SessionBook {
-  /** A device's sessions at a time; the contract's offer says the same. */
+  /** The most concurrent sessions of a device, which its offer also states. */
   static final int SESSIONS_MAX = 1_000;
 
   private final DeviceSigner signer;
@@ -40,7 +40,7 @@ final class SessionBook {
   private final LongSupplier nowS;
   private final Map<Long, Session> sessions = new LinkedHashMap<>();
 
-  /** The market of metered jobs. */
+  /** Reads a metered job's state from the chain. */
   interface Market {
     RateFacts job(long jobId);
   }
@@ -49,7 +49,7 @@ final class SessionBook {
     final Address consumer;
     final BigInteger price;
     final Bytes32 specHash;
-    BigInteger funded = BigInteger.ZERO; // 0 before the chain was asked
+    BigInteger funded = BigInteger.ZERO; // 0 until the chain has been read
     long runUntil;
     long served;
     BigInteger owed = BigInteger.ZERO;
@@ -68,8 +68,10 @@ final class SessionBook {
   }
 
   /**
-   * @param provider whom vouchers pay
-   * @param nowS the chain's time, about: a voucher is good for a while after its session's end
+   * Creates a book without sessions.
+   *
+   * @param provider the payee of the vouchers
+   * @param nowS the approximate chain time, which suffices because a voucher outlasts its session
    */
   SessionBook(
       DeviceSigner signer,
@@ -88,7 +90,7 @@ final class SessionBook {
     return Sessions.domain(signer.markets());
   }
 
-  /** Agrees to a session at our own offer; refused by name where it is not that. */
+  /** Registers a session and signs its Accept. Throws if the offer or the model is not ours. */
   Signature open(Order order, Signed<Offer> offer) {
     Bytes32 offerHash = offer.message().digest(domain());
     require("ORDER_FOR_OTHER_OFFER", order.offerHash().equals(offerHash), order.offerHash());
@@ -100,7 +102,7 @@ final class SessionBook {
     long jobId = JobIds.metered(orderHash, 1);
     synchronized (sessions) {
       if (!sessions.containsKey(jobId) && sessions.size() >= SESSIONS_MAX) {
-        sessions.remove(sessions.keySet().iterator().next()); // asked about anew if it still lives
+        sessions.remove(sessions.keySet().iterator().next()); // Evict the oldest session.
       }
       var _ = sessions.putIfAbsent(jobId, new Session(order, offer.message()));
     }
@@ -108,9 +110,9 @@ final class SessionBook {
   }
 
   /**
-   * Takes a request's payment; refused where nobody would pay for it.
+   * Records a request's voucher. Throws if it is invalid or does not cover the request.
    *
-   * @param cumulative what the consumer owes with this request
+   * @param cumulative the total that the consumer owes, including this request
    */
   void pay(long jobId, Bytes32 model, BigInteger cumulative, Signature signature) {
     Session session;
@@ -141,7 +143,7 @@ final class SessionBook {
     }
   }
 
-  /** What a session's consumer owes by his highest voucher. */
+  /** A session's highest voucher, and the total that it pays. */
   record Owed(long jobId, BigInteger cumulative, Signature voucher) {}
 
   List<Owed> owed() {
@@ -158,7 +160,7 @@ final class SessionBook {
     return all;
   }
 
-  /** What the chain says of a session now: its consumer may have stopped it. */
+  /** Updates a session from the chain, where its consumer may have stopped it. */
   void learn(long jobId, RateFacts job) {
     synchronized (sessions) {
       Session session = sessions.get(jobId);
@@ -170,14 +172,14 @@ final class SessionBook {
     }
   }
 
-  /** A session that is over and paid. */
+  /** Removes a session that has ended and has nothing left to claim. */
   void forget(long jobId) {
     synchronized (sessions) {
       sessions.remove(jobId);
     }
   }
 
-  /** A request that failed here is not owed for. */
+  /** Stops counting a request that failed on this device, so that it is not charged. */
   void forgive(long jobId) {
     synchronized (sessions) {
       Session session = sessions.get(jobId);

@@ -11,13 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands vouchers in that the coordinator left lying: it usually does, with those of others in one
- * transaction, as soon as a session is over.
+ * Redeems the vouchers that the coordinator has not redeemed. The coordinator normally does so in a
+ * batch transaction as soon as a session ends.
  */
 final class SessionClaims {
   private static final Logger LOG = LoggerFactory.getLogger(SessionClaims.class);
 
-  /** Half of what is left to claim in, for the coordinator. */
+  /** The agent leaves the first 1/2 of the claim period to the coordinator. */
   private static final int PATIENCE = 2;
 
   private final SessionBook book;
@@ -31,7 +31,7 @@ final class SessionClaims {
   }
 
   /**
-   * Looks at every session that owes something.
+   * Checks every session with a voucher, and redeems those that are overdue.
    *
    * @param nowS chain time
    */

@@ -50,17 +50,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves sessions: keeps an offer by the request out, and answers what the coordinator asks. */
+/** Serves sessions: keeps a per-request offer published, and answers the relayed requests. */
 public final class SessionLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SessionLoop.class);
   private static final int RESULT_BYTES_MAX = 2 * 1024 * 1024;
   private static final int REFUSAL_CHARS_MAX = 512;
   private static final long AGAIN_MS = 1_000;
 
-  /** Between two looks at what was not claimed for us. */
+  /** The interval between checks for unredeemed vouchers. */
   private static final long CLAIMS_S = 15;
 
-  /** Models run one after the other anyway; what waits costs memory. */
+  /** One thread per core. More would only wait for a model and use memory. */
   private static final int THREADS = Runtime.getRuntime().availableProcessors();
 
   private final ManagedChannel channel;
@@ -78,9 +78,9 @@ public final class SessionLoop implements AutoCloseable {
   private final TaskGroup tasks = new TaskGroup("sessions");
 
   /**
-   * Not started yet.
+   * Creates the loop without starting it.
    *
-   * @param terms with a pricePerRequest
+   * @param terms terms that include a {@code pricePerRequest}
    */
   SessionLoop(
       ManagedChannel channel,
@@ -102,7 +102,7 @@ public final class SessionLoop implements AutoCloseable {
     this.claims = claims;
   }
 
-  /** Serves sessions until it is closed. */
+  /** Starts a loop that serves sessions until it is closed. */
   public static SessionLoop start(
       ManagedChannel channel,
       OfferTerms terms,
@@ -122,7 +122,7 @@ public final class SessionLoop implements AutoCloseable {
     return loop;
   }
 
-  /** One stream, until it breaks; its offer is renewed when half of its time is over. */
+  /** Serves one stream until it breaks, and renews the offer halfway through its lifetime. */
   private void serve() throws PortException, InterruptedException {
     claimVouchers();
     CompletableFuture<Boolean> over = new CompletableFuture<>();
@@ -187,7 +187,7 @@ public final class SessionLoop implements AutoCloseable {
         .build();
   }
 
-  /** What one stream asks, and our answers to it. */
+  /** Receives the requests of one stream, and sends the responses. */
   private final class Answers implements StreamObserver<SessionAsk> {
     private final CompletableFuture<Boolean> over;
     private volatile @Nullable Signed<Offer> offer;
@@ -271,7 +271,7 @@ public final class SessionLoop implements AutoCloseable {
               ? answer(model, input)
               : embed(model, input, request.getLongPassages());
       done = true;
-      // The offer by the second must make room for this session soon.
+      // Poll the chain faster, so that the per-second offer soon accounts for this session.
       chain.keepAwake();
       return result;
     } finally {

@@ -1,4 +1,4 @@
-/** Sessions: requests that are served at once and paid by their consumer's vouchers. */
+/** Sessions, whose requests are served immediately and paid with the consumer's vouchers. */
 @NullMarked
 package network.assay.agent.app.vouchers;
 
