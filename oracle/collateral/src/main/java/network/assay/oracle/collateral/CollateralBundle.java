@@ -23,12 +23,11 @@ import java.util.Set;
 import network.assay.oracle.verify.attest.Collateral;
 
 /**
- * An offline bundle: collateral in one file, to be carried to a verifier without a network.
+ * An archive of collateral in one file, for verifiers without network access.
  *
- * <p>{@code "ASCB1\n" ‖ u32 n ‖ n × SHA-256 of an item's raw bytes, ascending ‖ n × item ‖ SHA-256
- * of everything before}. Nothing is compressed, so nothing can grow when it is unpacked: a bundle
- * of n bytes is n bytes of work. A bundle proves nothing by itself: each item's vendor signed it,
- * and the verifier checks that.
+ * <p>The format is {@code "ASCB1\n" ‖ u32 n ‖ n × SHA-256 of an item's raw bytes, ascending ‖ n ×
+ * item ‖ SHA-256 of everything before}. It is uncompressed, which rules out decompression bombs.
+ * The bundle itself is not trusted: the verifier checks the vendor's signature on each item.
  */
 public final class CollateralBundle {
   private static final byte[] MAGIC = "ASCB1\n".getBytes(UTF_8);
@@ -38,7 +37,7 @@ public final class CollateralBundle {
 
   private CollateralBundle() {}
 
-  /** The bundle's bytes; the same items always give the same bytes. */
+  /** Encodes a bundle. The same items always give the same bytes. */
   public static byte[] encode(List<CollateralItem> items) {
     List<CollateralItem> sorted = sorted(items);
     long total = MAGIC.length + 4L + HASH;
@@ -75,7 +74,7 @@ public final class CollateralBundle {
     return sorted;
   }
 
-  /** Writes a bundle whole or not at all. */
+  /** Writes a bundle atomically. */
   public static void write(Path file, List<CollateralItem> items) {
     try {
       ItemFile.writeAtomically(file, encode(items));
@@ -85,11 +84,11 @@ public final class CollateralBundle {
   }
 
   /**
-   * Reads a hostile bundle whole: every hash is checked, and every item's kind, key and validity
-   * are read from its content again, before anything is given out.
+   * Reads an untrusted bundle. Before any item is returned, all hashes are checked, and each item's
+   * kind, key and validity are derived again from its content.
    *
-   * @param now for items that name no time of their own
-   * @throws CollateralException where anything in it is wrong; nothing is taken then
+   * @param now the time used for items that have no validity dates of their own
+   * @throws CollateralException if any part of the bundle is invalid
    */
   public static List<CollateralItem> read(Path file, Instant now) {
     try {
@@ -105,7 +104,7 @@ public final class CollateralBundle {
     }
   }
 
-  /** Whether a file begins as a bundle does. */
+  /** Returns whether the bytes start with a bundle's magic number. */
   public static boolean isBundle(byte[] start) {
     return start.length >= MAGIC.length && Arrays.equals(Arrays.copyOf(start, MAGIC.length), MAGIC);
   }
@@ -170,8 +169,8 @@ public final class CollateralBundle {
   }
 
   /**
-   * What an item answers and how long it holds is read from the item, not believed of the bundle.
-   * Only the name by which a manifest was asked for cannot be read from it.
+   * Derives an item's kind, key and validity from its content instead of trusting the bundle. The
+   * exception is an NVIDIA manifest's key, which is not part of its content.
    */
   private static CollateralItem asItSays(CollateralItem claimed, Instant now) {
     CollateralItem found = Inspector.inspect(claimed.raw(), claimed.source(), now);

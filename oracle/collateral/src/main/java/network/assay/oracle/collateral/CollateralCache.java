@@ -16,15 +16,13 @@ import java.util.TreeMap;
 import network.assay.oracle.verify.attest.Collateral;
 
 /**
- * Collateral on disk: one file an item, named by the SHA-256 of what it answers and of its bytes,
- * and an index in memory made from their headers.
+ * A thread-safe disk cache of collateral. Each item is a file named by the SHA-256 of its kind, key
+ * and content. An in-memory index is built from the files' headers.
  *
- * <p>A file appears whole or not at all (written beside, forced, renamed, folder forced), so a
- * process killed at any moment leaves nothing half: what it left beside is removed at the next
- * opening. Bytes are held against their hash whenever they are read; what rotted is dropped and as
- * good as absent. Several processes may share a folder: writers take turns by a lock file.
- *
- * <p>Safe for use from many threads.
+ * <p>Files are written atomically (temporary file, fsync, rename, directory fsync), and temporary
+ * files left by a crash are removed on the next open. Every read checks the content's hash, and a
+ * corrupt item is deleted. Several processes may share a folder; a lock file serialises their
+ * writes.
  */
 public final class CollateralCache implements AutoCloseable {
   private static final String SUFFIX = ".item";
@@ -44,8 +42,8 @@ public final class CollateralCache implements AutoCloseable {
   }
 
   /**
-   * Bounds of a cache. What is put beyond them makes room for itself: expired items go first, then
-   * those that expire soonest.
+   * The cache's size limits. To stay within them, expired items are evicted first, then those that
+   * expire soonest.
    */
   public record Limits(int itemsMax, long bytesMax) {
     public Limits {
@@ -55,13 +53,13 @@ public final class CollateralCache implements AutoCloseable {
       }
     }
 
-    /** All platforms of a large fleet over some months. */
+    /** Returns the defaults, which hold several months of collateral for a large fleet. */
     public static Limits standard() {
       return new Limits(20_000, 512L * 1024 * 1024);
     }
   }
 
-  /** What the index knows of an item without reading it. */
+  /** An item's metadata in the index. */
   public record Entry(
       Collateral.Kind kind,
       String key,
@@ -86,7 +84,7 @@ public final class CollateralCache implements AutoCloseable {
     }
   }
 
-  /** Opens a cache, or makes an empty one. */
+  /** Opens the cache in a folder, creating the folder if necessary. */
   public static CollateralCache open(Path folder, Limits limits) {
     try {
       Files.createDirectories(folder);
@@ -102,7 +100,7 @@ public final class CollateralCache implements AutoCloseable {
     }
   }
 
-  /** Reads the folder again: for processes that share it with others. */
+  /** Rebuilds the index from the folder, to pick up changes by other processes. */
   public synchronized void refresh() {
     run("read", () -> load(false));
   }
@@ -137,9 +135,9 @@ public final class CollateralCache implements AutoCloseable {
   }
 
   /**
-   * Keeps an item durably; the same item twice is kept once.
+   * Stores an item durably, unless the cache already has it.
    *
-   * @param now decides what has expired, when room is needed
+   * @param now the time that decides which items count as expired during eviction
    */
   public synchronized Entry put(CollateralItem item, Instant now) {
     Entry entry = Entry.of(item);
@@ -174,7 +172,7 @@ public final class CollateralCache implements AutoCloseable {
     }
   }
 
-  /** All items, by kind and key. */
+  /** Returns all entries, sorted by kind and key. */
   public synchronized List<Entry> list() {
     return index.values().stream()
         .sorted(
@@ -185,7 +183,7 @@ public final class CollateralCache implements AutoCloseable {
         .toList();
   }
 
-  /** An item's bytes, as they were put; empty where they are gone or rotted. */
+  /** Reads an item, or returns empty if its file is missing or corrupt. */
   public synchronized Optional<CollateralItem> read(Entry entry) {
     Path file = folder.resolve(entry.fileName());
     Optional<CollateralItem> item = ItemFile.read(file);
@@ -204,7 +202,7 @@ public final class CollateralCache implements AutoCloseable {
     void run() throws IOException;
   }
 
-  /** A file lock keeps other processes out; within one process it would refuse instead of wait. */
+  /** Runs under the file lock. A monitor is needed too: within one JVM, a FileLock would throw. */
   private void locked(Work work) throws IOException {
     synchronized (IN_THIS_PROCESS) {
       try (FileLock held = lock.lock()) {

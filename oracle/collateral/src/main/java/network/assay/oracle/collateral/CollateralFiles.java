@@ -10,21 +10,21 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import network.assay.oracle.verify.attest.wire.SavedFile;
 
-/** Collateral as people have it: loose files, bundles, folders of both. */
+/** Loads collateral from individual files, bundles, and folders of both. */
 public final class CollateralFiles {
   private static final int FILES_MAX = 20_000;
 
   private CollateralFiles() {}
 
-  /** What a path held. */
+  /** The items that were read, and a message for each file that was skipped. */
   public record Read(List<CollateralItem> items, List<String> leftOut) {}
 
   /**
-   * Reads one file, or a folder with what lies in it.
+   * Reads a file, or the files in a folder and its subfolders.
    *
-   * @param now for items that name no time of their own
-   * @throws CollateralException where a file that was named itself is no collateral; in a folder
-   *     such files are left out, and named
+   * @param now the time used for items that have no validity dates of their own
+   * @throws CollateralException if the path is a file that is not collateral; such files in a
+   *     folder are skipped and reported instead
    */
   public static Read read(Path path, Instant now) {
     if (!Files.isDirectory(path)) {

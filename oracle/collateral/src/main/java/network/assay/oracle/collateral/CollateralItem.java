@@ -10,12 +10,12 @@ import network.assay.oracle.verify.attest.Collateral;
 import network.assay.oracle.verify.attest.Hashes;
 
 /**
- * One item as it was delivered, byte for byte: signatures are over these bytes, so nobody writes
- * them anew.
+ * One item of collateral, exactly as delivered. It is never re-encoded, because the vendor's
+ * signature covers these bytes.
  *
- * @param key what it answers within its kind; see {@link Collateral.Kind}
- * @param validity read from the content
- * @param source where it came from, for people; believed by nobody
+ * @param key the lookup key within the item's kind; see {@link Collateral.Kind}
+ * @param validity the validity period, read from the content
+ * @param source the item's origin, for display only
  * @param issuerChain certificates that were delivered with it, PEM or DER; may be empty
  */
 @SuppressWarnings("ArrayRecordComponent") // equals and hashCode are by content
@@ -26,10 +26,10 @@ public record CollateralItem(
     String source,
     byte[] raw,
     List<byte[]> issuerChain) {
-  /** What the verifier takes at most. */
+  /** The largest item that the verifier accepts. */
   public static final int BYTES_MAX = Collateral.Item.RAW_BYTES_MAX;
 
-  /** Of issuers: chains here have two or three, in one text. */
+  /** The limit on the parts of an issuer chain. Real chains have two or three certificates. */
   static final int CHAIN_PARTS_MAX = 8;
 
   static final int CHAIN_BYTES_MAX = 64 * 1024;
@@ -63,7 +63,7 @@ public record CollateralItem(
     }
   }
 
-  /** Without issuers. */
+  /** Creates an item without an issuer chain. */
   CollateralItem(Collateral.Kind kind, String key, Validity validity, String source, byte[] raw) {
     this(kind, key, validity, source, raw, List.of());
   }
@@ -77,12 +77,12 @@ public record CollateralItem(
     return raw.length;
   }
 
-  /** Its name: lower-case hex. */
+  /** Returns the SHA-256 of the raw bytes, in lower-case hex. */
   public String sha256() {
     return Hashes.sha256Hex(raw);
   }
 
-  /** Tells items apart that differ in anything but validity and source. */
+  /** Returns a hash of the kind, key, bytes and issuer chain, ignoring validity and source. */
   String identity() {
     MessageDigest digest = digest();
     digest.update((kind + "\n" + key + "\n").getBytes(java.nio.charset.StandardCharsets.UTF_8));
@@ -95,7 +95,7 @@ public record CollateralItem(
     return Hashes.messageDigest("SHA-256");
   }
 
-  /** This item, if it is the one that was requested from a service. */
+  /** Returns this item if it has the requested kind and key, and throws otherwise. */
   public CollateralItem require(Collateral.Kind requestedKind, String requestedKey) {
     if (kind != requestedKind || !key.equals(requestedKey)) {
       throw new CollateralException(
@@ -104,24 +104,24 @@ public record CollateralItem(
     return this;
   }
 
-  /** The same bytes as the answer to another question. */
+  /** Returns a copy with a different kind and key. */
   public CollateralItem as(Collateral.Kind otherKind, String otherKey) {
     return new CollateralItem(otherKind, otherKey, validity, source, raw, issuerChain);
   }
 
-  /** The same bytes with the certificates that came along. */
+  /** Returns a copy with the given certificates appended to its issuer chain. */
   public CollateralItem with(byte[] chain) {
     List<byte[]> all = new ArrayList<>(issuerChain);
     all.add(chain);
     return new CollateralItem(kind, key, validity, source, raw, all);
   }
 
-  /** What the verifier reads. */
+  /** Converts this item to the verifier's type. */
   public Collateral.Item forVerifier() {
     return Collateral.Item.of(kind, key, raw.clone(), issuerChain);
   }
 
-  /** One word for command lines: {@code intel-tcb-info-tdx}. */
+  /** Returns a kind's name on the command line, such as {@code intel-tcb-info-tdx}. */
   public static String word(Collateral.Kind kind) {
     return kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

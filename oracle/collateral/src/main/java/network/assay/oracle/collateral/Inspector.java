@@ -35,17 +35,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Finds out what bytes of collateral are, what they answer and how long they say they hold. Checks
- * no signature: the verifier does, over the raw bytes, whenever it uses them.
+ * Determines the kind, key and validity period of collateral from its bytes. It checks no
+ * signatures, because the verifier does that on every use.
  */
 public final class Inspector {
-  /** A list without an end is good for as long as vendors leave between two. */
+  /** The assumed validity of a CRL without nextUpdate: vendors' usual publication interval. */
   private static final Duration OPEN_CRL = Duration.ofDays(30);
 
-  /** RFC 6960 leaves nextUpdate open; a day is what relying parties make of it. */
+  /** The assumed validity of an OCSP response without nextUpdate, which RFC 6960 allows. */
   private static final Duration OPEN_OCSP = Duration.ofDays(1);
 
-  /** A manifest names no time of its own; it is asked for again after this. */
+  /** A manifest has no expiry date, so it is fetched again after this period. */
   private static final Duration RIM = Duration.ofDays(30);
 
   private static final ASN1ObjectIdentifier AMD_CHIP_ID =
@@ -66,11 +66,11 @@ public final class Inspector {
   private Inspector() {}
 
   /**
-   * Inspects hostile bytes.
+   * Identifies untrusted bytes as an item of collateral.
    *
-   * @param source where they came from, for people
-   * @param now for items that name no time of their own
-   * @throws CollateralException where they are no collateral that this build knows
+   * @param source the origin of the bytes, for display only
+   * @param now the time used for items that have no validity dates of their own
+   * @throws CollateralException if the bytes are malformed or of an unknown kind
    */
   public static CollateralItem inspect(byte[] raw, String source, Instant now) {
     if (raw.length == 0 || raw.length > CollateralItem.BYTES_MAX) {
@@ -90,8 +90,8 @@ public final class Inspector {
     } catch (CollateralException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      // The ASN.1 library reads lazily, and has an exception of its own for each wrong type, size
-      // and range; there is nothing in here but reading.
+      // The ASN.1 library parses lazily and throws many kinds of runtime exception on bad input.
+      // This block only parses, so any of them means malformed collateral.
       throw malformed(e);
     }
   }
@@ -129,7 +129,7 @@ public final class Inspector {
     }
     if (tree.has("tcbInfo")) {
       JsonNode info = tree.get("tcbInfo");
-      // Version 2 has no id: it is SGX's.
+      // Version 2 has no id, because it supports only SGX.
       String tee = info.has("id") ? text(info, "id") : "SGX";
       String fmspc = text(info, "fmspc").toLowerCase(Locale.ROOT);
       if (!List.of("SGX", "TDX").contains(tee) || !fmspc.matches("[0-9a-f]{12}")) {
@@ -167,8 +167,7 @@ public final class Inspector {
   // --- NVIDIA's XML ---
 
   /**
-   * Only the tag's id is looked for, in the first start tag, as text: the verifier parses the
-   * document, and no parser runs here.
+   * Finds a manifest's tagId by a text search of its root tag. Only the verifier parses the XML.
    */
   private static CollateralItem rim(byte[] raw, String source, Instant now) {
     String head = new String(raw, 0, Math.min(raw.length, 8192), UTF_8);
@@ -192,7 +191,7 @@ public final class Inspector {
 
   private static final String LIST = "-----BEGIN X509 CRL-----";
 
-  /** Certificates, or one list: of a list the DER is kept. */
+  /** Reads PEM certificates, or one PEM CRL, which is stored as DER. */
   private static CollateralItem pem(byte[] raw, String source) throws IOException {
     String text = new String(raw, StandardCharsets.US_ASCII).strip();
     int end = text.indexOf("-----END X509 CRL-----");
@@ -300,7 +299,7 @@ public final class Inspector {
     }
   }
 
-  /** One ASN.1 value; the library takes no bytes at all for no value, and trips over that later. */
+  /** Parses one ASN.1 value. Empty input is refused, because the library returns null for it. */
   private static ASN1Primitive primitive(byte[] der) {
     try {
       ASN1Primitive value = der.length == 0 ? null : ASN1Primitive.fromByteArray(der);
@@ -313,7 +312,7 @@ public final class Inspector {
     throw new CollateralException("MALFORMED_COLLATERAL", "nothing", "an ASN.1 value");
   }
 
-  /** Certificates' status is asked for by serial number. */
+  /** Returns an OCSP response's lookup key: the certificate's serial number in hex. */
   private static String key(CertID id) {
     return id.getSerialNumber().getPositiveValue().toString(16);
   }
@@ -340,7 +339,7 @@ public final class Inspector {
     };
   }
 
-  /** The hardware id in a VCEK, as AMD's publication 57230 places it: the octets themselves. */
+  /** Returns a VCEK's hardware id (AMD publication 57230) in hex, or "vcek" if it has none. */
   private static String chipId(Certificate vcek) {
     Extensions extensions = vcek.getTBSCertificate().getExtensions();
     Extension found = extensions == null ? null : extensions.getExtension(AMD_CHIP_ID);
@@ -354,7 +353,7 @@ public final class Inspector {
         certificate.getEndDate().getDate().toInstant());
   }
 
-  /** The certificates of one DER certificate or a PEM text of at most 16. */
+  /** Parses one DER certificate or up to 16 PEM certificates. */
   static List<Certificate> chain(byte[] raw) throws IOException {
     if (raw.length > 0 && raw[0] == 0x30) {
       Certificate one = Certificate.getInstance(primitive(raw));

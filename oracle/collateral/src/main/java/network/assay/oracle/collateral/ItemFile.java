@@ -19,10 +19,10 @@ import java.util.Optional;
 import network.assay.contracts.support.AtomicWriter;
 
 /**
- * One item on disk or in a bundle: {@code "ASCI1\n"}, {@code u16 header length}, header, the raw
- * bytes, the issuers' certificates. The header is nine lines: kind, key, from and until in Unix
- * seconds, SHA-256 and length of the raw bytes, lengths of the issuers' parts, the hash of all of
- * it, and the source.
+ * The format of an item on disk or in a bundle: {@code "ASCI1\n"}, {@code u16 header length}, the
+ * header, the raw bytes and the issuer chain. The header has nine lines: kind, key, start and end
+ * of validity in Unix seconds, SHA-256 and length of the raw bytes, lengths of the chain's parts,
+ * the item's identity hash, and the source.
  */
 final class ItemFile {
   private static final byte[] MAGIC = "ASCI1\n".getBytes(UTF_8);
@@ -55,21 +55,21 @@ final class ItemFile {
     return out.array();
   }
 
-  /** Writes durably, through a draft that the cache recognizes and deletes after a crash. */
+  /** Writes durably through a temporary file, which the cache deletes after a crash. */
   static void writeAtomically(Path target, byte[] bytes) throws IOException {
     Path temporary = target.resolveSibling(target.getFileName() + UNFINISHED);
     AtomicWriter.with(FLUSH_FILE, FLUSH_FOLDER)
         .writeThrough(temporary, target, draft -> Files.write(draft, bytes));
   }
 
-  /** What a header says, and how many bytes it is long. */
+  /** A parsed header, with the lengths of the chain's parts and its own length in bytes. */
   record Header(CollateralCache.Entry entry, List<Integer> chain, int bytes) {
     int chainBytes() {
       return chain.stream().mapToInt(Integer::intValue).sum();
     }
   }
 
-  /** The header alone, where the file is as long as it says. */
+  /** Reads only the header. Returns empty if it is invalid or does not match the file's size. */
   static Optional<CollateralCache.Entry> readHeader(Path file) {
     try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
       Header header = header(in);
@@ -80,7 +80,7 @@ final class ItemFile {
     }
   }
 
-  /** The whole item, where its bytes have their hash. */
+  /** Reads a whole item. Returns empty if the file is unreadable or fails its hash check. */
   static Optional<CollateralItem> read(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
       CollateralItem item = read(new DataInputStream(in));
@@ -91,9 +91,9 @@ final class ItemFile {
   }
 
   /**
-   * Reads one item of a stream.
+   * Reads one item from a stream.
    *
-   * @throws CollateralException where bytes, hash or bounds are wrong
+   * @throws CollateralException if the item is malformed, too large, or fails its hash check
    */
   static CollateralItem read(DataInputStream in) throws IOException {
     Header header = header(in);

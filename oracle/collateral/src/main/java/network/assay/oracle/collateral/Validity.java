@@ -3,12 +3,9 @@ package network.assay.oracle.collateral;
 import java.time.Duration;
 import java.time.Instant;
 
-/**
- * The time within which an item says that it holds, both ends included. Whole seconds: every source
- * has no more.
- */
+/** The validity period of an item, with both ends included. Vendors state it in whole seconds. */
 public record Validity(Instant from, Instant until) {
-  /** Vendors' roots live for 30 years; whatever says more is no collateral. */
+  /** The longest plausible period, twice the 30-year lifetime of vendors' root certificates. */
   public static final Duration LENGTH_MAX = Duration.ofDays(60 * 366);
 
   public Validity {
@@ -25,7 +22,7 @@ public record Validity(Instant from, Instant until) {
     return !at.isBefore(from) && !at.isAfter(until);
   }
 
-  /** The time in which both hold. */
+  /** Returns the intersection of both periods, or just the later start if they are disjoint. */
   Validity and(Validity other) {
     Instant start = from.isAfter(other.from) ? from : other.from;
     Instant end = until.isBefore(other.until) ? until : other.until;

@@ -1,6 +1,6 @@
 /**
- * What vendors publish about their hardware, kept so that evidence can be verified again later
- * without a network: what an item answers and how long it holds, a cache on disk, offline bundles.
+ * Identifies and stores the collateral that hardware vendors publish, in a disk cache or in offline
+ * bundles, so that evidence can be verified again later without a network.
  */
 @NullMarked
 package network.assay.oracle.collateral;

@@ -29,7 +29,7 @@ public final class Trainer {
     this.scores = new double[plan.classes()];
   }
 
-  /** Numbers that follow from the job's seed: SplitMix64 (G. Steele et al., 2014). */
+  /** The SplitMix64 generator (G. Steele et al., 2014), seeded by the job's seed and a step. */
   private static final class Numbers {
     private long state;
 
@@ -47,7 +47,7 @@ public final class Trainer {
       return z ^ (z >>> 31);
     }
 
-    /** From −1 to below 1. */
+    /** Returns a uniform value in [−1, 1). */
     double unit() {
       return (next() >>> 11) * 0x1p-52 - 1;
     }
@@ -57,7 +57,7 @@ public final class Trainer {
     }
   }
 
-  /** Where every training of this input begins. */
+  /** Returns the initial checkpoint, whose weights are derived from the job's seed. */
   public Checkpoint start() {
     Numbers numbers = new Numbers(plan.seed(), 0);
     double[] weights = new double[plan.parameters()];
@@ -70,9 +70,9 @@ public final class Trainer {
   }
 
   /**
-   * Goes on to the next checkpoint, or to the end.
+   * Trains one segment and returns the next checkpoint. The last segment may be shorter.
    *
-   * @param from left as it is
+   * @param from the starting checkpoint, which is not modified
    */
   public Checkpoint next(Checkpoint from) {
     Checkpoint state =
@@ -106,7 +106,9 @@ public final class Trainer {
     }
   }
 
-  /** Leaves the hidden layer and each class's probability. */
+  /**
+   * Runs the forward pass, filling {@code hidden} and the class probabilities in {@code scores}.
+   */
   private void forward(double[] weights, float[] sample) {
     int at = 0;
     for (int unit = 0; unit < hidden.length; unit++) {
@@ -161,7 +163,7 @@ public final class Trainer {
     }
   }
 
-  /** The class that a trained network gives a sample. */
+  /** Returns the class that the trained network predicts for a sample. */
   public int classify(Checkpoint trained, float[] sample) {
     forward(trained.weights(), sample);
     int best = 0;

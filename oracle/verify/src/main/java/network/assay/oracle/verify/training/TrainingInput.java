@@ -7,31 +7,31 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * What a training job says: {@code u8 1 ‖ u16 features ‖ u16 hidden ‖ u16 classes ‖ u16 batch ‖ u32
- * steps ‖ u32 every ‖ f32 learningRate ‖ f32 weightDecay ‖ seed 32 ‖ u32 samples ‖ samples ×
- * (features × f32 ‖ u8 label)}.
+ * The input of a training job. It is encoded as {@code u8 1 ‖ u16 features ‖ u16 hidden ‖ u16
+ * classes ‖ u16 batch ‖ u32 steps ‖ u32 every ‖ f32 learningRate ‖ f32 weightDecay ‖ seed 32 ‖ u32
+ * samples ‖ samples × (features × f32 ‖ u8 label)}.
  */
 public final class TrainingInput {
-  /** A checkpoint with its optimiser's state is three numbers for each: 786 kB. */
+  /** Limits a checkpoint, which holds three doubles per parameter, to 786 kB. */
   public static final int PARAMETERS_MAX = 32_768;
 
   public static final int SEGMENTS_MAX = 4_096;
 
-  /** Parameters × samples that an oracle runs again for one segment: seconds. */
+  /** The limit on parameters × samples per segment, so that an oracle's re-run takes seconds. */
   private static final long SEGMENT_WORK_MAX = 1L << 31;
 
-  /** Parameters × samples of a whole job, which oracles may have to re-run before its deadline. */
+  /** The limit on parameters × samples per job, which oracles may have to re-run in full. */
   public static final long WORK_MAX = 1L << 36;
 
   private static final int VERSION = 1;
   private static final int FLOAT_BITS_BYTES = 4;
 
   /**
-   * The network, a perceptron with one hidden layer, and how it is trained.
+   * The shape of the network, a perceptron with one hidden layer, and its training settings.
    *
-   * @param batch samples a step
-   * @param steps in all
-   * @param every so many steps a checkpoint is committed to; so is the last state
+   * @param batch the number of samples per step
+   * @param steps the total number of steps
+   * @param every the number of steps between checkpoints; the final state is always a checkpoint
    */
   public record Plan(
       int features,
@@ -120,7 +120,7 @@ public final class TrainingInput {
     }
   }
 
-  /** Parses hostile bytes. */
+  /** Parses untrusted bytes. */
   public static TrainingInput parse(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     int version = in.u8();

@@ -1,7 +1,7 @@
 /**
- * Small trainings whose every bit is defined: the same checkpoints on every machine, so that a
- * segment which is run again proves a forgery. Java's floating point is exact by its language
- * specification (since 17), sums are taken in a fixed order, and functions are StrictMath's.
+ * Bit-exact training of small networks. Every machine computes the same checkpoints, so a mismatch
+ * in a re-run segment proves forgery. This relies on Java's strict floating point (since 17), a
+ * fixed order of summation, and StrictMath.
  */
 @NullMarked
 package network.assay.oracle.verify.training;

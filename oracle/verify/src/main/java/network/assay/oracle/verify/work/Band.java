@@ -6,25 +6,24 @@ import java.util.function.ToDoubleBiFunction;
 import network.assay.oracle.verify.Finding;
 
 /**
- * How far a machine's numbers may lie from a re-run in single precision; part of the policy.
+ * The tolerance between a provider's values and a single-precision re-run; part of the policy.
  *
- * <p>An embedding is measured by relative L2 and accepted up to the band; a row ({@link MixedRows},
- * of length one) by the length of the difference, up to {@value #ROWS} bands. Above {@value
- * #MARGIN} bands either is rejected. Between: inconclusive, so that nobody is slashed for a new
- * processor's rounding. The distance is of signed numbers: a vector with its signs turned is 2
- * away.
+ * <p>An embedding is accepted if its relative L2 distance is within the band. A row ({@link
+ * MixedRows}, of norm one) is accepted if the norm of its difference is within {@value #ROWS}
+ * bands. Both are rejected above {@value #MARGIN} bands. Distances in between are inconclusive, so
+ * that no provider is slashed for a new processor's rounding. A negated vector has distance 2.
  *
- * <p>docs/reference/built-in-workloads.md has the measurements that the numbers stand on.
+ * <p>docs/reference/built-in-workloads.md has the measurements behind these numbers.
  *
  * @param precision the profile, such as {@code fp32}
  * @param accepted largest relative L2 that is accepted
  */
 public record Band(String precision, double accepted) {
 
-  /** From where on a distance is a proof, in multiples of {@link #accepted}. */
+  /** The distance above which a result is rejected, in multiples of {@link #accepted}. */
   public static final double MARGIN = 4;
 
-  /** Up to where a row is accepted, in multiples of {@link #accepted}. */
+  /** The largest accepted distance of a row, in multiples of {@link #accepted}. */
   public static final double ROWS = 2;
 
   /**
@@ -49,7 +48,7 @@ public record Band(String precision, double accepted) {
     return judge(what, got, want, RelativeL2::between, accepted);
   }
 
-  /** Judges a row in the same way. */
+  /** Compares a provider's row with the re-run's, by the L2 norm of their difference. */
   public Finding judgeRow(String what, float[] got, float[] want) {
     return judge(what, got, want, RelativeL2::difference, ROWS * accepted);
   }
@@ -77,10 +76,10 @@ public record Band(String precision, double accepted) {
   }
 
   /**
-   * Judges a token that was said where the one with the largest logit belongs. A machine whose
-   * logits lie within the band of the re-run's, by relative L2, can take another for the largest
-   * only where that one's logit is smaller by at most √2 · band · ‖logits‖: both errors together
-   * are no longer than that. So the distance is how much smaller it is, over √2 · ‖logits‖.
+   * Checks a greedily decoded token against the re-run's logits. If a provider's logits are within
+   * the band by relative L2, its token's logit is at most √2 · band · ‖logits‖ below the largest,
+   * since that bounds the sum of both errors. The distance is therefore that gap divided by √2 ·
+   * ‖logits‖.
    */
   public Finding judgeToken(String what, ModelRunner.Choice choice) {
     double distance = (choice.largest() - choice.said()) / (Math.sqrt(2) * choice.length());

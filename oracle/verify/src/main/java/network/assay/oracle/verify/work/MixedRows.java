@@ -4,30 +4,28 @@ import java.nio.charset.StandardCharsets;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * What is committed of a passage's last hidden rows: as many sums over all of them, each with other
- * signs (docs/PROTOCOL.md, 4). Whichever is drawn speaks for the whole passage.
+ * Mixes a passage's last hidden states into the rows that a provider commits to (docs/PROTOCOL.md,
+ * 4). Each row is a signed sum of all states, so any sampled row tests the whole passage.
  *
- * <p>A rounding that throws one row far is averaged away in a sum, while a wrong token, which may
- * leave most rows of a long passage alone, is in every one (decision 0015).
+ * <p>A rounding outlier in one state is averaged out, while a wrong token affects every sum even if
+ * it leaves most states of a long passage unchanged (decision 0015).
  *
- * <p>Row t of T is the sum over all tokens u of ±x(u) / (‖x(u)‖·√T), so that rows have a length of
- * about one. It is minus where an odd number of these bits is set: those that t and u have in
- * common, and the one that belongs to u.
+ * <p>Row t of T is the sum over all tokens u of ±x(u) / (‖x(u)‖·√T), so its norm is about one. The
+ * sign is negative if the number of set bits in (t AND u), plus token u's sign bit, is odd.
  */
 public final class MixedRows {
 
-  /** Bit u of these 256, highest first, belongs to token u; after them it begins anew. */
+  /** The tokens' sign bits. Token u uses bit u mod 256, counted from the most significant. */
   private static final byte[] SIGNS =
       Keccak.hash("assay/rows/v1".getBytes(StandardCharsets.UTF_8)).toArray();
 
   private MixedRows() {}
 
   /**
-   * Mixes in double precision and rounds once: T·log T additions of rows.
+   * Mixes the rows in double precision with T·log T row additions, and rounds once at the end.
    *
-   * @param lastHidden [tokens][dim], at least one row, all of one length, finite; a row of zeros
-   *     adds nothing
-   * @return as many rows of the same length
+   * @param lastHidden [tokens][dim], non-empty, rectangular and finite; a zero row adds nothing
+   * @return the mixed rows, in the same shape
    */
   public static float[][] of(float[][] lastHidden) {
     int tokens = lastHidden.length;

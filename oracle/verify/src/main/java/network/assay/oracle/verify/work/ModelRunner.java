@@ -12,18 +12,17 @@ import network.assay.contracts.protocol.work.Conversation;
 import network.assay.oracle.verify.Finding;
 
 /**
- * Port: re-runs registered models. The implementation on ONNX Runtime is in {@code oracle/replay};
- * tests bring their own.
+ * Re-runs registered models. The ONNX Runtime implementation is in {@code oracle/replay}.
  *
- * <p>Safety depends on: the model that answers to a hash consists of exactly the bytes with that
- * hash. Liveness depends on: a run ends.
+ * <p>For safety, an implementation must run exactly the model bytes that match the requested hash.
+ * For liveness, every run must terminate.
  */
 public interface ModelRunner {
 
-  /** The registered model of that hash, or nothing where this oracle has none such. */
+  /** Returns the embedding model with this hash, or empty if this oracle does not have it. */
   Optional<Model> model(Bytes32 modelHash);
 
-  /** The registered model of that hash that answers, or nothing where this oracle has none such. */
+  /** Returns the chat model with this hash, or empty if this oracle does not have it. */
   default Optional<Talker> talker(Bytes32 modelHash) {
     return Optional.empty();
   }
@@ -37,47 +36,47 @@ public interface ModelRunner {
   interface Program {
     ProgramManifest manifest();
 
-    /** False if this node's own fault kept it from storing a file of the job. */
+    /** Returns false if a local failure kept this oracle from storing one of the job's files. */
     boolean keptFilesOf(long jobId);
 
-    /** The files that are not in the input have come with the job's openings. */
+    /** Checks a unit. Files that are not in the input were received with the job's openings. */
     Finding check(long jobId, UnitTask task, FilePackage.Input input);
   }
 
-  /** A model that answers conversations, ready to run. Safe for use from many threads. */
+  /** A loaded chat model. Thread-safe. */
   interface Talker {
 
-    /** As {@link Model#precision}. */
+    /** Returns the precision profile; see {@link Model#precision}. */
     String precision();
 
     /**
-     * Reads an answer in one run, each token after all before it.
+     * Evaluates an answer in one pass, with each token conditioned on all earlier ones.
      *
-     * @throws ProtocolException if it has a token that this model cannot say
-     * @throws IllegalStateException if the machine cannot
+     * @throws ProtocolException if the answer has a token that this model cannot generate
+     * @throws IllegalStateException if the run fails on this machine
      */
     Reread read(Conversation asked, ChatAnswer answer);
   }
 
   /**
-   * What reading an answer gave.
+   * The result of evaluating an answer.
    *
-   * @param promptTokens before the answer
-   * @param text that its tokens stand for
-   * @param choices one for each of its tokens, and one more for the end where the model ended it
+   * @param promptTokens the number of tokens before the answer
+   * @param text the answer's tokens decoded to text
+   * @param choices one per answer token, plus one for the end token if the model ended the answer
    */
   record Reread(long promptTokens, String text, List<Choice> choices) {}
 
   /**
-   * Where a token was said.
+   * A summary of the re-run's logits at one position of an answer.
    *
-   * @param said its logit
-   * @param largest logit of any token there
-   * @param length of all logits there, L2
+   * @param said the logit of the provider's token
+   * @param largest the largest logit
+   * @param length the L2 norm of all logits
    */
   record Choice(double said, double largest, double length) {
 
-    /** From the logits there, one for each token that the model knows. */
+    /** Summarises one position's logits, where {@code said} is the provider's token id. */
     public static Choice of(float[] logits, int said) {
       double largest = Double.NEGATIVE_INFINITY;
       double squares = 0;
@@ -89,7 +88,7 @@ public interface ModelRunner {
     }
   }
 
-  /** A model, ready to run. Safe for use from many threads. */
+  /** A loaded embedding model. Thread-safe. */
   interface Model {
 
     /** Precision profile that is part of the model's hash, such as {@code fp32}. */
@@ -98,20 +97,20 @@ public interface ModelRunner {
     /** Width of rows and embeddings. */
     int dimensions();
 
-    /** How many rows {@link #run} would give: at least one. Cheap. */
+    /** Returns the number of rows that {@link #run} would produce, at least one. This is cheap. */
     int tokens(String passage);
 
     /**
-     * Runs one passage alone.
+     * Runs one passage without batching.
      *
-     * @throws IllegalStateException if the machine cannot: the finding is then inconclusive, never
-     *     against the provider
+     * @throws IllegalStateException if the run fails on this machine; the finding is then
+     *     inconclusive, never against the provider
      */
     Rerun run(String passage);
   }
 
   /**
-   * What a run gave. Arrays are shared; treat them as read-only.
+   * The output of a run. The arrays are shared and must not be modified.
    *
    * @param rows [tokens][dimensions], finite: {@link MixedRows} of the last hidden rows
    * @param embedding [dimensions], finite

@@ -50,9 +50,9 @@ public final class OpenedRows {
   public record Result(Finding finding, List<Opened> rows) {}
 
   /**
-   * Collects the drawn rows.
+   * Collects and verifies the sampled rows.
    *
-   * @param openings as received; those that the device did not sign are passed over
+   * @param openings the received openings; those that the device did not sign are ignored
    * @throws IllegalArgumentException if the caller collected more than {@link #OPENINGS_MAX}
    */
   public static Result collect(
@@ -167,7 +167,7 @@ public final class OpenedRows {
     return Finding.accepted("where it belongs");
   }
 
-  /** Whether every drawn row is opened, whichever oracle drew it. */
+  /** Checks that every row sampled by any oracle has been opened. */
   private Finding completeness(List<RevealedDraw> draws) {
     SortedSet<Integer> pending = new TreeSet<>();
     for (RevealedDraw draw : draws) {

@@ -1,13 +1,12 @@
 package network.assay.oracle.verify.work;
 
 /**
- * From a passage's rows to its embedding, in one fixed order of operations, so that equal rows give
- * equal bits everywhere.
+ * Pools a passage's rows into its embedding, with the same bits on every machine.
  *
- * <p>For each dimension: add the rows' numbers in double precision, first token first; divide by
- * the number of tokens. Then add the squares of these means in double precision, first dimension
- * first; divide each mean by the square root and round to single precision once, at the very end.
- * No fused multiply-add, no reordering: Java promises both.
+ * <p>Each dimension is summed in double precision in token order, and divided by the token count.
+ * The squares of these means are summed in dimension order. Each mean is then divided by the square
+ * root of that sum, and only then rounded to single precision. Java guarantees that these
+ * operations are neither fused nor reordered.
  */
 public final class Pooling {
 

@@ -1,9 +1,6 @@
 package network.assay.oracle.verify.work;
 
-/**
- * How far one vector is from another: ‖got − want‖₂ / ‖want‖₂, computed in double precision, first
- * dimension first.
- */
+/** The relative L2 distance ‖got − want‖₂ / ‖want‖₂, summed in double precision and index order. */
 public final class RelativeL2 {
 
   private RelativeL2() {}
@@ -11,8 +8,7 @@ public final class RelativeL2 {
   /**
    * The relative distance of {@code got} from {@code want}.
    *
-   * @return at least 0; not a number or infinite where either vector holds such a number, or {@code
-   *     want} is zero
+   * @return at least 0; NaN or infinite if a vector holds such a value or {@code want} is zero
    * @throws IllegalArgumentException if the lengths differ
    */
   public static double between(float[] got, float[] want) {
@@ -23,7 +19,7 @@ public final class RelativeL2 {
     return difference(got, want) / Math.sqrt(size);
   }
 
-  /** ‖got − want‖₂ alone, for vectors whose length should be one. */
+  /** Returns the absolute distance ‖got − want‖₂, for vectors that should have norm one. */
   public static double difference(float[] got, float[] want) {
     if (got.length != want.length) {
       throw new IllegalArgumentException(

@@ -6,20 +6,17 @@ import java.util.List;
 /** Numbers the rows of an embeddings job over all its passages: row ↔ (unit, token). */
 public final class RowMap {
 
-  /**
-   * By unit: number of its first row; one entry more than units, the last is the number of all
-   * rows.
-   */
+  /** The index of each unit's first row, followed by the total number of rows. */
   private final long[] firstRow;
 
   private RowMap(long[] firstRow) {
     this.firstRow = firstRow;
   }
 
-  /** Where a row lies. */
+  /** A row's position: its passage (unit) and its token within that passage. */
   public record Place(int unit, int token) {}
 
-  /** The rows of these passages, as this model cuts them into tokens. */
+  /** Builds the map from each passage's token count under the given model. */
   public static RowMap of(List<String> passages, ModelRunner.Model model) {
     long[] firstRow = new long[passages.size() + 1];
     for (int unit = 0; unit < passages.size(); unit++) {
@@ -28,7 +25,6 @@ public final class RowMap {
     return new RowMap(firstRow);
   }
 
-  /** Number of units. */
   public int units() {
     return firstRow.length - 1;
   }
@@ -39,7 +35,7 @@ public final class RowMap {
   }
 
   /**
-   * Where {@code row} lies.
+   * Returns the unit and token of a row.
    *
    * @throws IndexOutOfBoundsException if there is no such row
    */

@@ -1,7 +1,4 @@
-/**
- * Checks of the work itself: what was opened against what a re-run gives. Pure; the re-run comes
- * through a port.
- */
+/** Compares opened samples with a re-run, which is done behind the ModelRunner interface. */
 @NullMarked
 package network.assay.oracle.verify.work;
 

@@ -19,17 +19,16 @@ import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 import network.assay.oracle.verify.Finding;
 
 /**
- * Whether the opened rows of generated matrix work are rows of A·B, and were committed.
+ * Checks that the opened rows of a generated matrix product were committed and are rows of A·B.
  *
- * <p>Each row must be one that was drawn, lie under the committed roots, and satisfy C_i·r =
- * A_i·(B·r) for this oracle's own r, which nobody else ever sees. A wrong row passes with
- * probability 2^−61. Of a work with a part f of each round's rows wrong, a part (1−f)^(rows opened)
- * escapes: 2.8·10^−9 at f = 5 % with three rounds of 128.
+ * <p>Each sampled row needs a Merkle proof to the committed roots, and must satisfy C_i·r =
+ * A_i·(B·r) for this oracle's secret vector r. A wrong row passes with probability 2^−61. If a
+ * fraction f of each round's rows is wrong, the work passes with probability (1−f)^(rows opened):
+ * 2.8·10^−9 at f = 5 % with three rounds of 128.
  *
- * <p>Memory: a few rows; the opening is read once, as it comes.
+ * <p>The opening is streamed, so only a few rows are in memory.
  *
- * <p>Assumptions. Breaks safety: the draw was known before the work was committed, or r was. Breaks
- * liveness: nothing.
+ * <p>Safety requires that the provider knew neither the sample nor r when it committed.
  */
 public final class GemmCheck {
   private final WorkCommit commit;
@@ -45,10 +44,10 @@ public final class GemmCheck {
   /**
    * Checks an opening.
    *
-   * @param commit of generated operands; units are the rounds, rows is n
-   * @param draw of this work
-   * @param own a secure source of this oracle's secrets; used after the commitment came
-   * @param opening {@link MatrixOpening}; that the device signed it is the caller's to check
+   * @param commit a commitment for generated operands; its units are the rounds, its rows is n
+   * @param draw the sampled rows of each round
+   * @param own this oracle's secure random generator, used only after the commitment
+   * @param opening a {@link MatrixOpening}, whose signature the caller must check
    */
   public static Finding check(
       WorkCommit commit, MatrixDraw draw, RandomGenerator own, InputStream opening) {

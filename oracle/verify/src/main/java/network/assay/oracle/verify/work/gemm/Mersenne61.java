@@ -1,18 +1,18 @@
 package network.assay.oracle.verify.work.gemm;
 
-/** The field of 2^61 − 1 elements, each a long from 0 to P − 1. */
+/** Arithmetic modulo the prime P = 2^61 − 1. Field elements are longs from 0 to P − 1. */
 final class Mersenne61 {
   static final long P = (1L << 61) - 1;
 
   private Mersenne61() {}
 
-  /** Any 64 bits, taken as unsigned, as an element. */
+  /** Reduces an unsigned 64-bit value modulo P. */
   static long reduce(long bits) {
     long folded = fold(bits);
     return folded >= P ? folded - P : folded;
   }
 
-  /** The same residue in at most P + 7, for sums of many. */
+  /** Partially reduces a value to at most P + 7, which is enough to keep adding to it. */
   static long fold(long bits) {
     return (bits & P) + (bits >>> 61);
   }

@@ -3,8 +3,8 @@ package network.assay.oracle.verify.work.gemm;
 import java.util.random.RandomGenerator;
 
 /**
- * An oracle's own secret vector r over 2^61 − 1, drawn for one round of one provider's work, used
- * once and shown to nobody: whoever knows r before he commits can pass with a matrix that is wrong.
+ * An oracle's secret random vector r modulo 2^61 − 1, used for one round of one provider's work. It
+ * is never revealed, because a provider that knew r before committing could pass a wrong matrix.
  */
 final class PrivateVector {
   private final long[] elements;
@@ -14,9 +14,9 @@ final class PrivateVector {
   }
 
   /**
-   * Draws n elements, each equally likely.
+   * Draws n uniformly random field elements.
    *
-   * @param random a secure one; tests have others
+   * @param random must be cryptographically secure, except in tests
    */
   static PrivateVector draw(int n, RandomGenerator random) {
     long[] elements = new long[n];

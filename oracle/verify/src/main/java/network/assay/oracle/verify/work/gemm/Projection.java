@@ -5,17 +5,16 @@ import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 import network.assay.contracts.protocol.work.RowExpander;
 
 /**
- * v = B·r of one round: with it, row i of A alone says what row i of C times r must be, C_i·r =
- * A_i·v.
+ * The vector v = B·r of one round, with which row i of C is checked as C_i·r = A_i·v.
  *
- * <p>All of B passes by once, n²/64 digests, and is not kept. Rows of Bᵀ are taken eight at a time:
- * two rows' digits, four bits each, choose one of 256 sums made beforehand, so that a digit costs
- * half a look into a table in place of a multiplication.
+ * <p>B is generated once as a stream (n²/64 digests) and is not stored. Rows of Bᵀ are processed
+ * eight at a time. The 4-bit digits of two rows index a table of 256 precomputed sums, so one
+ * lookup replaces two multiplications.
  */
 final class Projection {
   private static final int ROWS_AT_ONCE = 8;
 
-  /** A digit is an operand plus this. */
+  /** Operands are stored as 4-bit digits with this bias: digit = operand + OFFSET. */
   private static final int OFFSET = 8;
 
   private final long[] v;
@@ -30,9 +29,7 @@ final class Projection {
     this.sum = total;
   }
 
-  /**
-   * @param r one element for each column of B
-   */
+  /** Computes B·r for the round with this seed. r has one element per column of B. */
   static Projection of(Bytes32 seed, PrivateVector r) {
     int n = r.size();
     long[] digits = new long[n];
@@ -69,7 +66,7 @@ final class Projection {
     }
   }
 
-  /** A folded sum and four elements stay below 2^64. */
+  /** Accumulates eight rows. A folded sum plus four table entries cannot overflow 64 bits. */
   private static void addRows(long[] digits, byte[][] rows, long[][] tables) {
     byte[] p0 = rows[0];
     byte[] p1 = rows[1];

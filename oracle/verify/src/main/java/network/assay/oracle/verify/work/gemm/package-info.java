@@ -1,7 +1,7 @@
 /**
- * Matrix work, checked without a GPU: a provider's rows of C = A·B against a secret vector of one's
- * own (R. Freivalds, "Probabilistic machines can use less running time", 1977), for the rows that
- * were drawn alone.
+ * Checks matrix products without a GPU. The sampled rows of a provider's C = A·B are tested against
+ * the oracle's secret vector (R. Freivalds, "Probabilistic machines can use less running time",
+ * 1977).
  */
 @NullMarked
 package network.assay.oracle.verify.work.gemm;
