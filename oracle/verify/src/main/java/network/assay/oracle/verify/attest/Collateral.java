@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What vendors publish about their hardware, as raw bytes exactly as delivered; nothing in it is
- * believed before its signature is checked. Implementations hold it in memory and answer at once.
+ * A source of the data that hardware vendors publish, as unmodified bytes. Verifiers trust an item
+ * only after checking its signature. Implementations keep it in memory and never block.
  */
 public interface Collateral {
 
-  /** Most items of one kind and key that a verifier looks at; more are ignored. */
+  /** The most items of one kind and key that a verifier tries. Further ones are ignored. */
   int CANDIDATES_MAX = 16;
 
-  /** What a thing is; the comment says what its key is. */
+  /** The type of an item. Each constant documents its format and its lookup key. */
   enum Kind {
-    /** JSON as PCS sends it; key: FMSPC, 12 lower-case hex digits. */
+    /** JSON from Intel's PCS, keyed by the FMSPC as 12 lower-case hex digits. */
     INTEL_TCB_INFO_SGX,
-    /** JSON as PCS sends it; key: FMSPC, 12 lower-case hex digits. */
+    /** JSON from Intel's PCS, keyed by the FMSPC as 12 lower-case hex digits. */
     INTEL_TCB_INFO_TDX,
     /** JSON as PCS sends it; key: "QE", "TD_QE" or "QVE". */
     INTEL_QE_IDENTITY,
@@ -49,9 +49,9 @@ public interface Collateral {
   }
 
   /**
-   * One thing with the certificates that were delivered with it.
+   * One item of collateral, with the certificates that were delivered with it.
    *
-   * @param sha256 of {@code raw}, lower-case hex, worked out once
+   * @param sha256 the hash of {@code raw} in lower-case hex
    * @param issuerChain PEM or DER, as delivered (PCS sends it in a header); may be empty
    */
   record Item(Kind kind, String key, byte[] raw, String sha256, List<byte[]> issuerChain) {
@@ -59,7 +59,7 @@ public interface Collateral {
     /** TCB info is some 30 kB, a RIM 20 kB, a CRL of a large vendor under 1 MB. */
     public static final int RAW_BYTES_MAX = 2 << 20;
 
-    /** Bounds before anything is parsed. */
+    /** Checks the size before anything is parsed. */
     public Item {
       if (raw.length == 0 || raw.length > RAW_BYTES_MAX) {
         throw new AttestException(
@@ -68,7 +68,7 @@ public interface Collateral {
       issuerChain = List.copyOf(issuerChain);
     }
 
-    /** An item; its hash is worked out here. */
+    /** Creates an item and computes its hash. */
     public static Item of(Kind kind, String key, byte[] raw, List<byte[]> issuerChain) {
       return new Item(kind, key, raw, Hashes.sha256Hex(raw), issuerChain);
     }
@@ -79,15 +79,15 @@ public interface Collateral {
     }
   }
 
-  /** All items of a kind and key, the preferred first; empty where there is none. */
+  /** Returns all items of this kind and key, in order of preference. */
   List<Item> find(Kind kind, String key);
 
-  /** Nothing at all. */
+  /** Returns a source without any items. */
   static Collateral none() {
     return (kind, key) -> List.of();
   }
 
-  /** What is in a list, in its order. */
+  /** Returns a source of these items, preferring earlier ones. */
   static Collateral of(List<Item> items) {
     Map<String, List<Item>> byKey = new LinkedHashMap<>();
     for (Item item : items) {

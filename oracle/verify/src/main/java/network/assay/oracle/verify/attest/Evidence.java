@@ -3,22 +3,22 @@ package network.assay.oracle.verify.attest;
 import java.util.List;
 
 /**
- * What a device handed in.
+ * Attestation evidence as a device submitted it.
  *
- * @param family what it claims to be
+ * @param family the family that the device claims
  * @param raw the quote, report or document; at most {@link #RAW_BYTES_MAX}
- * @param attachments what came with it (certificates, event logs, RIMs), in any order; at most
- *     {@link #ATTACHMENTS_MAX}
+ * @param attachments certificates, event logs and RIMs in any order; at most {@link
+ *     #ATTACHMENTS_MAX}
  */
 public record Evidence(Family family, byte[] raw, List<byte[]> attachments) {
 
-  /** An event log with boot variables is the largest kind; seen up to some 200 kB. */
+  /** The largest evidence is an event log with boot variables, observed at up to about 200 kB. */
   public static final int RAW_BYTES_MAX = 4 << 20;
 
-  /** A host with 8 GPUs and 4 switches sends some 30. */
+  /** A host with 8 GPUs and 4 switches sends about 30 attachments. */
   public static final int ATTACHMENTS_MAX = 64;
 
-  /** Bounds before anything is parsed. */
+  /** Checks the sizes before anything is parsed. */
   public Evidence {
     if (raw.length == 0 || raw.length > RAW_BYTES_MAX) {
       throw new AttestException(

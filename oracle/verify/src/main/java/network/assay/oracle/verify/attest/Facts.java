@@ -7,17 +7,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What was read from evidence, for policies and for people. These are as good as the claims beside
- * them: facts of rejected evidence are what a liar wrote.
+ * The values that were read from evidence, for policies and for display. They can be trusted only
+ * if the evidence was accepted.
  *
  * @param reportData the user data that the evidence carries, if the family has any
- * @param measurements name ("mrtd", "rtmr0", "mrenclave", "pcr0", "measurement") → lower-case hex
- * @param identity name ("ppid", "fmspc", "chip-id", "gpu-certificate") → lower-case hex or text
- * @param debug whether the hardware ran it in debug mode; empty where the family cannot tell
- * @param signedBy SHA-256, lower-case hex, of the pinned root's certificate that the signature
- *     leads to
- * @param validFrom from when the verdict holds, by certificates and collateral
- * @param validUntil until when it holds
+ * @param measurements lower-case hex values by name, such as "mrtd", "rtmr0" or "pcr0"
+ * @param identity hex or text values by name, such as "ppid", "fmspc" or "chip-id"
+ * @param debug whether the TEE ran in debug mode; empty if the family does not report it
+ * @param signedBy the SHA-256 of the chain's pinned root certificate, in lower-case hex
+ * @param validFrom the start of the period in which all certificates and collateral are valid
+ * @param validUntil the end of that period
  */
 public record Facts(
     Optional<byte[]> reportData,
@@ -28,13 +27,13 @@ public record Facts(
     Optional<Instant> validFrom,
     Optional<Instant> validUntil) {
 
-  /** Copies the maps, in their order. */
+  /** Copies the maps, preserving their order. */
   public Facts {
     measurements = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(measurements));
     identity = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(identity));
   }
 
-  /** Nothing was read. */
+  /** Returns an instance without any facts. */
   public static Facts none() {
     return new Builder().build();
   }
@@ -49,42 +48,40 @@ public record Facts(
     private Optional<Instant> validFrom = Optional.empty();
     private Optional<Instant> validUntil = Optional.empty();
 
-    /** The user data field. */
     @CanIgnoreReturnValue
     public Builder reportData(byte[] bytes) {
       reportData = Optional.of(bytes);
       return this;
     }
 
-    /** A measurement, lower-case hex. */
+    /** Adds a measurement in lower-case hex. */
     @CanIgnoreReturnValue
     public Builder measurement(String name, String hex) {
       measurements.put(name, hex);
       return this;
     }
 
-    /** What says which platform this is, or which version of what. */
+    /** Adds a value that identifies the platform or a component's version. */
     @CanIgnoreReturnValue
     public Builder identity(String name, String value) {
       identity.put(name, value);
       return this;
     }
 
-    /** The debug flag. */
     @CanIgnoreReturnValue
     public Builder debug(boolean on) {
       debug = Optional.of(on);
       return this;
     }
 
-    /** SHA-256 of the pinned root, lower-case hex. */
+    /** Sets the SHA-256 of the pinned root certificate, in lower-case hex. */
     @CanIgnoreReturnValue
     public Builder signedBy(String sha256) {
       signedBy = Optional.of(sha256);
       return this;
     }
 
-    /** Narrows the time within which the verdict holds. */
+    /** Narrows the validity period to its intersection with this one. */
     @CanIgnoreReturnValue
     public Builder valid(Instant from, Instant until) {
       validFrom = Optional.of(validFrom.filter(old -> old.isAfter(from)).orElse(from));
@@ -92,7 +89,6 @@ public record Facts(
       return this;
     }
 
-    /** What was collected. */
     public Facts build() {
       return new Facts(reportData, measurements, identity, debug, signedBy, validFrom, validUntil);
     }

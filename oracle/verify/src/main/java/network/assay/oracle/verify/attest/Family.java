@@ -2,7 +2,7 @@ package network.assay.oracle.verify.attest;
 
 import java.util.Optional;
 
-/** A kind of evidence. Codes are stable: they stand in evidence bundles. Code 0 is "none". */
+/** A kind of attestation evidence. Bundles contain its code, so codes never change. 0 is none. */
 public enum Family {
   SGX(1, "sgx"),
   TDX(2, "tdx"),
@@ -27,12 +27,12 @@ public enum Family {
     return code;
   }
 
-  /** The word on command lines and in JSON. */
+  /** The family's name on command lines and in JSON. */
   public String label() {
     return label;
   }
 
-  /** The family of a code, or nothing for 0 and for codes of a later version. */
+  /** Returns the family with this code, or empty for 0 and for unknown codes. */
   public static Optional<Family> ofCode(int code) {
     for (Family family : values()) {
       if (family.code == code) {
@@ -42,7 +42,7 @@ public enum Family {
     return Optional.empty();
   }
 
-  /** The family of a word, or nothing. */
+  /** Returns the family with this label, or empty if there is none. */
   public static Optional<Family> ofLabel(String label) {
     for (Family family : values()) {
       if (family.label.equals(label)) {

@@ -3,20 +3,20 @@ package network.assay.oracle.verify.attest;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Verifies one family's evidence, or those of families that share a format. */
+/** Verifies the evidence of one family, or of several families that share a format. */
 public interface FamilyVerifier {
 
-  /** The family that these bytes look like, if it is one of mine; cheap, and never throws. */
+  /** Detects the family from the format, if this verifier supports it. Cheap, and never throws. */
   Optional<Family> detect(byte[] raw);
 
-  /** Whether evidence of this family is mine. */
+  /** Whether this verifier supports the family. */
   boolean verifies(Family family);
 
   /**
-   * Checks everything that can be checked.
+   * Runs every check for which the evidence and the collateral suffice.
    *
-   * @param at the time at which everything must be valid; never the wall clock
-   * @throws AttestException if the evidence is no such evidence at all
+   * @param at the time at which everything must be valid; the system clock is never read
+   * @throws AttestException if the evidence is malformed
    */
   Appraisal appraise(
       Evidence evidence,

@@ -4,32 +4,32 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Hashes and hex, as every family needs them. */
+/** Hash and hex helpers that all attestation verifiers share. */
 public final class Hashes {
 
   private Hashes() {}
 
-  /** SHA-256 of the parts, one after the other. */
+  /** SHA-256 of the concatenated parts. */
   public static byte[] sha256(byte[]... parts) {
     return digest("SHA-256", parts);
   }
 
-  /** SHA-384 of the parts, one after the other. */
+  /** SHA-384 of the concatenated parts. */
   public static byte[] sha384(byte[]... parts) {
     return digest("SHA-384", parts);
   }
 
-  /** SHA-256, lower-case hex. */
+  /** SHA-256 of the concatenated parts, in lower-case hex. */
   public static String sha256Hex(byte[]... parts) {
     return hex(sha256(parts));
   }
 
-  /** Lower-case hex. */
+  /** Encodes bytes as lower-case hex without a prefix. */
   public static String hex(byte[] bytes) {
     return HexFormat.of().formatHex(bytes);
   }
 
-  /** A digest of that name; the JDK's own, which uses the processor's instructions. */
+  /** Returns the JDK's implementation of this digest, which uses the CPU's hash instructions. */
   public static MessageDigest messageDigest(String name) {
     try {
       return MessageDigest.getInstance(name);

@@ -4,23 +4,22 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a relying party accepts, family by family. A family that is not named is not accepted.
+ * What a relying party accepts for each family. A family without rules is not accepted.
  *
- * @param families rules by family
+ * @param families the rules by family
  */
 public record Policy(Map<Family, Rules> families) {
 
   /**
    * The rules for one family.
    *
-   * @param measurements name of a measurement → lower-case hex values that are accepted. A name
-   *     that is absent is not asked; a name with an empty set accepts nothing
-   * @param tcbStatuses TCB statuses that are accepted, by the vendor's word; empty accepts none
-   * @param tcbEvaluationMin smallest TCB evaluation data number of collateral (DCAP); 0 for any
-   * @param debugAllowed whether evidence in debug mode is accepted; false everywhere but in tests
-   * @param limits numbers that a family's verifier compares, by the names that it documents
-   *     ("vmpl.max", "tcb.snp.min", "age.seconds.max"); an absent one has the family's strict
-   *     default
+   * @param measurements the accepted lower-case hex values by measurement name. An absent name is
+   *     not checked, and a name with an empty set accepts nothing.
+   * @param tcbStatuses the accepted TCB statuses, as the vendor names them; empty accepts none
+   * @param tcbEvaluationMin the lowest TCB evaluation data number of DCAP collateral, or 0 for any
+   * @param debugAllowed whether evidence in debug mode is accepted; true only in tests
+   * @param limits numeric limits that the family's verifier documents, such as "vmpl.max",
+   *     "tcb.snp.min" or "age.seconds.max". An absent one has a strict default.
    */
   public record Rules(
       Map<String, Set<String>> measurements,
@@ -29,7 +28,6 @@ public record Policy(Map<Family, Rules> families) {
       boolean debugAllowed,
       Map<String, Long> limits) {
 
-    /** Copies the sets. */
     public Rules {
       measurements = Map.copyOf(measurements);
       tcbStatuses = Set.copyOf(tcbStatuses);
@@ -48,12 +46,11 @@ public record Policy(Map<Family, Rules> families) {
 
   private static final Rules NOTHING = new Rules(Map.of(), Set.of(), Integer.MAX_VALUE, false);
 
-  /** Copies the rules. */
   public Policy {
     families = Map.copyOf(families);
   }
 
-  /** The rules for a family; those of a family that is not named accept no TCB status. */
+  /** Returns the family's rules, or rules that accept no TCB status if it has none. */
   public Rules rules(Family family) {
     return families.getOrDefault(family, NOTHING);
   }
@@ -64,8 +61,8 @@ public record Policy(Map<Family, Rules> families) {
   }
 
   /**
-   * What a production verifier asks where it is told nothing more: every family, TCB up to date or
-   * with hardening left to software, no debug; measurements are the caller's to name.
+   * The default policy: every family, a TCB that is up to date or needs only software hardening,
+   * and no debug mode. It checks no measurements, so the caller must add them.
    */
   public static Policy production() {
     Map<Family, Rules> rules = new java.util.EnumMap<>(Family.class);

@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Map;
 import network.assay.oracle.verify.attest.x509.Cert;
 
-/** Which root certificates are believed, and for what. */
+/** The trusted root certificates, by purpose. */
 public final class TrustAnchors {
 
-  /** A pinned root: the file among the resources, and the SHA-256 that it must have. */
+  /** A built-in root certificate: its resource file and its expected SHA-256. */
   private record Pinned(Anchor anchor, String file, String sha256) {}
 
   /**
-   * The vendors' own roots. Sources: Intel's and AMD's certificate services (PCS, KDS), AWS's
-   * published Nitro root, and the two roots in NVIDIA's nvtrust (Apache-2.0). Root certificates are
-   * public facts; what makes them trusted here is the fingerprint.
+   * The vendors' roots, taken from Intel's and AMD's certificate services (PCS, KDS), AWS's
+   * published Nitro root, and NVIDIA's nvtrust (Apache-2.0). Each file is trusted only if it
+   * matches its fingerprint here.
    */
   private static final List<Pinned> PRODUCTION =
       List.of(
@@ -56,7 +56,7 @@ public final class TrustAnchors {
               Anchor.TPM_AZURE,
               "tpm-azure.pem",
               "e6c596b17f8ffefba5c300f714cfb1260c6028704ecf7becc4ab5018efb00e95"),
-          // Google's EK/AK CA Root, as go-tpm-tools has it (server/ca-certs).
+          // Google's EK/AK CA Root, taken from go-tpm-tools (server/ca-certs).
           new Pinned(
               Anchor.TPM_GOOGLE,
               "tpm-google.pem",
@@ -75,17 +75,17 @@ public final class TrustAnchors {
     return PRODUCTION_ANCHORS;
   }
 
-  /** Anchors of one's own, for tests and for `--roots`. */
+  /** Starts a custom set of roots, for tests and for {@code --roots}. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** The roots that are trusted for this; empty means that nothing is. */
+  /** Returns the roots that are trusted for this purpose, which may be none. */
   public List<Cert> of(Anchor anchor) {
     return roots.getOrDefault(anchor, List.of());
   }
 
-  /** All roots, for tests of what is not among them. */
+  /** Returns all roots, so that tests can check that a certificate is not among them. */
   public List<Cert> all() {
     return roots.values().stream().flatMap(List::stream).toList();
   }
@@ -114,18 +114,17 @@ public final class TrustAnchors {
     }
   }
 
-  /** Collects anchors. */
+  /** Collects root certificates. */
   public static final class Builder {
     private final Map<Anchor, List<Cert>> roots = new EnumMap<>(Anchor.class);
 
-    /** Trusts a root for this and nothing else. */
+    /** Trusts a root for this purpose only. */
     @CanIgnoreReturnValue
     public Builder trust(Anchor anchor, Cert root) {
       roots.computeIfAbsent(anchor, a -> new ArrayList<>()).add(root);
       return this;
     }
 
-    /** The anchors so far. */
     public TrustAnchors build() {
       Map<Anchor, List<Cert>> copy = new EnumMap<>(Anchor.class);
       roots.forEach((anchor, certs) -> copy.put(anchor, List.copyOf(certs)));

@@ -16,9 +16,9 @@ import network.assay.oracle.verify.attest.Policy;
 import network.assay.oracle.verify.attest.TrustAnchors;
 import network.assay.oracle.verify.attest.nvidia.NvidiaVerifier;
 
-/** Work on NVIDIA evidence for a bench to time. */
+/** Benchmark operations that verify NVIDIA evidence. */
 public final class NvidiaOperations {
-  /** Goal for {@link #warm}. */
+  /** The target rate of {@link #warm}, in operations per second. */
   public static final int WARM_GOAL_PER_S = 1_500;
 
   private static final Instant AT = Instant.parse("2025-01-01T00:00:00Z");
@@ -26,11 +26,11 @@ public final class NvidiaOperations {
   private NvidiaOperations() {}
 
   /**
-   * A GPU's report with its chain: everything but the report's own signature is remembered.
+   * Verifies a GPU report with a warm cache, so only the report's own signature is checked again.
    *
    * @param reportHex the report, as hex digits
-   * @param chain PEM
-   * @return true where the signature and the chain to NVIDIA's root hold; there are no manifests
+   * @param chain the certificate chain in PEM
+   * @return an operation that is true if the signature and the chain are valid; it uses no RIMs
    */
   public static BooleanSupplier warm(byte[] reportHex, byte[] chain) {
     NvidiaVerifier verifier = new NvidiaVerifier();
@@ -38,7 +38,7 @@ public final class NvidiaOperations {
     return () -> genuine(verifier, evidence);
   }
 
-  /** The same with nothing remembered. */
+  /** Like {@link #warm}, but with an empty cache each time. */
   public static BooleanSupplier cold(byte[] reportHex, byte[] chain) {
     Evidence evidence = evidence(reportHex, chain);
     return () -> genuine(new NvidiaVerifier(), evidence);

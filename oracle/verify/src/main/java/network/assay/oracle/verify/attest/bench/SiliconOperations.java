@@ -18,26 +18,23 @@ import network.assay.oracle.verify.attest.nitro.NitroVerifier;
 import network.assay.oracle.verify.attest.snp.SnpVerifier;
 import network.assay.oracle.verify.attest.x509.LinkCache;
 
-/**
- * SNP and Nitro, with the goals of the project. One thread; each operation says whether it went
- * well.
- */
+/** Single-threaded benchmark operations for AMD SEV-SNP and AWS Nitro, with target rates. */
 public final class SiliconOperations {
   private SiliconOperations() {}
 
   /**
-   * One thing to time.
+   * One operation to benchmark.
    *
-   * @param goalPerS how often one thread must do it in a second; 0 where there is no goal
-   * @param once does it and returns whether it came out as it must
+   * @param goalPerS the target rate per second on one thread, or 0 if there is none
+   * @param once runs the operation, and returns whether its result was as expected
    */
   public record Operation(String name, double goalPerS, BooleanSupplier once) {}
 
   /**
-   * SNP with the chip's key known and with nothing known, and a report that is cut short.
+   * Returns the SNP operations: with a warm cache, without a cache, and on a truncated report.
    *
-   * @param report accepted at that time
-   * @param vcek its key's certificate
+   * @param report a report that is valid at the given time
+   * @param vcek the certificate of the report's signing key
    */
   public static List<Operation> snp(byte[] report, byte[] vcek, Instant at) {
     Evidence whole = new Evidence(Family.SNP, report, List.of(vcek));
@@ -51,9 +48,9 @@ public final class SiliconOperations {
   }
 
   /**
-   * Nitro with no certificate known and with AWS's known, and a document that is cut short.
+   * Returns the Nitro operations: without a cache, with a warm cache, and on a truncated document.
    *
-   * @param document accepted at that time
+   * @param document a document that is valid at the given time
    */
   public static List<Operation> nitro(byte[] document, Instant at) {
     Evidence whole = Evidence.of(Family.NITRO, document);
@@ -77,7 +74,7 @@ public final class SiliconOperations {
 
   private static boolean refuses(FamilyVerifier verifier, Evidence evidence, Instant at) {
     try {
-      // Refused before any signature, or not at all: a rejection would be too late.
+      // Truncated evidence must throw before any signature check, so any appraisal is an error.
       boolean accepted = accepts(verifier, evidence, at);
       throw new IllegalStateException("cut evidence was read, accepted: " + accepted);
     } catch (AttestException e) {

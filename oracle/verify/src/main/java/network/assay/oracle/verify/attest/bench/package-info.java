@@ -1,4 +1,4 @@
-/** What a bench times: named operations on evidence that it brings along. */
+/** Named benchmark operations that verify sample attestation evidence. */
 @NullMarked
 package network.assay.oracle.verify.attest.bench;
 

@@ -11,15 +11,16 @@ import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.wire.ByteReader;
 
 /**
- * Reads CBOR that nobody vouches for: at most {@value #DEPTH_MAX} levels and {@value #ITEMS_MAX}
- * items, no key twice, nothing allocated by a length alone. Strings have definite lengths; arrays
- * and maps may be of either kind, since the Nitro module sends maps of indefinite length.
+ * Parses untrusted CBOR. It allows at most {@value #DEPTH_MAX} levels and {@value #ITEMS_MAX}
+ * items, rejects duplicate keys, and never allocates from a declared length alone. Strings must
+ * have a definite length. Arrays and maps need not, because the Nitro module sends
+ * indefinite-length maps.
  */
 public final class CborReader {
-  /** A Nitro document has three. */
+  /** A Nitro document has three levels. */
   static final int DEPTH_MAX = 8;
 
-  /** A Nitro document has some 120: 32 PCRs, ten certificates, nine fields with their keys. */
+  /** A Nitro document has about 120 items: 32 PCRs, ten certificates, nine fields, and keys. */
   static final int ITEMS_MAX = 512;
 
   private final ByteReader in;
@@ -32,10 +33,10 @@ public final class CborReader {
   }
 
   /**
-   * Reads one item that fills the bytes.
+   * Parses exactly one item, and rejects trailing bytes.
    *
-   * @param shortest refuse numbers and lengths that are written longer than they must be: for bytes
-   *     that no signature covers, so that no two spellings of one document exist
+   * @param shortest whether to require the shortest encoding of numbers and lengths, so that
+   *     unsigned parts of a document have only one valid encoding
    */
   public static CborValue read(byte[] bytes, boolean shortest, String what) {
     ByteReader in = new ByteReader(bytes, what);
@@ -100,7 +101,9 @@ public final class CborReader {
     };
   }
 
-  /** Whether the next byte ends an item of indefinite length; takes it if so. */
+  /**
+   * Consumes the break byte that ends an indefinite-length item, and returns whether it was next.
+   */
   private boolean broken() {
     if (in.remaining() > 0 && in.peek() == 0xff) {
       in.skip(1);

@@ -5,38 +5,31 @@ import java.util.Map;
 import java.util.Optional;
 import network.assay.oracle.verify.attest.AttestException;
 
-/**
- * One item of CBOR. Floating point, tags within and big numbers are not read: nobody signs them
- * here.
- */
+/** One CBOR item. Floats, nested tags and bignums are unsupported, since no evidence uses them. */
 public sealed interface CborValue {
 
-  /**
-   * Major types 0 and 1.
-   *
-   * @param value exact; unsigned values from 2^63 on are refused by the reader
-   */
+  /** An integer (major types 0 and 1). The reader rejects values of 2^63 or more. */
   record Int(long value) implements CborValue {}
 
-  /** Major type 2. */
+  /** A byte string (major type 2). */
   record Bytes(byte[] value) implements CborValue {}
 
-  /** Major type 3, well-formed UTF-8. */
+  /** A text string (major type 3) of well-formed UTF-8. */
   record Text(String value) implements CborValue {}
 
-  /** Major type 4. */
+  /** An array (major type 4). */
   record Array(List<CborValue> items) implements CborValue {}
 
-  /** Major type 5, in its order; keys are texts or integers and none is there twice. */
+  /** A map (major type 5) in encoded order, with distinct text or integer keys. */
   record Dictionary(Map<Object, CborValue> entries) implements CborValue {
 
-    /** The value of a key (a {@link String} or a {@link Long}), if it is there. */
+    /** Looks up a key, which must be a {@link String} or a {@link Long}. */
     public Optional<CborValue> get(Object key) {
       return Optional.ofNullable(entries.get(key));
     }
   }
 
-  /** True, false, null and undefined: 21, 20, 22 and 23. */
+  /** A simple value: false (20), true (21), null (22) or undefined (23). */
   record Simple(int value) implements CborValue {
     /** Whether this is null or undefined. */
     public boolean isNull() {
@@ -44,7 +37,7 @@ public sealed interface CborValue {
     }
   }
 
-  /** The bytes of a byte string. */
+  /** Returns this item as a byte string, or throws an error that names {@code what}. */
   default byte[] bytes(String what) {
     if (this instanceof Bytes(byte[] value)) {
       return value;
@@ -52,7 +45,7 @@ public sealed interface CborValue {
     throw wrong(what, "a byte string");
   }
 
-  /** The characters of a text string. */
+  /** Returns this item as a text string, or throws an error that names {@code what}. */
   default String text(String what) {
     if (this instanceof Text(String value)) {
       return value;
@@ -60,7 +53,7 @@ public sealed interface CborValue {
     throw wrong(what, "a text string");
   }
 
-  /** The number. */
+  /** Returns this item as an integer, or throws an error that names {@code what}. */
   default long integer(String what) {
     if (this instanceof Int(long value)) {
       return value;
@@ -68,7 +61,7 @@ public sealed interface CborValue {
     throw wrong(what, "an integer");
   }
 
-  /** The items of an array. */
+  /** Returns this item as an array, or throws an error that names {@code what}. */
   default List<CborValue> array(String what) {
     if (this instanceof Array(List<CborValue> items)) {
       return items;
@@ -76,7 +69,7 @@ public sealed interface CborValue {
     throw wrong(what, "an array");
   }
 
-  /** The map. */
+  /** Returns this item as a map, or throws an error that names {@code what}. */
   default Dictionary map(String what) {
     if (this instanceof Dictionary map) {
       return map;

@@ -5,39 +5,39 @@ import java.util.List;
 import network.assay.oracle.verify.attest.AttestException;
 
 /**
- * A COSE_Sign1 message with ES384, tagged or untagged. Nothing in it that no signature covers is
- * free: the unprotected header must be empty and every length written as short as can be.
+ * A tagged or untagged COSE_Sign1 message that uses ES384. To keep its unsigned parts from being
+ * altered, the unprotected header must be empty and all lengths must use the shortest encoding.
  *
- * @param payload the signed bytes
+ * @param payload the signed content
  * @param signature r and s, 48 bytes each
- * @param toBeSigned the Sig_structure: what was signed
+ * @param toBeSigned the Sig_structure, over which the signature was computed
  */
 public record CoseSign1(byte[] payload, byte[] signature, byte[] toBeSigned) {
-  /** First byte where the tag 18 of COSE_Sign1 is written. */
+  /** The encoding of CBOR tag 18 (COSE_Sign1), with which a tagged message begins. */
   private static final int TAG = 0xd2;
 
-  /** An array of four. */
+  /** The CBOR header of an array of four items. */
   private static final int ARRAY_4 = 0x84;
 
   private static final long ALGORITHM = 1L;
   private static final long ES384 = -35L;
 
-  /** "Signature1" as the first item of an array of four. */
+  /** The start of a Sig_structure: an array of four items, of which the first is "Signature1". */
   private static final byte[] CONTEXT = {
     (byte) 0x84, 0x6a, 'S', 'i', 'g', 'n', 'a', 't', 'u', 'r', 'e', '1'
   };
 
-  /** Whether bytes begin like such a message. */
+  /** Whether the bytes begin like a COSE_Sign1 message. */
   public static boolean looksLike(byte[] raw) {
     int at = raw.length > 0 && (raw[0] & 0xff) == TAG ? 1 : 0;
-    // Behind the array's head stands the protected header: a byte string with {1: -35}.
+    // The protected header follows the array's header, as a byte string that holds {1: -35}.
     return raw.length > at + 6 && (raw[at] & 0xff) == ARRAY_4 && raw[at + 1] == 0x44;
   }
 
   /**
-   * Reads a message; the signature is not checked here.
+   * Parses a message without checking its signature.
    *
-   * @throws AttestException if it is none, or not with ES384 alone in its protected header
+   * @throws AttestException if it is malformed, or its protected header is not exactly ES384
    */
   public static CoseSign1 read(byte[] raw) {
     boolean tagged = raw.length > 0 && (raw[0] & 0xff) == TAG;
@@ -72,7 +72,7 @@ public record CoseSign1(byte[] payload, byte[] signature, byte[] toBeSigned) {
     return new CoseSign1(payload, signature, structure(header, payload));
   }
 
-  /** ["Signature1", protected header, no external data, payload]. */
+  /** Encodes the Sig_structure: ["Signature1", protected header, empty external data, payload]. */
   private static byte[] structure(byte[] header, byte[] payload) {
     byte[] headerHead = head(header.length);
     byte[] payloadHead = head(payload.length);
@@ -98,7 +98,7 @@ public record CoseSign1(byte[] payload, byte[] signature, byte[] toBeSigned) {
     return at + part.length;
   }
 
-  /** Head of a byte string. */
+  /** Encodes the CBOR header of a byte string of this length. */
   private static byte[] head(int length) {
     if (length < 24) {
       return new byte[] {(byte) (0x40 | length)};

@@ -1,4 +1,4 @@
-/** As much of CBOR (RFC 8949) and COSE_Sign1 (RFC 9052) as attestation documents use, bounded. */
+/** Size-limited parsers for the CBOR (RFC 8949) and COSE_Sign1 (RFC 9052) of attestations. */
 @NullMarked
 package network.assay.oracle.verify.attest.cbor;
 

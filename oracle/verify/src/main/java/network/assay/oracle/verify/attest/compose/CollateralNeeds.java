@@ -11,16 +11,16 @@ import network.assay.oracle.verify.attest.snp.SnpNeeds;
 import network.assay.oracle.verify.attest.tpm.HardwareBelow;
 
 /**
- * What evidence needs beside it, worked out from its bytes alone; nothing in them is believed, so a
- * liar makes his reader fetch what is of no use, and no more.
+ * Determines which collateral is needed to verify a piece of evidence. It reads the evidence
+ * without verifying it, so forged evidence can at worst cause useless downloads.
  */
 public final class CollateralNeeds {
   private CollateralNeeds() {}
 
   /**
-   * The needs, without doubles; none for evidence that carries all of it.
+   * Returns the required collateral, which is none for self-contained evidence.
    *
-   * @throws network.assay.oracle.verify.attest.AttestException if the evidence is unusable
+   * @throws network.assay.oracle.verify.attest.AttestException if the evidence is malformed
    */
   public static List<Need> of(Evidence evidence) {
     return switch (evidence.family()) {
@@ -33,7 +33,7 @@ public final class CollateralNeeds {
     };
   }
 
-  /** A log needs nothing itself, the quote beside it does. */
+  /** An event log needs no collateral itself, but its attached quotes do. */
   private static List<Need> beside(Evidence evidence) {
     List<Need> all = new ArrayList<>();
     var verifiers = Verifiers.all();

@@ -26,17 +26,16 @@ import network.assay.oracle.verify.attest.policy.PolicyDocument;
 import network.assay.oracle.verify.attest.policy.PolicyJudge;
 
 /**
- * A host's evidence with that of its devices, its TPM and its boot log. The host's report data must
- * be the job's binding, each device's nonce (a TPM's, too) the hash of that binding, each device
- * its own, and all must be accepted.
+ * Verifies a host's evidence together with that of its GPUs and switches, its TPM and its boot log.
+ * The host's report data must contain the job's binding, and the nonce of each device and TPM must
+ * be derived from it. All devices must be distinct, and every piece must be accepted.
  *
- * <p>Assumption that breaks safety: the measured software of the host asks only devices in its own
- * slots. Nothing in a device's report says in which machine it sits; so a device answers for a host
- * only as far as the host's measurements are those of an agent that does so. Evidence of a device
- * that was asked for another host, job or time carries another nonce, and is rejected.
+ * <p>Safety assumes that the host's measured software queries only local devices, because a
+ * device's report does not identify its machine. A report that was requested for another host, job
+ * or time has a different nonce, and is rejected.
  */
 public final class Composition {
-  /** A host with eight GPUs and four switches, and room. */
+  /** Enough for a host with eight GPUs and four switches, with room to spare. */
   public static final int DEVICES_MAX = 24;
 
   private static final Set<Family> HOSTS =
@@ -51,7 +50,6 @@ public final class Composition {
   private final TrustAnchors anchors;
   private final PolicyDocument policy;
 
-  /** A judge of hosts with devices. */
   public Composition(Attestation verifiers, TrustAnchors anchors, PolicyDocument policy) {
     this.verifiers = verifiers;
     this.anchors = anchors;
@@ -59,13 +57,12 @@ public final class Composition {
   }
 
   /**
-   * What the whole came to.
+   * The combined result for a host and its devices.
    *
-   * @param finding of the claims: the host's, then those about each device
+   * @param finding derived from the claims, which list the host first and then each device
    */
   public record Composed(
       Finding finding, List<Claim> claims, Appraisal host, List<Appraisal> devices) {
-    /** Copies. */
     public Composed {
       claims = List.copyOf(claims);
       devices = List.copyOf(devices);
@@ -73,19 +70,19 @@ public final class Composition {
   }
 
   /**
-   * Judges a host alone or with devices.
+   * Verifies a host and any attached devices.
    *
    * @param pieces the host's evidence first, then its devices'
-   * @param binding what the job binds: the first 32 bytes of the host's report data
+   * @param binding the job's hash that must be the first 32 bytes of the host's report data
    */
   public Composed judge(List<Evidence> pieces, Collateral collateral, Bytes32 binding, Instant at) {
     return judge(pieces, collateral, binding, binding, at);
   }
 
   /**
-   * Judges a host whose report data covers its devices' reports.
+   * Verifies a host whose report data covers its devices' reports.
    *
-   * @param deviceBinding what the nonce of GPUs and switches is derived from
+   * @param deviceBinding the hash from which the nonce of GPUs and switches is derived
    */
   public Composed judge(
       List<Evidence> pieces,
@@ -187,8 +184,9 @@ public final class Composition {
   }
 
   /**
-   * A TPM's quote carries the nonce that follows from the binding; a log is replayed against the
-   * host's own quote and no other. What they are worth alone does not count: the host's grade does.
+   * Verifies a TPM quote against the nonce derived from the binding, or replays an event log
+   * against the host's own quote. No minimum platform grade applies, because only the host's
+   * counts.
    */
   private void companion(
       String name,
@@ -223,7 +221,7 @@ public final class Composition {
     return PolicyJudge.judge(found, policy, expectations, at);
   }
 
-  /** One claim a piece: its own first reason, got and want. */
+  /** Adds one claim that summarizes the appraisal of a piece of evidence. */
   private static void summary(String name, Appraisal found, Claims claims) {
     switch (found.finding()) {
       case Finding.Accepted good -> claims.holds(name, good.what(), "accepted");
@@ -236,7 +234,7 @@ public final class Composition {
     }
   }
 
-  /** A piece may itself hold several devices: their certificates are named one by one. */
+  /** Rejects a device certificate that was seen before. One piece may hold several devices. */
   private static void distinct(
       String name, Appraisal device, Set<String> certificates, Claims claims) {
     for (Map.Entry<String, String> fact : device.facts().identity().entrySet()) {

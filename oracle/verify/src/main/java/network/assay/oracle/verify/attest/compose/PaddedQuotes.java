@@ -15,9 +15,9 @@ import network.assay.oracle.verify.attest.dcap.DcapVerifier;
 import org.bouncycastle.util.Pack;
 
 /**
- * Quotes as hosts hand them out: drivers and cloud services leave the quote at the start of a
- * buffer of fixed size, with zeros behind it. The zeros are cut; a quote with anything else behind
- * it stays as it is, and its verifier refuses it. No signature covers what is behind a quote.
+ * Strips zero padding from Intel quotes before verifying them. Drivers and cloud services return a
+ * quote in a fixed-size, zero-filled buffer. Any other trailing bytes are kept, so that the
+ * verifier rejects the quote, because no signature covers them.
  */
 final class PaddedQuotes implements FamilyVerifier {
   private static final int HEADER_BYTES = 48;
@@ -59,7 +59,7 @@ final class PaddedQuotes implements FamilyVerifier {
         at);
   }
 
-  /** The quote without zeros behind it. */
+  /** Returns the quote without its trailing zero padding. */
   static byte[] cut(byte[] raw) {
     long end = end(raw);
     if (end < 0 || end >= raw.length) {
@@ -73,7 +73,7 @@ final class PaddedQuotes implements FamilyVerifier {
     return Arrays.copyOf(raw, (int) end);
   }
 
-  /** Where the quote says that it ends; -1 where it does not say it within the bytes. */
+  /** Returns the quote's declared length, or -1 if the bytes are too short to contain it. */
   private static long end(byte[] raw) {
     if (raw.length < HEADER_BYTES + 6) {
       return -1;

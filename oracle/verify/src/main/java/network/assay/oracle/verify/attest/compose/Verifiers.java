@@ -13,22 +13,22 @@ import network.assay.oracle.verify.attest.tpm.TpmVerifier;
 import network.assay.oracle.verify.attest.x509.LinkCache;
 import network.assay.oracle.verify.attest.x509.VerifyKey;
 
-/** Every family that this build verifies, behind one front door. */
+/** Creates an {@link Attestation} with the verifiers of all supported families. */
 public final class Verifiers {
-  /** Signatures of certificates and lists that are remembered; some 200 bytes each. */
+  /** The size of the cache of verified certificate and CRL signatures, of about 200 bytes each. */
   private static final int LINKS_MAX = 16_384;
 
   private Verifiers() {}
 
-  /** All of them, sharing their memory of signatures. No EAR is trusted. */
+  /** Returns all verifiers, without trusting any signer of attestation results (EARs). */
   public static Attestation all() {
     return all(List.of());
   }
 
   /**
-   * All of them, in the order in which bytes are tried: formats with a marking of their own first.
+   * Returns all verifiers. Format detection first tries the formats that have a distinctive marker.
    *
-   * @param earKeys keys of verifiers whose results are trusted
+   * @param earKeys the keys of external verifiers whose attestation results (EARs) are trusted
    */
   public static Attestation all(List<? extends VerifyKey> earKeys) {
     LinkCache links = new LinkCache(LINKS_MAX);

@@ -1,4 +1,4 @@
-/** All families together: who verifies what, and how a host's quote and its GPUs hang together. */
+/** Combines the verifiers of all families, and binds a host's quote to its GPUs' reports. */
 @NullMarked
 package network.assay.oracle.verify.attest.compose;
 

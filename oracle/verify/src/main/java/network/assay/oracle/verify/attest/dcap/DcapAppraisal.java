@@ -24,9 +24,9 @@ import network.assay.oracle.verify.attest.x509.Chains;
 import network.assay.oracle.verify.attest.x509.Crl;
 import network.assay.oracle.verify.attest.x509.EcKey;
 
-/** One quote's way through all checks, in order of weight. Used once. */
+/** Runs all checks of one Intel DCAP quote, most important first. An instance is used once. */
 final class DcapAppraisal {
-  /** Certificates of other machines may lie beside a quote without its own. */
+  /** Limits the search for the PCK certificate, since other machines' may be attached too. */
   private static final int PCKS_TRIED_MAX = 16;
 
   private final Quote quote;
@@ -59,7 +59,7 @@ final class DcapAppraisal {
 
   Appraisal appraise() {
     Map<String, String> measured = QuoteFacts.read(quote, facts);
-    // Unreadable certificates and collateral are seen before any signature is worked on.
+    // Reject malformed certificates and collateral before verifying any signature.
     List<Cert> certs = collateral.quoteCerts(quote);
     collateral.readable(quote.tdx(), certs);
     quoteSignature();
@@ -101,7 +101,8 @@ final class DcapAppraisal {
     List<Cert> pool = new ArrayList<>(certs);
     pool.addAll(attached());
     pool.addAll(collateral.pckPool());
-    // The quote's own come first; Intel writes the leaf first, its library's sample the root.
+    // The quote's own certificates come first. Intel puts the leaf first, but the sample in its
+    // library starts with the root.
     Optional<Cert> leaf =
         certs.isEmpty() || certs.getFirst().isCa() ? pckAmong(pool) : Optional.of(certs.getFirst());
     if (leaf.isEmpty()) {
@@ -119,7 +120,7 @@ final class DcapAppraisal {
     }
   }
 
-  /** Of the certificates beside the quote the PCK's that signed this QE; else the first leaf. */
+  /** Finds the PCK certificate whose key signed the QE report, or else returns the first leaf. */
   private Optional<Cert> pckAmong(List<Cert> pool) {
     List<Cert> leaves = pool.stream().filter(cert -> !cert.isCa()).toList();
     return leaves.stream()
@@ -142,7 +143,7 @@ final class DcapAppraisal {
       try {
         certs.addAll(cache.certs(attachment, 8));
       } catch (AttestException e) {
-        // An event log, a list, another machine's papers: whatever is no certificate is not ours.
+        // Ignore attachments that are not certificates, such as event logs and CRLs.
       }
     }
     return certs;
@@ -184,7 +185,7 @@ final class DcapAppraisal {
     return good;
   }
 
-  /** Both lists; gives the root's, which speaks of the TCB signer as well. */
+  /** Checks the root and PCK CRLs. Returns the root's, which also covers the TCB signer. */
   private Optional<Crl> revocation(Chains.Valid chain) {
     Cert middle = chain.path().get(1);
     Found<Crl> root = collateral.crl(Kind.INTEL_ROOT_CRL, "root", chain.root());

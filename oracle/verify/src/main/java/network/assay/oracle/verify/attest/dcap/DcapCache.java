@@ -10,13 +10,12 @@ import network.assay.oracle.verify.attest.x509.LinkCache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What need not be worked out again: parsed bytes, by their hash, and good signatures, by what was
- * signed and whose key it was. Verdicts are never kept, nor is anything that a later time could
- * change. May be shared by threads.
+ * Caches parsed certificates and collateral, and the signatures that were found valid. It never
+ * caches verdicts, or anything else that depends on the time. Thread-safe.
  */
 public final class DcapCache {
 
-  /** One fleet has some dozens of platforms and ten pieces of collateral each. */
+  /** A fleet has a few dozen platforms, with about ten items of collateral each. */
   private static final int ENTRIES_MAX = 512;
 
   private final boolean keeps;
@@ -43,22 +42,22 @@ public final class DcapCache {
     this.extensions = new LruCache<>(entriesMax);
   }
 
-  /** A cache of the usual size. */
+  /** Creates a cache of the default size. */
   public static DcapCache create() {
     return new DcapCache(ENTRIES_MAX, true);
   }
 
-  /** Remembers collateral and no platform: as if each quote came from a machine never seen. */
+  /** Caches only collateral, as if each quote came from a new machine. */
   public static DcapCache collateralOnly() {
     return new DcapCache(ENTRIES_MAX, false);
   }
 
-  /** Remembers nothing: everything is parsed and checked each time. */
+  /** Caches nothing, so everything is parsed and checked each time. */
   public static DcapCache none() {
     return new DcapCache(0, false);
   }
 
-  /** Bytes as a key. */
+  /** Wraps a byte array so that it can be a map key. */
   private record Bytes(byte[] bytes) {
     @Override
     public boolean equals(@Nullable Object other) {
@@ -75,12 +74,12 @@ public final class DcapCache {
     return links;
   }
 
-  /** Links of platforms' chains. */
+  /** The signature cache for PCK certificate chains. */
   LinkCache platformLinks() {
     return platformLinks;
   }
 
-  /** Certificates that a quote brings. */
+  /** Parses the certificates that are embedded in a quote. */
   List<Cert> platformCerts(byte[] pemOrDer, int countMax) {
     return keepsPlatforms ? certs(pemOrDer, countMax) : Cert.parseAll(pemOrDer, countMax);
   }
@@ -99,7 +98,7 @@ public final class DcapCache {
     return signed.get(item.sha256(), () -> SignedJson.parse(item.raw(), bodyName));
   }
 
-  /** Whether the signer's key signed the body; only a good answer is remembered. */
+  /** Whether the signer's key signed the body. Only valid signatures are cached. */
   boolean signedBy(Collateral.Item item, SignedJson body, Cert signer) {
     if (!keeps) {
       return body.signedBy(signer);

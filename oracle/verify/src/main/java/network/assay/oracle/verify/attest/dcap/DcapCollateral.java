@@ -18,8 +18,8 @@ import network.assay.oracle.verify.attest.x509.Crl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Intel's collateral for one appraisal: of what is offered under a key, the first that holds at the
- * time; if none does, why the first does not.
+ * Selects Intel's collateral for one appraisal. Among the candidates for a key, it returns the
+ * first that is valid at the appraisal's time, or else the problem with the first candidate.
  */
 final class DcapCollateral {
   static final Chains.Invalid NO_SIGNER =
@@ -37,7 +37,7 @@ final class DcapCollateral {
   private final Instant at;
   private final List<SignerChain> judged = new ArrayList<>(2);
 
-  /** What this appraisal has read: nothing is read twice, whatever the cache keeps. */
+  /** Items that this appraisal has parsed, so that none is parsed twice even without a cache. */
   private final IdentityHashMap<Item, SignedJson> bodies = new IdentityHashMap<>(4);
 
   private final IdentityHashMap<Item, TcbInfo> infos = new IdentityHashMap<>(2);
@@ -45,7 +45,7 @@ final class DcapCollateral {
   private final IdentityHashMap<Item, Crl> lists = new IdentityHashMap<>(4);
   private @Nullable List<Cert> shared;
 
-  /** A signer's chain, looked at once in an appraisal. */
+  /** The result of verifying a TCB signer's chain, which is done once per appraisal. */
   private record SignerChain(Cert leaf, Chains.Result result) {}
 
   DcapCollateral(DcapCache cache, Collateral collateral, TrustAnchors anchors, Instant at) {
@@ -56,9 +56,9 @@ final class DcapCollateral {
   }
 
   /**
-   * Something found, or what is wrong with what was offered, or neither: nothing was offered.
+   * A lookup result: a valid value, or a problem, or neither if there was no candidate.
    *
-   * @param signer who signed it, for what is signed by the TCB signer
+   * @param signer the TCB signer's chain, for items that it signs
    */
   record Found<T>(
       Optional<T> value, Optional<Chains.Invalid> problem, Optional<Chains.Valid> signer) {
@@ -79,7 +79,7 @@ final class DcapCollateral {
     return at;
   }
 
-  /** Certificates that came beside the quote's own and may stand in the PCK's chain. */
+  /** Returns the collateral's certificates that may belong to the PCK chain. */
   List<Cert> pckPool() {
     List<Cert> pool = new ArrayList<>();
     for (Item item : candidates(Kind.INTEL_PCK_CHAIN, "pck")) {
@@ -89,7 +89,7 @@ final class DcapCollateral {
     return pool;
   }
 
-  /** The chain of a PCK certificate to Intel's root: leaf, one CA, root. */
+  /** Verifies a PCK certificate's chain, which must be the leaf, one CA and Intel's root. */
   Chains.Result pckChain(Cert leaf, List<Cert> pool) {
     Chains.Result result =
         Chains.verify(leaf, pool, roots, at, Chains.Rules.signer(), cache.platformLinks());
@@ -105,12 +105,12 @@ final class DcapCollateral {
   }
 
   /**
-   * Reads what will be asked for first of each kind, so that malformed collateral is refused before
-   * any signature is worked on. What signed bodies say is read after their signatures: an altered
-   * one is refused for that.
+   * Parses the first candidate of each kind, so that malformed collateral is rejected before any
+   * signature check. The fields of a signed body are read only after its signature is verified, so
+   * a tampered body fails on its signature.
    *
-   * @param certs of the quote, leaf first; empty where it brings none
-   * @throws AttestException for what is no such collateral
+   * @param certs the quote's certificates, leaf first; empty if it has none
+   * @throws AttestException if the collateral is malformed
    */
   void readable(boolean tdx, List<Cert> certs) {
     if (!certs.isEmpty() && !certs.getFirst().isCa()) {
@@ -125,7 +125,7 @@ final class DcapCollateral {
     first(Kind.INTEL_ROOT_CRL, "root").ifPresent(this::read);
   }
 
-  /** A leaf without it is refused by name, once its chain is known to be Intel's. */
+  /** Returns the FMSPC, or "" if it is unreadable. That is reported after the chain check. */
   private String fmspc(Cert leaf) {
     try {
       return Hashes.hex(cache.extension(leaf).fmspc());
@@ -163,7 +163,7 @@ final class DcapCollateral {
     return lists.computeIfAbsent(item, cache::crl);
   }
 
-  /** The list of the issuer's revoked certificates. */
+  /** Finds a valid CRL of this issuer. */
   Found<Crl> crl(Kind kind, String key, Cert issuer) {
     Chains.@Nullable Invalid first = null;
     for (Item item : candidates(kind, key)) {
@@ -177,7 +177,7 @@ final class DcapCollateral {
     return first == null ? Found.nothing() : Found.bad(first);
   }
 
-  /** TCB info for a platform family. */
+  /** Finds valid TCB info for the platform model with this FMSPC. */
   Found<TcbInfo> tcbInfo(boolean tdx, String fmspc, Optional<Crl> rootCrl) {
     Kind kind = tdx ? Kind.INTEL_TCB_INFO_TDX : Kind.INTEL_TCB_INFO_SGX;
     Chains.@Nullable Invalid first = null;
@@ -198,7 +198,7 @@ final class DcapCollateral {
     return first == null ? Found.nothing() : Found.bad(first);
   }
 
-  /** The identity of the quoting enclave. */
+  /** Finds a valid identity of the quoting enclave. */
   Found<EnclaveIdentity> identity(boolean tdx, Optional<Crl> rootCrl) {
     Chains.@Nullable Invalid first = null;
     for (Item item : candidates(Kind.INTEL_QE_IDENTITY, tdx ? "TD_QE" : "QE")) {
@@ -230,7 +230,7 @@ final class DcapCollateral {
             "valid at " + at));
   }
 
-  /** Who of the TCB signers, in good standing, signed this body. */
+  /** Finds a valid, unrevoked TCB signing certificate whose key signed this body. */
   private Chains.Result signer(Item item, SignedJson signed, Optional<Crl> rootCrl) {
     List<Cert> pool = signers(item);
     Chains.@Nullable Invalid first = null;
@@ -307,7 +307,7 @@ final class DcapCollateral {
         : all.subList(0, Collateral.CANDIDATES_MAX);
   }
 
-  /** The certificates that the quote brings, or none where it brings only a name for them. */
+  /** Returns the quote's embedded certificates, or none if it only identifies its platform. */
   List<Cert> quoteCerts(Quote quote) {
     byte[] data = quote.certificationData();
     boolean certs = quote.certificationType() == 4 || quote.certificationType() == 5;

@@ -22,11 +22,12 @@ import network.assay.oracle.verify.attest.x509.EcKey;
 import network.assay.oracle.verify.attest.x509.VerifyKey;
 
 /**
- * What a bench times of DCAP: one quote with nothing remembered ("cold", nine signatures), with
- * collateral remembered but each platform new ("warm-platform", four: its PCK and PCK CA as well),
- * and with both remembered ("warm", two). The floors verify the same signatures with the same
- * primitives. Keys that the operation meets for the first time are new to the floor, too, decoded
- * from their bytes; those that it remembers (the pinned root's always) are ready in both.
+ * Benchmark operations that verify one Intel DCAP quote. "cold" uses no cache and checks nine
+ * signatures. "warm-platform" caches only the collateral and checks four. "warm" also caches the
+ * platform's PCK chain and checks two.
+ *
+ * <p>Each baseline verifies the same signatures with the same primitives. It decodes exactly the
+ * keys that the operation does not have cached. The pinned root's key is always ready in both.
  */
 public final class DcapOperations {
   private static final Policy POLICY = Policy.production();
@@ -44,10 +45,10 @@ public final class DcapOperations {
   }
 
   /**
-   * The operations on one quote that brings its own chain.
+   * Returns the operations for a quote that contains its own PCK chain.
    *
-   * @param collateral all that the quote needs, one item of each kind
-   * @param at a time at which it gets as far as a TCB status
+   * @param collateral all collateral that the quote needs, one item of each kind
+   * @param at a time at which verification gets far enough to produce a TCB status
    */
   public static List<MeasuredOperation> of(byte[] raw, Collateral collateral, Instant at) {
     Family family =
@@ -69,7 +70,7 @@ public final class DcapOperations {
   private MeasuredOperation operation(
       String which, int signatures, DcapCache cache, BooleanSupplier floor) {
     DcapVerifier verifier = new DcapVerifier(cache);
-    status(verifier); // fills the cache, if it keeps anything
+    status(verifier); // Warms the cache.
     return new MeasuredOperation(
         name + "." + which, signatures, () -> !status(verifier).isEmpty(), floor);
   }
@@ -84,7 +85,7 @@ public final class DcapOperations {
             new IllegalArgumentException("got " + appraisal.finding() + ", expected a status"));
   }
 
-  /** Everything that is signed, parsed, and the signatures alone over it. */
+  /** Holds all signed structures already parsed, so that the baselines verify only signatures. */
   private static final class Signed {
     private final Quote quote;
     private final byte[] body;
@@ -117,14 +118,14 @@ public final class DcapOperations {
       return (EcKey) VerifyKey.ofSpki(chain.get(0).spki());
     }
 
-    /** Two signatures: the quote's by its new key, the QE report's by the PCK. */
+    /** Verifies two signatures: that of the quote, and the PCK's over the QE report. */
     boolean quote(EcKey pck) {
       EcKey key = EcKey.ofRaw(EcKey.Curve.P256, quote.attestationKey());
       return key.verifiesRaw(Hashes.sha256(body), quote.signature())
           && pck.verifiesRaw(Hashes.sha256(quote.qeReport().raw()), quote.qeReportSignature());
     }
 
-    /** Four: also those of the PCK's chain. */
+    /** Verifies four signatures: the quote's two, and the two of the PCK chain. */
     boolean platform() {
       return quote(pck()) && chain(VerifyKey.ofSpki(chain.get(1).spki()));
     }
@@ -133,7 +134,7 @@ public final class DcapOperations {
       return chain.get(0).signedBy(middle) && chain.get(1).signedBy(root.key());
     }
 
-    /** Nine: also those of the collateral. */
+    /** Verifies all nine signatures, including those of the collateral. */
     boolean everything() {
       VerifyKey middle = VerifyKey.ofSpki(chain.get(1).spki());
       VerifyKey tcb = VerifyKey.ofSpki(signer.spki());

@@ -12,16 +12,16 @@ import network.assay.oracle.verify.attest.FamilyVerifier;
 import network.assay.oracle.verify.attest.Policy;
 import network.assay.oracle.verify.attest.TrustAnchors;
 
-/** SGX and TDX quotes, version 3, 4 and 5. May be shared by threads. */
+/** Verifies SGX and TDX quotes of versions 3, 4 and 5. Thread-safe. */
 public final class DcapVerifier implements FamilyVerifier {
   private final DcapCache cache;
 
-  /** A verifier with a cache of the usual size. */
+  /** Creates a verifier with a cache of the default size. */
   public DcapVerifier() {
     this(DcapCache.create());
   }
 
-  /** A verifier that remembers in this cache; {@link DcapCache#none()} for nothing. */
+  /** Creates a verifier with this cache. Pass {@link DcapCache#none()} to disable caching. */
   public DcapVerifier(DcapCache cache) {
     this.cache = cache;
   }

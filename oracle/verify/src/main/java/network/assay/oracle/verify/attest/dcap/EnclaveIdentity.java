@@ -6,13 +6,13 @@ import java.util.Optional;
 import network.assay.oracle.verify.attest.AttestException;
 
 /**
- * Which quoting enclave Intel signed: identity v2.
+ * Intel's signed description of its quoting enclave (Enclave Identity, version 2).
  *
  * @param id "QE", "TD_QE" or "QVE"
- * @param miscSelect 4 bytes as a number, with its mask
- * @param attributes 16 bytes, with their mask
- * @param mrSigner 32 bytes
- * @param levels as delivered; the first that the SVN reaches counts
+ * @param miscSelect the expected MISCSELECT after masking, 4 bytes read as a number
+ * @param attributes the expected 16 attribute bytes after masking
+ * @param mrSigner the 32-byte hash of the enclave signer's key
+ * @param levels the TCB levels in Intel's order; the first that the enclave's SVN reaches applies
  */
 record EnclaveIdentity(
     String id,
@@ -43,9 +43,9 @@ record EnclaveIdentity(
           "tcbLevels");
 
   /**
-   * Reads the body of an identity.
+   * Parses the signed body of an enclave identity.
    *
-   * @throws AttestException for other versions and shapes
+   * @throws AttestException if it is malformed or has another version
    */
   static EnclaveIdentity read(SignedJson signed) {
     String[] words = {"", "", ""};
@@ -91,7 +91,7 @@ record EnclaveIdentity(
         List.copyOf(levels));
   }
 
-  /** What in the report is not this enclave's, or nothing. */
+  /** Returns the name of the first report field that differs from this identity, if any. */
   Optional<String> mismatch(EnclaveReport report) {
     if ((report.miscSelect() & miscSelectMask) != miscSelect) {
       return Optional.of("MISCSELECT");

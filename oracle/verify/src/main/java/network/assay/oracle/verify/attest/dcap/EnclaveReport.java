@@ -4,10 +4,9 @@ import java.util.Arrays;
 import network.assay.oracle.verify.attest.Hashes;
 
 /**
- * An SGX enclave's report body, {@value #BYTES} bytes: of the attested enclave or of the quoting
- * enclave.
+ * The {@value #BYTES}-byte report body of an attested SGX enclave or of the quoting enclave.
  *
- * @param raw the bytes; not to be changed
+ * @param raw the bytes, which must not be modified
  */
 record EnclaveReport(byte[] raw) {
   static final int BYTES = 384;

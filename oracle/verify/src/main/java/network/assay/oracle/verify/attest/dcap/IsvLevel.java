@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.oracle.verify.attest.AttestException;
 
-/** One level of an enclave's or TDX module's identity: from this ISVSVN on, this status. */
+/** A TCB level of an enclave or TDX module: the status that applies from this ISVSVN upward. */
 record IsvLevel(int isvSvn, TcbStatus status, String date, List<String> advisories) {
   private static final int LEVELS_MAX = 64;
   private static final byte[][] LEVEL =
       JsonReader.names("tcb", "tcbDate", "tcbStatus", "advisoryIDs");
   private static final byte[][] TCB = JsonReader.names("isvsvn");
 
-  /** Reads all levels, of which there must be one. */
+  /** Reads an array of levels, which must not be empty. */
   static List<IsvLevel> readAll(JsonReader in) {
     List<IsvLevel> levels = new ArrayList<>();
     in.array(LEVELS_MAX, () -> levels.add(read(in)));
@@ -43,7 +43,7 @@ record IsvLevel(int isvSvn, TcbStatus status, String date, List<String> advisori
     return new IsvLevel(isvSvn[0], TcbStatus.of(words[1]), words[0], advisories);
   }
 
-  /** The first level that this SVN reaches. */
+  /** Returns the first level whose ISVSVN is at most the given one. */
   static Optional<IsvLevel> reached(List<IsvLevel> levels, int isvSvn) {
     for (IsvLevel level : levels) {
       if (isvSvn >= level.isvSvn) {

@@ -5,9 +5,9 @@ import java.util.Arrays;
 import network.assay.oracle.verify.attest.AttestException;
 
 /**
- * Reads JSON (RFC 8259) straight from its bytes and knows where each value stands, so that a
- * signature can be checked over the very bytes that were delivered. Bounded in depth; numbers are
- * whole; a name that the caller knows may come once.
+ * A JSON (RFC 8259) parser that reports the byte offsets of values, so that a signature can be
+ * checked over the exact bytes that were delivered. It limits the nesting depth, reads only
+ * integers as numbers, and rejects duplicates of known field names.
  *
  * <p>Jackson is not used here, because it makes the verification of a quote with uncached
  * collateral about 7 % slower (decision 0049).
@@ -30,40 +30,40 @@ final class JsonReader {
     this.end = to;
   }
 
-  /** What to do with the value of a name; it must read or skip exactly that value. */
+  /** A callback for a known field, given by index. It must consume exactly the field's value. */
   @FunctionalInterface
   interface Member {
     void read(int name);
   }
 
-  /** Something to do for each element. */
+  /** A callback that consumes one array element. */
   @FunctionalInterface
   interface Element {
     void read();
   }
 
-  /** Names that a caller knows, at most 32. */
+  /** Encodes up to 32 field names for {@link #object}. */
   static byte[][] names(String... names) {
     return Arrays.stream(names)
         .map(name -> name.getBytes(StandardCharsets.US_ASCII))
         .toArray(byte[][]::new);
   }
 
-  /** Where the next value begins. */
+  /** Returns the offset at which the next value begins. */
   int position() {
     blank();
     return at;
   }
 
-  /** Where the value that was read last ended. */
+  /** Returns the offset just after the last value that was read. */
   int behind() {
     return at;
   }
 
   /**
-   * Reads an object; gives the index of each name that is known and skips the others.
+   * Reads an object, calling {@code member} for each known field and skipping the others.
    *
-   * @return a bit for each known name that came
+   * @return a bit mask of the known fields that were present
    */
   int object(byte[][] known, Member member) {
     expect('{');
@@ -104,7 +104,7 @@ final class JsonReader {
     expect(']');
   }
 
-  /** Refuses what comes after the last value. */
+  /** Fails if anything but whitespace follows the last value. */
   void end() {
     blank();
     if (at != end) {
@@ -128,7 +128,6 @@ final class JsonReader {
     return (int) value;
   }
 
-  /** Reads a string. */
   String string() {
     blank();
     int from = at + 1;
@@ -153,7 +152,7 @@ final class JsonReader {
     return out;
   }
 
-  /** Passes over one value of any kind. */
+  /** Skips one value of any type. */
   void skip() {
     skip(0);
   }
@@ -225,7 +224,7 @@ final class JsonReader {
     return -1;
   }
 
-  /** Moves behind a string; says whether it has escapes. */
+  /** Skips a string, and returns whether it contains escapes. */
   private boolean pastString() {
     expect('"');
     int from = at;

@@ -3,7 +3,7 @@ package network.assay.oracle.verify.attest.dcap;
 import java.util.Arrays;
 import network.assay.oracle.verify.attest.AttestException;
 
-/** Walks little-endian bytes; every step is bounded. */
+/** A bounds-checked reader of little-endian bytes. */
 final class LittleEndian {
   private final byte[] bytes;
   private final int end;
@@ -30,7 +30,7 @@ final class LittleEndian {
     return value;
   }
 
-  /** 32 bits, of which no length here needs more than 31. */
+  /** Reads a 32-bit length, and rejects values that do not fit a non-negative int. */
   int u31(String what) {
     need(4, what);
     long value = u32(bytes, at);

@@ -8,17 +8,17 @@ import network.assay.oracle.verify.attest.x509.Der;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Intel says of the platform in its PCK certificate (extension 1.2.840.113741.1.13.1).
+ * The platform's description in Intel's PCK certificate (extension 1.2.840.113741.1.13.1).
  *
- * @param ppid 16 bytes
+ * @param ppid the 16-byte platform provisioning id
  * @param components the 16 SGX TCB component SVNs
- * @param pceSvn 0 to 65535
- * @param cpuSvn 16 bytes, as it is (components are what is compared)
- * @param pceId 2 bytes
- * @param fmspc 6 bytes
+ * @param pceSvn the provisioning certification enclave's SVN, 0 to 65535
+ * @param cpuSvn the raw 16-byte CPUSVN; TCB checks compare the components instead
+ * @param pceId the 2-byte id of the provisioning certification enclave
+ * @param fmspc the 6-byte code of the CPU model and platform type
  * @param sgxType 0 standard, 1 scalable, 2 scalable with integrity
- * @param platformInstanceId 16 bytes, multi-package platforms
- * @param dynamicPlatform whether packages may be added
+ * @param platformInstanceId 16 bytes, present on multi-package platforms
+ * @param dynamicPlatform whether CPU packages may be added
  * @param cachedKeys whether keys are cached at registration
  * @param smtEnabled whether hyper-threading is on
  */
@@ -47,9 +47,9 @@ record PckExtension(
   }
 
   /**
-   * Reads the extension's value.
+   * Parses the extension's value.
    *
-   * @throws AttestException if something is missing, comes twice or has another size
+   * @throws AttestException if a field is missing, duplicated or of the wrong size
    */
   static PckExtension parse(byte[] value) {
     Der outer = Der.of(value);
@@ -64,12 +64,12 @@ record PckExtension(
     return fields.done();
   }
 
-  /** 1.2.840.113741.1.13.1 as DER has it. */
+  /** The DER encoding of the OID 1.2.840.113741.1.13.1. */
   private static final byte[] OID_BYTES = {
     0x2a, (byte) 0x86, 0x48, (byte) 0x86, (byte) 0xf8, 0x4d, 0x01, 0x0d, 0x01
   };
 
-  /** The last arc of an OID under a prefix; 0 if it is none. */
+  /** Returns the OID's last arc if it is a direct child of the prefix, and otherwise 0. */
   private static int number(byte[] oid, byte[] prefix) {
     boolean under =
         oid.length == prefix.length + 1
@@ -77,7 +77,7 @@ record PckExtension(
     return under && oid[prefix.length] > 0 ? oid[prefix.length] : 0;
   }
 
-  /** Fields as they come. */
+  /** Collects the extension's fields during parsing. */
   private static final class Fields {
     private static final byte[] TCB = under(OID_BYTES, 2);
     private static final byte[] CONFIGURATION = under(OID_BYTES, 7);

@@ -7,24 +7,24 @@ import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.Hashes;
 
 /**
- * A parsed quote of version 3, 4 or 5. Parsing checks the shape alone: exact lengths, nothing left
- * over, known versions, types and vendor. Layouts: Intel "ECDSA Quote Library API", appendices A.3
- * to A.4; v3 has QE report and certification data in line, v4 and v5 inside certification data of
- * type 6.
+ * A parsed Intel quote of version 3, 4 or 5. Parsing checks only the structure: exact lengths, no
+ * trailing bytes, and known versions, types and vendor. The layouts are in Intel's "ECDSA Quote
+ * Library API", appendices A.3 to A.4. Version 3 has the QE report and certification data inline,
+ * and later versions nest them in certification data of type 6.
  *
  * @param version 3, 4 or 5
  * @param tdx whether the TEE is TDX; otherwise SGX
  * @param header {@value #HEADER_BYTES} bytes
- * @param enclave the SGX report, if it is one
- * @param td the TD report, if it is one
+ * @param enclave the report body of an SGX quote
+ * @param td the report body of a TDX quote
  * @param signedBytes how many bytes of {@code raw} the attestation key signed
- * @param signature r ‖ s over these
- * @param attestationKey x ‖ y, P-256
+ * @param signature the signature over those bytes, as r ‖ s
+ * @param attestationKey the P-256 public key, as x ‖ y
  * @param qeReport the quoting enclave's report
- * @param qeReportSignature r ‖ s, by the PCK
- * @param qeAuthData as the QE report binds it
+ * @param qeReportSignature the PCK's signature over that report, as r ‖ s
+ * @param qeAuthData the data that the QE report hashes together with the attestation key
  * @param certificationType 1 to 5 or 7
- * @param certificationData what the type says
+ * @param certificationData data in the format of that type, such as the PCK certificate chain
  */
 record Quote(
     byte[] raw,
@@ -44,7 +44,9 @@ record Quote(
 
   static final int HEADER_BYTES = 48;
 
-  /** With a chain of three certificates some 5 kB; with a platform manifest more. */
+  /**
+   * A quote has about 5 kB with a chain of three certificates, and more with a platform manifest.
+   */
   static final int BYTES_MAX = 64 << 10;
 
   private static final int TEE_SGX = 0;
@@ -54,14 +56,14 @@ record Quote(
   private static final String INTEL = "939a7233f79c4ca9940a0db3957f0607";
   private static final byte[] INTEL_BYTES = java.util.HexFormat.of().parseHex(INTEL);
 
-  /** What stands where the body is. */
+  /** A quote's body, which is either an SGX report or a TD report. */
   private record Body(Optional<EnclaveReport> enclave, Optional<TdReport> td) {}
 
-  /** What the quoting enclave adds. */
+  /** The quoting enclave's report, with its signature and certification data. */
   private record Auth(
       EnclaveReport report, byte[] signature, byte[] authData, int type, byte[] data) {}
 
-  /** Whether these bytes begin as a quote does, and of which family. */
+  /** Returns the family if the bytes begin with a quote's header. */
   static Optional<Family> detect(byte[] raw) {
     if (raw.length < HEADER_BYTES + EnclaveReport.BYTES) {
       return Optional.empty();
@@ -78,9 +80,9 @@ record Quote(
   }
 
   /**
-   * Reads a quote.
+   * Parses a quote.
    *
-   * @throws AttestException for anything that is not exactly a quote
+   * @throws AttestException if it is malformed or has trailing bytes
    */
   static Quote parse(byte[] raw) {
     if (raw.length > BYTES_MAX) {

@@ -5,7 +5,7 @@ import java.util.Map;
 import network.assay.oracle.verify.attest.Facts;
 import network.assay.oracle.verify.attest.Hashes;
 
-/** Names what a quote and its PCK certificate say, for policies and people. */
+/** Extracts named facts from a quote and its PCK certificate, for policies and for display. */
 final class QuoteFacts {
 
   private QuoteFacts() {}
@@ -74,7 +74,7 @@ final class QuoteFacts {
     into.put(name, value);
   }
 
-  /** Reads the platform's identity. */
+  /** Adds the platform's identity from its PCK certificate to the facts. */
   static void read(PckExtension pck, Facts.Builder facts) {
     facts.identity("fmspc", Hashes.hex(pck.fmspc()));
     facts.identity("ppid", Hashes.hex(pck.ppid()));

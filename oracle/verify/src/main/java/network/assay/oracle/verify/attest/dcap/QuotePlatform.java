@@ -7,8 +7,8 @@ import network.assay.oracle.verify.attest.compose.Need;
 import network.assay.oracle.verify.attest.x509.Cert;
 
 /**
- * Which platform a quote says it is of, by the PCK certificate that it brings. For asking services;
- * nothing is checked.
+ * The platform that a quote's embedded PCK certificate names. It is unverified, and is used only to
+ * fetch collateral.
  *
  * @param fmspc 12 lower-case hex digits
  * @param ca "platform" or "processor"
@@ -17,10 +17,10 @@ public record QuotePlatform(boolean tdx, Optional<String> fmspc, Optional<String
   private static final int CHAIN_MAX = 8;
 
   /**
-   * Reads a quote.
+   * Reads the platform from a quote.
    *
-   * @throws network.assay.oracle.verify.attest.AttestException if it is none, or brings a PCK
-   *     certificate that cannot be read
+   * @throws network.assay.oracle.verify.attest.AttestException if the quote or its PCK certificate
+   *     is malformed
    */
   public static QuotePlatform of(byte[] raw) {
     Quote quote = Quote.parse(raw);
@@ -38,7 +38,7 @@ public record QuotePlatform(boolean tdx, Optional<String> fmspc, Optional<String
         Optional.of(leaf.issuerCommonName().contains("Processor") ? "processor" : "platform"));
   }
 
-  /** What its verifier will ask for. */
+  /** Returns the collateral that is needed to verify the quote. */
   public Need need() {
     return new Need.Intel(tdx, fmspc, ca);
   }

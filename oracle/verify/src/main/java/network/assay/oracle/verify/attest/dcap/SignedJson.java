@@ -7,12 +7,12 @@ import network.assay.oracle.verify.attest.x509.EcKey;
 import network.assay.oracle.verify.attest.x509.VerifyKey;
 
 /**
- * Collateral as PCS delivers it: one object with a body and a signature over the body's bytes
- * exactly as they stand there. Nothing is written anew before the signature is checked.
+ * JSON collateral from Intel's PCS: an object with a body and a signature over the body's exact
+ * bytes. The body is never re-serialized for the signature check.
  *
- * @param from where the body begins in {@code json}
- * @param to where it ends
- * @param signature r ‖ s, P-256, over SHA-256 of the body's bytes
+ * @param from the offset at which the body begins in {@code json}
+ * @param to the offset just after the body
+ * @param signature a P-256 signature (r ‖ s) over the SHA-256 of the body's bytes
  */
 record SignedJson(byte[] json, int from, int to, byte[] signature) {
 

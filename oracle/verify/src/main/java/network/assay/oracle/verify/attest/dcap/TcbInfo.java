@@ -8,13 +8,13 @@ import network.assay.oracle.verify.attest.Hashes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TCB info v2 or v3: what Intel knows of a family of platforms (FMSPC).
+ * Intel's TCB info (version 2 or 3), which lists the patch levels of one platform model (FMSPC).
  *
- * @param tdx whether it is for TDX; v2 is for SGX alone
+ * @param tdx whether it is for TDX; version 2 supports only SGX
  * @param fmspc 6 bytes, lower-case hex
  * @param pceId 2 bytes, lower-case hex
- * @param module the TDX module of version 0
- * @param modules identities of later versions; empty where there are none
+ * @param module the identity of the TDX module of major version 0
+ * @param modules the identities of later module versions, if any
  * @param levels newest first, at least one
  */
 record TcbInfo(
@@ -44,13 +44,13 @@ record TcbInfo(
           "tdxModuleIdentities",
           "tcbLevels");
 
-  /** id, tdxModule and tdxModuleIdentities depend on the version. */
+  /** The mask of required fields: all except id, tdxModule and tdxModuleIdentities. */
   private static final int ALWAYS = 0b100_1111_1110;
 
   /**
-   * Reads the body of TCB info.
+   * Parses the signed body of TCB info.
    *
-   * @throws AttestException for other versions, TCB types and shapes
+   * @throws AttestException if it is malformed, or has an unsupported version or TCB type
    */
   static TcbInfo read(SignedJson signed) {
     Fields fields = new Fields(signed);
@@ -60,7 +60,7 @@ record TcbInfo(
     return fields.done();
   }
 
-  /** Fields as they come. */
+  /** Collects the fields during parsing. */
   private static final class Fields {
     private int seen;
     private @Nullable String id;
@@ -101,7 +101,9 @@ record TcbInfo(
       }
     }
 
-    /** Version and id say how levels are read; should these come later, so are the levels. */
+    /**
+     * Reads the levels, or defers that if version and id, which define their format, come later.
+     */
     private void levels(JsonReader in) {
       if (version == 0 || (version == 3 && id == null)) {
         levelsFrom = in.position();

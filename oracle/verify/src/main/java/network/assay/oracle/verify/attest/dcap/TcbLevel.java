@@ -7,7 +7,7 @@ import java.util.List;
 import network.assay.oracle.verify.attest.AttestException;
 
 /**
- * One level of TCB info: what a platform must have, part by part, and what it then is.
+ * One level of TCB info: the minimum SVN of each component, and the resulting status.
  *
  * @param sgx 16 component SVNs
  * @param tdx 16 component SVNs; empty for SGX
@@ -25,7 +25,7 @@ record TcbLevel(
   private static final byte[][] COMPONENT = JsonReader.names("svn");
   private static final byte[][] TCB_V2 = v2Names();
 
-  /** The newest first: components in order, then (TDX) the TDX components, then the PCE. */
+  /** Orders levels newest first: by SGX components, then PCE SVN, then TDX components. */
   static final Comparator<TcbLevel> NEWEST_FIRST =
       (a, b) -> {
         int order = Arrays.compare(b.sgx, a.sgx);
@@ -113,7 +113,7 @@ record TcbLevel(
     return pceSvn[0];
   }
 
-  /** A component has 8 bits. Intel's library takes the low ones; its published sample has more. */
+  /** Keeps an SVN's low 8 bits, as Intel's library does. Its published sample has larger values. */
   private static int svn(JsonReader in) {
     return in.number(0xffff) & 0xff;
   }

@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TCB status of a platform, as Intel's Quote Verification Library works it out: every SVN is
- * compared with its own component, never all as one number.
+ * Computes a platform's TCB status as Intel's Quote Verification Library does. SVNs are compared
+ * component by component, never as one number.
  */
 final class TcbRules {
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
@@ -17,12 +17,12 @@ final class TcbRules {
   private TcbRules() {}
 
   /**
-   * What the rules came to.
+   * The result of a TCB evaluation.
    *
-   * @param moduleProblem why the TDX module is none that Intel names; the status says nothing then
-   * @param advisories of the TCB level that was matched, sorted
-   * @param partAdvisories of the levels that TDX module and QE matched, beyond these, sorted
-   * @param levels for people: which part matched which status
+   * @param moduleProblem why the TDX module is not one that Intel lists; if present, ignore status
+   * @param advisories the sorted advisories of the matched TCB level
+   * @param partAdvisories the sorted further advisories of the TDX module's and the QE's levels
+   * @param levels a readable summary of each component's status
    */
   record Outcome(
       TcbStatus status,
@@ -31,7 +31,7 @@ final class TcbRules {
       List<String> partAdvisories,
       String levels) {}
 
-  /** SGX: the first level that the platform reaches, with the QE's status over it. */
+  /** Evaluates SGX: the first level that the platform reaches, combined with the QE's status. */
   static Outcome sgx(TcbInfo info, PckExtension pck, Optional<IsvLevel> qe) {
     for (TcbLevel level : info.levels()) {
       if (reaches(pck, level)) {
@@ -46,7 +46,7 @@ final class TcbRules {
     return notSupported("no level that the platform reaches");
   }
 
-  /** TDX: platform, TD components, module and QE together. */
+  /** Evaluates TDX, combining the status of the platform, TDX components, module and QE. */
   static Outcome tdx(TcbInfo info, PckExtension pck, TdReport td, Optional<IsvLevel> qe) {
     byte[] svn = td.teeTcbSvn();
     Optional<TdxModule> module = module(info, svn[1] & 0xff);
@@ -116,7 +116,7 @@ final class TcbRules {
             + word(qe));
   }
 
-  /** Every component and the PCE at least the level's. */
+  /** Whether every component SVN and the PCE SVN are at least the level's. */
   private static boolean reaches(PckExtension pck, TcbLevel level) {
     int[] want = level.sgx();
     int[] have = pck.components();
@@ -128,7 +128,9 @@ final class TcbRules {
     return pck.pceSvn() >= level.pceSvn();
   }
 
-  /** A module of version above 0 has a level of its own: components 0 and 1 are not compared. */
+  /**
+   * Compares the TDX SVNs, except 0 and 1 for a module version above 0, which has its own levels.
+   */
   private static boolean reaches(byte[] teeTcbSvn, TcbLevel level) {
     int[] want = level.tdx();
     for (int i = teeTcbSvn[1] != 0 ? 2 : 0; i < want.length; i++) {
@@ -190,7 +192,7 @@ final class TcbRules {
                 "newer module unknown"));
   }
 
-  /** The TD started on an old module, and a newer one is loaded: starting it anew would help. */
+  /** Advises a relaunch if the TD started on an old module and an up-to-date one is now loaded. */
   private static TcbStatus relaunched(TcbInfo info, byte[] svn2, TcbStatus sgx, TcbStatus tdx) {
     int[] latest = info.levels().getFirst().tdx();
     int versionWanted = latest[0];
@@ -206,7 +208,7 @@ final class TcbRules {
         : TcbStatus.TD_RELAUNCH_ADVISED;
   }
 
-  /** QE levels other than up to date and revoked count as out of date. */
+  /** Combines with the QE's status. Anything but up to date or revoked counts as out of date. */
   private static TcbStatus withQe(TcbStatus status, Optional<IsvLevel> qe) {
     if (qe.isEmpty()) {
       return TcbStatus.NOT_SUPPORTED;

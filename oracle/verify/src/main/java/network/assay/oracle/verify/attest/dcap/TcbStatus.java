@@ -2,7 +2,7 @@ package network.assay.oracle.verify.attest.dcap;
 
 import network.assay.oracle.verify.attest.AttestException;
 
-/** What Intel's rules say of a platform's TCB, in Intel's words. */
+/** A platform's TCB status, with Intel's name for it. */
 enum TcbStatus {
   UP_TO_DATE("UpToDate"),
   SW_HARDENING_NEEDED("SWHardeningNeeded"),
@@ -25,7 +25,7 @@ enum TcbStatus {
     return word;
   }
 
-  /** The status of a word in collateral; words of later versions are refused. */
+  /** Parses a status name from collateral, and rejects unknown names. */
   static TcbStatus of(String word) {
     for (TcbStatus status : values()) {
       if (!status.computed() && status.word.equals(word)) {
@@ -35,14 +35,14 @@ enum TcbStatus {
     throw new AttestException("TCB_STATUS_WORD", word, "a status that Intel's rules know");
   }
 
-  /** Whether only the rules come to it: it is no word of collateral. */
+  /** Whether this status only results from evaluation, and never appears in collateral. */
   private boolean computed() {
     return this == NOT_SUPPORTED
         || this == TD_RELAUNCH_ADVISED
         || this == TD_RELAUNCH_ADVISED_CONFIGURATION_NEEDED;
   }
 
-  /** Whether it says that the configuration must change. */
+  /** Whether this status requires a change of the platform's configuration. */
   boolean configuration() {
     return this == CONFIGURATION_NEEDED
         || this == CONFIGURATION_AND_SW_HARDENING_NEEDED
@@ -50,7 +50,7 @@ enum TcbStatus {
         || this == TD_RELAUNCH_ADVISED_CONFIGURATION_NEEDED;
   }
 
-  /** This status where another part is out of date: good turns into out of date. */
+  /** Returns this status downgraded because another component is out of date. */
   TcbStatus withOutOfDate() {
     return switch (this) {
       case UP_TO_DATE, SW_HARDENING_NEEDED -> OUT_OF_DATE;

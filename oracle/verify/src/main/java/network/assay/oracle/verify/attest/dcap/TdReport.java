@@ -5,11 +5,11 @@ import java.util.Optional;
 import network.assay.oracle.verify.attest.Hashes;
 
 /**
- * A trust domain's report body: TDX 1.0 ({@value #BYTES_10} bytes) or TDX 1.5 ({@value #BYTES_15}
- * bytes, which begins as 1.0 and adds TEE_TCB_SVN_2 and MRSERVICETD). The extended body of type 4
- * ({@value #BYTES_15_EXTENDED} bytes) begins as 1.5 and adds the TD's id and its migration history.
+ * A trust domain's report body. TDX 1.0 has {@value #BYTES_10} bytes. TDX 1.5 ({@value #BYTES_15}
+ * bytes) appends TEE_TCB_SVN_2 and MRSERVICETD. The extended body of type 4 ({@value
+ * #BYTES_15_EXTENDED} bytes) further appends the TD's id and its migration history.
  *
- * @param raw the bytes; not to be changed
+ * @param raw the bytes, which must not be modified
  */
 record TdReport(byte[] raw) {
   static final int BYTES_10 = 584;
@@ -28,7 +28,7 @@ record TdReport(byte[] raw) {
     return part(112, 8);
   }
 
-  /** Any bit of TUD (bits 7:0, of which bit 0 is DEBUG): a domain under debug is not protected. */
+  /** Whether any TUD attribute bit (7:0, with DEBUG at 0) is set. Such a TD is not protected. */
   boolean debug() {
     return raw[120] != 0;
   }
@@ -37,7 +37,7 @@ record TdReport(byte[] raw) {
     return part(520, 64);
   }
 
-  /** TEE_TCB_SVN_2: what the TD would have after a relaunch; TDX 1.5 only. */
+  /** TEE_TCB_SVN_2, the SVNs that the TD would have after a relaunch. Empty before TDX 1.5. */
   Optional<byte[]> teeTcbSvn2() {
     return raw.length >= BYTES_15 ? Optional.of(part(584, 16)) : Optional.empty();
   }

@@ -6,9 +6,9 @@ import java.util.Locale;
 import network.assay.oracle.verify.attest.AttestException;
 
 /**
- * Which TDX module Intel signed: the one of module version 0, or an identity of a later version.
+ * The identity of a TDX module in Intel's TCB info.
  *
- * @param id "" for version 0, or "TDX_01" …, upper case
+ * @param id empty for module version 0, and otherwise an upper-case id such as "TDX_01"
  * @param mrSigner 48 bytes
  * @param attributes 8 bytes
  * @param levels by ISVSVN, the highest first; empty for version 0

@@ -6,12 +6,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import network.assay.oracle.verify.attest.AttestException;
 
-/**
- * From when to when collateral speaks.
- *
- * @param issueDate first moment
- * @param nextUpdate last moment
- */
+/** The validity period of a piece of collateral. Both ends are inclusive. */
 record Updates(Instant issueDate, Instant nextUpdate) {
   private static final String FORM = "0000-00-00T00:00:00Z";
 
@@ -32,7 +27,7 @@ record Updates(Instant issueDate, Instant nextUpdate) {
                 number(text, 17, 19))
             .toInstant(ZoneOffset.UTC);
       } catch (DateTimeException e) {
-        // refused below, without the exception's words
+        // Fall through to the AttestException below.
       }
     }
     throw new AttestException("COLLATERAL_DATE", text, "YYYY-MM-DDThh:mm:ssZ");

@@ -17,15 +17,15 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * An attestation result: what a verifier says of each part of an attester.
+ * An EAT Attestation Result (EAR): a verifier's appraisal of each component of an attester.
  *
  * @param profile the EAT profile: {@link #PROFILE}, or the tag that Veraison's drafts used
- * @param issuedAt when the verifier said it
- * @param developer who made the verifier
- * @param build which build of it
- * @param rawEvidence what it looked at, where it says so
- * @param nonce echo of the relying party's challenge, where there was one
- * @param submods name of a part → what is said of it; never empty
+ * @param issuedAt when the verifier issued the result
+ * @param developer the verifier's vendor
+ * @param build the verifier's version
+ * @param rawEvidence the evidence that was appraised, if included
+ * @param nonce the relying party's challenge, if there was one
+ * @param submods the appraisals by component name; never empty
  */
 public record Ear(
     String profile,
@@ -45,7 +45,7 @@ public record Ear(
    */
   public static final String VERAISON_PROFILE = "tag:github.com,2023:veraison/ear";
 
-  /** Longest claims set read. */
+  /** The size limit of a parsed claims set. */
   public static final int BYTES_MAX = 1 << 20;
 
   static final String REASON = "MALFORMED_EAR";
@@ -59,18 +59,18 @@ public record Ear(
           "exp", "nbf", "iss", "aud", "sub", "jti", "eat_profile", "iat", "eat_nonce", "submods");
 
   /**
-   * What is said of one part.
+   * The appraisal of one component.
    *
-   * @param vector claim of the trustworthiness vector → its value, -128 to 127; may be empty
-   * @param policyIds which policies were applied, where it says so
-   * @param extensions further claims, as they stood
+   * @param vector the trustworthiness vector's values (-128 to 127) by claim name; may be empty
+   * @param policyIds the ids of the applied policies, if stated
+   * @param extensions any further claims, as JSON text by name
    */
   public record Submodule(
       Tier status,
       Map<String, Integer> vector,
       List<String> policyIds,
       Map<String, String> extensions) {
-    /** Copies; refuses a status better than the worst of the vector. */
+    /** Rejects a status that is better than the vector's worst value. */
     public Submodule {
       policyIds = List.copyOf(policyIds);
       vector = Collections.unmodifiableMap(new LinkedHashMap<>(vector));
@@ -87,7 +87,7 @@ public record Ear(
     }
   }
 
-  /** Copies; refuses what says nothing. */
+  /** Rejects an unknown profile, and a result with no or too many components. */
   public Ear {
     if (!PROFILES.contains(profile)) {
       throw new AttestException(REASON, "profile " + profile, "one of " + PROFILES);
@@ -98,7 +98,7 @@ public record Ear(
     submods = Collections.unmodifiableMap(new LinkedHashMap<>(submods));
   }
 
-  /** The worst status of all parts. */
+  /** The worst status of all components. */
   public Tier status() {
     return submods.values().stream()
         .map(Submodule::status)
@@ -107,9 +107,9 @@ public record Ear(
   }
 
   /**
-   * Reads a claims set, signed or not; a signature is checked before, over the raw bytes.
+   * Parses a claims set. The caller must first verify any signature over the raw bytes.
    *
-   * @throws AttestException MALFORMED_EAR
+   * @throws AttestException with reason MALFORMED_EAR if it is malformed
    */
   public static Ear parse(byte[] json) {
     JsonNode root = StrictJson.parse(json, BYTES_MAX, REASON);
@@ -154,7 +154,7 @@ public record Ear(
     return key.indexOf('.') > 0 || key.startsWith("ear_");
   }
 
-  /** Bytes in base64url, or a conceptual message: a list of media type and such bytes. */
+  /** Decodes raw evidence, given as base64url or as an array of a media type and base64url. */
   private static Optional<byte[]> rawEvidence(@Nullable JsonNode node) {
     if (node == null) {
       return Optional.empty();

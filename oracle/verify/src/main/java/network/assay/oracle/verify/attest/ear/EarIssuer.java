@@ -16,12 +16,12 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Says what we found as an EAR. Accepted is affirming, rejected contraindicated, inconclusive
- * warning; the vector says which side of it: 2 for what holds, 33 where something is missing, 96
- * and more where it fails.
+ * Converts appraisals to an EAR. Accepted maps to affirming, rejected to contraindicated, and
+ * inconclusive to warning. The vector rates hardware and executables separately: 2 if their claims
+ * hold, 33 if one is missing, and 96 if one fails.
  */
 public final class EarIssuer {
-  /** Our claims beside the vector, under this name in every part. */
+  /** The name of the extension that lists Assay's own claims in each submodule. */
   public static final String CLAIMS = "network.assay.claims";
 
   private static final String DEVELOPER = "Assay";
@@ -33,10 +33,10 @@ public final class EarIssuer {
   private EarIssuer() {}
 
   /**
-   * The EAR of one or more appraisals.
+   * Creates the EAR for one or more appraisals.
    *
-   * @param parts name of the part ("cpu", "gpu") → its appraisal
-   * @param build version of this verifier
+   * @param parts the appraisals by component name, such as "cpu" or "gpu"
+   * @param build the version of this verifier
    */
   public static Ear issue(
       Map<String, Appraisal> parts,
@@ -69,7 +69,7 @@ public final class EarIssuer {
     };
   }
 
-  /** Claims about what runs, and all others, which are about what it runs on. */
+  /** Whether the claim concerns measured software. All other claims count as hardware. */
   private static boolean isAboutExecutables(Claim claim) {
     return claim.name().startsWith("measurements") || claim.name().endsWith(".measurements");
   }
