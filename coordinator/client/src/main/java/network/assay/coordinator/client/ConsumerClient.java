@@ -34,9 +34,9 @@ import network.assay.coordinator.client.cli.ChainCancel;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The consumer's steps. The addresses come from the consumer's own address book, never from the
- * coordinator: a wrong one would only make the signature useless, and money that is signed for can
- * go nowhere but into the escrow of the Order signed for.
+ * The consumer's entry point for quoting, ordering and following jobs. Contract addresses come from
+ * the consumer's own address book, never from the coordinator. A wrong address would only
+ * invalidate the signature, and a signed payment can only enter the escrow of its Order.
  */
 public final class ConsumerClient implements AutoCloseable {
   /** The coordinator reads and hashes a whole model file before it responds. */
@@ -60,13 +60,13 @@ public final class ConsumerClient implements AutoCloseable {
   private final SecureRandom random = new SecureRandom();
 
   /**
-   * @param folder where orders and their one-time result keys are kept
+   * @param folder where orders and their one-time result keys are stored
    */
   public ConsumerClient(URI coordinator, Deployment deployment, EcdsaSigner signer, Path folder) {
     this(coordinator, deployment, signer, folder, SecretBackup.OFF);
   }
 
-  /** The same, with copies of the result keys at the coordinator. */
+  /** Creates a client that can also back up its result keys at the coordinator. */
   public ConsumerClient(
       URI coordinator,
       Deployment deployment,
@@ -103,11 +103,11 @@ public final class ConsumerClient implements AutoCloseable {
   }
 
   /**
-   * A price and the Order that buys at it, not yet paid.
+   * A price and the unsigned Order that would buy the job at that price.
    *
-   * @param resultSecret of a sealed input, which is bound to its public key; else made when paid
+   * @param resultSecret the result key to which a sealed input is bound; otherwise empty
    * @param asked the request before its input was sealed to a device
-   * @param owner whose device would do it, by the coordinator's word; zero where that is drawn
+   * @param owner the provider that the coordinator reports; zero if providers are drawn
    */
   public record Quote(
       JobRequest request,
@@ -120,8 +120,8 @@ public final class ConsumerClient implements AutoCloseable {
       JobRequest asked,
       Address owner) {
     /**
-     * The same quote, paid from the wallet's credit in the vault. The coordinator opens such orders
-     * in batches.
+     * Returns this quote, to be paid from the wallet's credit in the vault. The coordinator opens
+     * such orders in batches.
      */
     public Quote fromCredit() {
       if (request.budget().isPresent()) {
@@ -142,19 +142,19 @@ public final class ConsumerClient implements AutoCloseable {
   }
 
   /**
-   * Asks for a price; refused with the reason for which no offer fits. Binds nobody here; the
-   * coordinator's signature over it is checked against the matcher that the order names.
+   * Requests a quote without committing the consumer, and checks that the order's matcher has
+   * signed it. If no offer fits, the exception gives the reason.
    */
   public Quote quote(JobRequest request) {
     return prices.quote(request);
   }
 
-  /** The current price. Unlike a quote, it reserves no device, and cannot be signed. */
+  /** Returns the current price. Unlike a quote, it reserves no device, and cannot be signed. */
   public BigInteger price(JobRequest request) {
     return prices.price(request);
   }
 
-  /** The limits that standing offers set on the units of one job of a program. */
+  /** Returns the limits that current offers set on the number of units in a program's job. */
   public Set<Integer> unitLimits() {
     return api.get("/v1/network")
         .path("offers")
@@ -165,22 +165,22 @@ public final class ConsumerClient implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  /** Owners with a standing offer for such work at its price, by the coordinator's word. */
+  /** Returns the providers that the coordinator lists for the request's grade and price limit. */
   public Set<Address> owners(JobRequest request) {
     return prices.owners(request);
   }
 
   /**
-   * Sends a container's large files, which must be there before it is ordered; what is there
-   * already is not sent again.
+   * Uploads a container's large files, which is required before it is ordered. Data that the
+   * coordinator already has is not sent again.
    */
   public void sendFiles(JobRequest request) {
     purchases.sendFiles(request);
   }
 
   /**
-   * Has the coordinator serve a source file of a model that this wallet has listed. Anyone can then
-   * read it.
+   * Uploads a source file of a model that this wallet has listed. The coordinator then serves it
+   * publicly.
    */
   public void publishModelFile(String sha256, Path file) throws IOException {
     FileRef object = JobFiles.describe(file);
@@ -206,13 +206,13 @@ public final class ConsumerClient implements AutoCloseable {
     return results.listing(orderHash);
   }
 
-  /** Sends files, asks for a price and orders at it. */
+  /** Uploads the files, requests a quote and submits the order. */
   public Submitted order(JobRequest request) {
     sendFiles(request);
     return submit(quote(request));
   }
 
-  /** The same, with an order for each owner where several are to do the work. */
+  /** Like {@link #order}, but submits one order for each replica of a replicated request. */
   public List<Submitted> orderAll(JobRequest request) {
     return request.replicas().isEmpty()
         ? List.of(order(request))
@@ -220,7 +220,7 @@ public final class ConsumerClient implements AutoCloseable {
   }
 
   /**
-   * Cover against the provider's fault. Buying it takes the wallet's own transactions.
+   * Returns the client for insurance against a provider's fault. It needs gas in the wallet.
    *
    * @param rpcUrls endpoints of the deployment's chain
    */
@@ -231,14 +231,14 @@ public final class ConsumerClient implements AutoCloseable {
   /** An order that was sent. */
   public record Submitted(Bytes32 orderHash, String jobId) {}
 
-  /** An order that is signed and may be sent, as often as needed: it is taken once. */
+  /** A signed order. It can be sent repeatedly, because the coordinator accepts it only once. */
   public record Purchase(Bytes32 orderHash, JsonNode body) {}
 
   /**
-   * Signs one payment and submits. Where the answer is lost the same order is sent again, so that
-   * nobody pays twice for asking twice.
+   * Signs one payment and submits the order. If the response is lost, the same order is resent, so
+   * a retry never pays twice.
    *
-   * @throws ConsumerException naming the order where it may have been taken all the same
+   * @throws ConsumerException on failure; it names the order if that may have been accepted
    */
   public Submitted submit(Quote quote) {
     return purchases.sendSurely(sign(quote));
@@ -251,34 +251,34 @@ public final class ConsumerClient implements AutoCloseable {
     return purchase;
   }
 
-  /** Sends a signed order; again changes nothing. */
+  /** Sends a signed order. Repeating the call has no effect. */
   public Submitted send(Purchase purchase) {
     return purchases.send(purchase);
   }
 
   /**
-   * Makes the order that a contract funds by itself from its credit, and keeps it here with its
+   * Creates an order that a contract will fund from its credit, and stores it locally with its
    * input and result key.
    *
-   * @param consumer the contract; with callbackGas above 0 it is told the result, too
-   * @param callbackGas gas that it needs for that
+   * @param consumer the contract, which also gets a callback if callbackGas is above 0
+   * @param callbackGas the gas limit of the callback
    */
   public Order prepare(Quote quote, Address consumer, long callbackGas) {
     return new ContractOrders(deployment, store, backups, random)
         .prepare(quote, consumer, callbackGas, signer);
   }
 
-  /** Hands in what {@link #prepare} made, once the contract funded it; again is the same. */
+  /** Submits an order from {@link #prepare} after the contract has funded it. It is idempotent. */
   public Submitted handIn(Bytes32 orderHash) {
     return new ContractOrders(deployment, store, backups, random).handIn(orderHash);
   }
 
   /**
-   * An order that is stopped.
+   * The response to stopping an order.
    *
-   * @param state of its newest attempt
-   * @param money what becomes of the money, for programs; {@code sentence} for people
-   * @param cancellable whether {@link ChainCancel} brings the money back now
+   * @param state the state of its newest attempt
+   * @param money a code for what happens to the payment, which {@code sentence} explains
+   * @param cancellable whether {@link ChainCancel} can refund the payment now
    */
   public record Stopped(
       String jobId,
@@ -288,50 +288,47 @@ public final class ConsumerClient implements AutoCloseable {
       String sentence,
       boolean cancellable) {}
 
-  /**
-   * Has the coordinator begin nothing more for an order; again is the same. Moves no money itself.
-   */
+  /** Tells the coordinator to start no further attempt. It is idempotent, and moves no funds. */
   public Stopped stop(Bytes32 orderHash) {
     return changes.stop(orderHash);
   }
 
   /**
-   * Adds to what a job that is paid by the second may use: one signature, as for the order. It
-   * names what the job was funded with, so that it counts once.
+   * Adds funds to a job that is paid by the second, with one signature. The signature includes the
+   * job's current funding, so it cannot be replayed.
    *
    * @param amount token base units
-   * @return what it is funded with then
+   * @return the job's total funding after the top-up
    */
   public BigInteger topUp(String id, BigInteger amount) {
     return changes.topUp(id, status(id).newest(), amount);
   }
 
-  /** Where the order stands, by order hash or job id. */
+  /** Returns an order's status, by order hash or job id. */
   public JobStatus status(String id) {
     return follower.status(id);
   }
 
-  /** Follows an order until nothing more will happen; says each change to {@code progress}. */
+  /** Waits until an order is settled, and reports each change to {@code progress}. */
   public JobStatus await(String id, Duration limit, Consumer<JobStatus> progress) {
     return follower.await(id, limit, progress);
   }
 
   /**
-   * The same until its verified result is there, or none will come: the verdict may still be
-   * challenged then, and the money is not final.
+   * Waits until an order's verified result is available, or it is certain that there is none. The
+   * verdict can still be challenged at that point, so the payment is not final.
    *
-   * <p>Where the device that works on it dies, work that was ordered here is ordered again from
-   * another one, within {@link JobRequest#totalMax}; the answer is then about the order that
-   * brought the result.
+   * <p>If the device dies, work that this client ordered is ordered again from another device,
+   * within {@link JobRequest#totalMax}. The status is then that of the order with the result.
    */
   public JobStatus awaitResult(String id, Duration limit, Consumer<JobStatus> progress) {
     return awaitResult(id, limit, progress, sentence -> {});
   }
 
   /**
-   * The same.
+   * Waits for an order's verified result, and reports when its work moves to another device.
    *
-   * @param said gets a sentence when the work is ordered elsewhere, or cannot be
+   * @param said receives a message when the work is ordered elsewhere, or cannot be
    */
   public JobStatus awaitResult(
       String id, Duration limit, Consumer<JobStatus> progress, Consumer<String> said) {
@@ -343,7 +340,7 @@ public final class ConsumerClient implements AutoCloseable {
     return store.work(orderHash).size() > 1;
   }
 
-  /** Other orders for the same work that still hold money. */
+  /** Returns the other orders for the same work that still have funds in escrow. */
   public List<String> othersAtWork(String orderHash) {
     return isMoved(orderHash)
         ? account(orderHash).orders().stream()
@@ -353,94 +350,94 @@ public final class ConsumerClient implements AutoCloseable {
         : List.of();
   }
 
-  /** What an order came to, and what others did for the same work, where its device died. */
+  /** Returns the cost of an order and of the orders that replaced it after its device died. */
   public WorkAccount account(String orderHash) {
     return work.account(orderHash);
   }
 
   /**
-   * The same until a container's result is there or none will come. Accepts nothing: who calls this
-   * looks at it first.
+   * Waits until a container's result is delivered, or it is certain that there is none. It does not
+   * accept the result, so the caller can inspect it first.
    */
   public JobStatus awaitDelivery(String id, Duration limit, Consumer<JobStatus> progress) {
     return follower.awaitDelivery(id, limit, progress);
   }
 
-  /** The same until there is a verdict, whether or not its result is there. */
+  /** Waits until there is a verdict, whether or not the result is available. */
   JobStatus awaitVerdict(String id, Duration limit, Consumer<JobStatus> progress) {
     return follower.awaitVerdict(id, limit, progress);
   }
 
   /**
-   * What {@link #accept} does up to its signature: the result is checked and kept on disk, and
-   * nobody is paid.
+   * Checks and stores a result as {@link #accept} does, but signs nothing, so the provider is not
+   * paid.
    *
-   * @param jobId of the attempt
+   * @param jobId the attempt's job id
    */
   public DecryptedResult delivered(String orderHash, String jobId) {
     return results.delivered(orderHash, jobId);
   }
 
   /**
-   * Takes a container's result: fetches it, decrypts it, checks it against its own roots and what
-   * was declared, keeps it on disk, and only then signs. Saying it again changes nothing.
+   * Accepts a container's result. It downloads and decrypts the result, checks it against its roots
+   * and the specification, stores it, and only then signs. Repeating the call has no effect.
    *
-   * @param jobId of the attempt
+   * @param jobId the attempt's job id
    */
   public DecryptedResult accept(String orderHash, String jobId) {
     return results.accept(orderHash, jobId);
   }
 
   /**
-   * The receipt, checked offline; empty before there is one. Of an order whose device died, that of
-   * the one that brought the result.
+   * Returns the receipt after checking it offline, or empty if there is none yet. If the work was
+   * moved to another device, it is the receipt of the order that delivered the result.
    */
   public Optional<Receipt> receipt(String id) {
     return id.startsWith("0x") ? work.find(id, results::receipt) : results.receipt(id);
   }
 
   /**
-   * Fetches, decrypts and checks the result against the receipt's commitment; empty before there is
-   * one. Of an order whose device died, that of the one that brought it.
+   * Downloads and decrypts the result, and checks it against the receipt's commitment. Returns
+   * empty if there is none yet. If the work was moved, the result is that of the replacement order.
    */
   public Optional<DecryptedResult> result(String orderHash) {
     return work.find(orderHash, results::result);
   }
 
-  /** What everybody would see of a result, were its one-time key revealed; for a complaint. */
+  /** Returns what a complaint would make public by revealing the result's one-time key. */
   public Optional<ResultService.Revealed> reveal(String orderHash) {
     return work.find(orderHash, results::reveal);
   }
 
-  /** One line of what happens to a job: a change of state, or what the job itself said. */
+  /** One event of a job: a state change, a usage report or a line of its output. */
   public record LiveLine(String kind, String id, String text) {}
 
   /**
-   * What happens to a job: all that was said so far, and with {@code follow} also what comes, until
-   * nothing more will. A stream that breaks is taken up again behind the last line.
+   * Streams a job's past events, and with {@code follow} also new ones until the job ends. While
+   * following, an interrupted stream is resumed after the last line.
    */
   public void live(String id, boolean follow, Consumer<LiveLine> told) {
     new LiveLines(api, store).live(id, follow, told);
   }
 
-  /** The same for only the lines that a container wrote, without terminal control codes. */
+  /** Like {@link #live}, but only the container's output, without terminal control codes. */
   public void output(String id, boolean follow, Consumer<LiveLine> told) {
     new LiveLines(api, store).output(id, follow, told);
   }
 
   /**
-   * What came back of the wallet's orders and lies in the network's vault, by the coordinator's
-   * word; token base units. The wallet takes it out by a transaction of its own.
+   * Returns the wallet's credit in the vault in token base units, as the coordinator reports it.
+   * Refunds are added to this credit, and the wallet can withdraw it.
    */
   public BigInteger credit() {
     return new BigInteger(api.get("/v1/accounts/" + wallet.hex()).path("credit").asString());
   }
 
   /**
-   * From now on, withdraws the change of each order that this client sees end, without gas. Calling
-   * it again retries the withdrawals that have failed.
+   * Enables gasless withdrawal of the unspent funds of each order that this client sees end.
+   * Calling it again retries the withdrawals that have failed.
    *
-   * @param notices gets a sentence for each withdrawal, and for each new reason why one failed
+   * @param notices receives a message for each withdrawal, and for each new cause of failure
    */
   public ConsumerClient returningChange(Consumer<String> notices) {
     returns.enable(notices);
@@ -473,8 +470,8 @@ public final class ConsumerClient implements AutoCloseable {
   }
 
   /**
-   * The wallet's jobs and payments as comma-separated values, wherever they were ordered: a line an
-   * attempt, times in UTC, amounts in whole tokens.
+   * Returns all of the wallet's jobs and payments as CSV, including those ordered on other
+   * machines. Each attempt is one line, with times in UTC and amounts in whole tokens.
    */
   public String books() {
     return api.csv("/v1/jobs.csv?consumer=" + wallet.hex());

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something a consumer can act on; the reason is stable for programs, the message says what to do.
+ * A failure with a stable error code for programs, and a message that tells the user what to do.
  */
 public final class ConsumerException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -22,9 +22,9 @@ public final class ConsumerException extends RuntimeException {
     this.reason = reason;
   }
 
-  /** A file of the user's that does not open. */
+  /** Creates the exception for a user's file that cannot be read. */
   public static ConsumerException unreadable(Path file, IOException e) {
-    // Its own message is just the name.
+    // The message of a NoSuchFileException is only the file's name.
     String why = e instanceof NoSuchFileException ? "there is no such file" : e.getMessage();
     return new ConsumerException("CANNOT_READ", "Cannot read " + file + ": " + why, e);
   }

@@ -15,8 +15,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Orders of contracts: prepared here, funded on chain by the contract itself, and then handed in
- * with specification and input, which no chain holds. Nobody signs the order.
+ * Orders whose consumer is a contract. They are prepared here, funded on chain by the contract, and
+ * then submitted with their off-chain specification and input. They need no signature.
  */
 public final class ContractOrders {
   /** The suffix of the file with further fields of the submission. Release 0.2.0 wrote none. */
@@ -36,10 +36,10 @@ public final class ContractOrders {
   }
 
   /**
-   * Makes the order that a contract is to fund, and keeps it with its input and result key.
+   * Creates the order that a contract will fund, and stores it with its input and result key.
    *
-   * @param consumer the contract, which pays from its credit and is told the result
-   * @param callbackGas what it needs for that
+   * @param consumer the contract, which pays from its credit and receives the callback
+   * @param callbackGas the gas limit of the callback; 0 for no callback
    */
   Order prepare(
       ConsumerClient.Quote quote, Address consumer, long callbackGas, EcdsaSigner uploader) {
@@ -98,7 +98,7 @@ public final class ContractOrders {
     return order;
   }
 
-  /** Hands a funded order in; again is the same. */
+  /** Submits a funded order to the coordinator. Repeating the call has no effect. */
   ConsumerClient.Submitted handIn(Bytes32 orderHash) {
     OrderFile file = store.find(orderHash.hex());
     byte[] input =
@@ -119,7 +119,7 @@ public final class ContractOrders {
     return new ConsumerClient.Submitted(orderHash, answer.path("jobId").asString(""));
   }
 
-  /** As a market bounds it. */
+  /** Returns the callback gas after checking that it fits in 32 unsigned bits. */
   public static long gas(long wanted) {
     if (BigInteger.valueOf(wanted).bitLength() > 32 || wanted < 0) {
       throw new ConsumerException(

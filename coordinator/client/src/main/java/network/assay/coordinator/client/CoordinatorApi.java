@@ -24,7 +24,7 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The coordinator's HTTP interface. Answers are hostile: bounded before they are read. */
+/** A client for the coordinator's HTTP API. Responses are untrusted, so their size is limited. */
 public final class CoordinatorApi implements AutoCloseable {
   public static final JsonMapper JSON =
       JsonMapper.builder(
@@ -40,7 +40,7 @@ public final class CoordinatorApi implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int JSON_BYTES_MAX = 1024 * 1024;
 
-  /** Ten thousand lines, as many as there are, of less than 1 kB. */
+  /** An export has at most ten thousand lines, each under 1 kB. */
   private static final int CSV_BYTES_MAX = 10 * 1024 * 1024;
 
   private final URI base;
@@ -53,7 +53,7 @@ public final class CoordinatorApi implements AutoCloseable {
     this.base = base;
   }
 
-  /** For files that no memory holds. */
+  /** Returns the client that streams files that are too large for memory. */
   LargeTransfers large() {
     return new LargeTransfers(http, base);
   }
@@ -62,7 +62,7 @@ public final class CoordinatorApi implements AutoCloseable {
     return json(send(HttpRequest.newBuilder(base.resolve(path)).GET(), JSON_BYTES_MAX));
   }
 
-  /** A table, as text. */
+  /** Downloads a CSV table as text. */
   public String csv(String path) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(base.resolve(path)).header("accept", "text/csv").GET();
@@ -104,8 +104,8 @@ public final class CoordinatorApi implements AutoCloseable {
   }
 
   /**
-   * The bytes; empty where the coordinator says that there are none yet (404). A transfer that
-   * breaks off is taken up where it broke, while the content is the same.
+   * Downloads a resource, or returns empty if it does not exist yet (404). An interrupted download
+   * is resumed as long as the content is unchanged.
    */
   Optional<byte[]> bytes(String path, int bytesMax) {
     try {
@@ -119,10 +119,10 @@ public final class CoordinatorApi implements AutoCloseable {
   }
 
   /**
-   * Reads server-sent events until the server ends them or {@code sink} has enough.
+   * Reads server-sent events until the server ends the stream or {@code sink} stops it.
    *
-   * @param lastId go on behind this event; empty from the beginning
-   * @param sink gets name, id and data of each; false ends it
+   * @param lastId the id of the event after which to resume; empty to start at the beginning
+   * @param sink receives each event's name, id and data, and returns false to stop
    */
   void stream(String path, String lastId, EventSink sink) {
     HttpRequest.Builder request =
@@ -151,7 +151,7 @@ public final class CoordinatorApi implements AutoCloseable {
     }
   }
 
-  /** Hears one event. */
+  /** Receives one event, and returns false to stop reading. */
   @FunctionalInterface
   interface EventSink {
     boolean heard(String name, String id, JsonNode data);
@@ -190,7 +190,7 @@ public final class CoordinatorApi implements AutoCloseable {
     }
   }
 
-  /** RFC 9457 problem details with a {@code reason}. */
+  /** Converts RFC 9457 problem details with a {@code reason} into an exception. */
   static ConsumerException problem(int status, byte[] body) {
     @Nullable String reason = null;
     @Nullable String detail = null;

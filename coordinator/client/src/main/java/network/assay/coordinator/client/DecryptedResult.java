@@ -31,13 +31,13 @@ import network.assay.contracts.protocol.matrix.MatrixResult;
 import network.assay.contracts.protocol.work.EmbeddingLeaves;
 
 /**
- * A result that decrypts, and is what the receipt says.
+ * A decrypted and checked job result.
  *
- * @param plaintext of matrix work a {@link MatrixResult}, of a training its last Checkpoint
- * @param embeddings one vector a passage, in the order of the input; of anything else none
- * @param container what came of a container, and its files; empty for anything else
- * @param files where its large files lie, sealed
- * @param exact of matrix work and trainings, with what was ordered
+ * @param plaintext for matrix work a {@link MatrixResult}, for training its last Checkpoint
+ * @param embeddings one vector for each passage, in input order; empty for other workloads
+ * @param container a container's evidence and files; empty for other workloads
+ * @param files the folder with its large files, which are still encrypted
+ * @param exact for matrix work and training, the result together with its input
  */
 public record DecryptedResult(
     long jobId,
@@ -51,9 +51,9 @@ public record DecryptedResult(
   }
 
   /**
-   * Opens a container's result before anybody judged it, and checks what a consumer can: that it is
-   * sealed for this job, holds what was declared, with the roots that it names, and an exit code
-   * that is paid.
+   * Decrypts a container's result before any verdict. It checks that the result is sealed for this
+   * job, matches its own roots, has only the declared files, and has an exit code that qualifies
+   * for payment.
    */
   static DecryptedResult delivered(OrderFile order, ContainerJob job, long jobId, byte[] blob) {
     byte[] plaintext = ResultSealing.open(order.secret(), jobId, order.toOrder().specHash(), blob);
@@ -70,7 +70,7 @@ public record DecryptedResult(
         jobId, plaintext, List.of(), Optional.of(result), Optional.empty(), Optional.empty());
   }
 
-  /** The same beside what was ordered. */
+  /** Returns a copy with the job's input attached as an exact result. */
   DecryptedResult of(Workload kind, byte[] input) {
     return new DecryptedResult(
         jobId,
@@ -88,7 +88,7 @@ public record DecryptedResult(
         .filter(code -> code != 0 && !(JobIds.isMetered(jobId) && code == ContainerEvidence.ENDED));
   }
 
-  /** Large files that belong to it. */
+  /** Returns the references to the result's large files. */
   Collection<StoredFile> stored() {
     return container.map(result -> result.stored().values()).orElse(List.of());
   }
@@ -97,9 +97,7 @@ public record DecryptedResult(
     return new DecryptedResult(jobId, plaintext, embeddings, container, Optional.of(folder), exact);
   }
 
-  /**
-   * What says that this container's result is taken: by the second, so is the time in its evidence.
-   */
+  /** Builds the result's Acceptance. For a metered job, it also accepts the reported run time. */
   Acceptance acceptance(byte[] blob) {
     return Acceptance.of(
         jobId,
@@ -108,7 +106,7 @@ public record DecryptedResult(
   }
 
   /**
-   * Opens and checks: ciphertext against ciphertextRoot, plaintext against plaintextRoot of the
+   * Decrypts a result, and checks the ciphertext and the plaintext against their roots in the
    * signed commitment.
    */
   static DecryptedResult open(OrderFile order, Receipt receipt, byte[] blob) {
@@ -145,8 +143,8 @@ public record DecryptedResult(
   }
 
   /**
-   * Writes what a person wants of it: embeddings as one JSON file, a container's files below a
-   * folder, a product or a trained network as NumPy's file.
+   * Writes the result for the user: embeddings as one JSON file, a container's files in a folder,
+   * and a matrix product or a trained network as a NumPy file.
    */
   public Path write(Path folder, String name) throws IOException {
     if (exact.isPresent()) {
@@ -170,7 +168,7 @@ public record DecryptedResult(
     return root;
   }
 
-  /** Plain names without a way up, checked where the result was read. */
+  /** Resolves a file and creates its folders. Parsing has already rejected path traversal. */
   private static Path within(Path root, String name) throws IOException {
     Path path = root.resolve(name);
     Path parent = path.getParent();

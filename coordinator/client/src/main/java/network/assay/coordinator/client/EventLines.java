@@ -7,13 +7,13 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Server-sent events (WHATWG HTML, "Server-sent events"), as far as the coordinator sends them. */
+/** Parses the subset of server-sent events (WHATWG HTML) that the coordinator uses. */
 final class EventLines {
   private static final int LINE_BYTES_MAX = 256 * 1024;
 
   private EventLines() {}
 
-  /** Reads until the stream or the sink ends; a line that is too long ends it with an error. */
+  /** Reads until the stream ends or the sink returns false. An overlong line is an error. */
   static void read(InputStream raw, CoordinatorApi.EventSink sink) throws IOException {
     InputStream in = new BufferedInputStream(raw);
     String name = "message";

@@ -16,20 +16,20 @@ import network.assay.oracle.verify.training.Checkpoint;
 import network.assay.oracle.verify.training.TrainingInput;
 
 /**
- * What came of work whose every bit is defined, with what was ordered: enough to check it, and to
- * write it as a file that NumPy reads.
+ * The result of a bit-exact workload together with its input, which is enough to verify it and to
+ * export it for NumPy.
  *
  * @param kind MATRIX or TRAINING
  */
 @SuppressWarnings("ArrayRecordComponent") // read once, never compared
 public record ExactResult(Workload kind, byte[] input, byte[] plaintext) {
 
-  /** Of matrix work. */
+  /** Parses the result of a MATRIX job. */
   public MatrixResult product() {
     return MatrixResult.parse(plaintext, input.length);
   }
 
-  /** What its file's name ends with. */
+  /** Returns the file name extension for {@link #toFile}. */
   public String suffix() {
     if (kind == Workload.TRAINING) {
       return ".npz";
@@ -38,8 +38,8 @@ public record ExactResult(Workload kind, byte[] input, byte[] plaintext) {
   }
 
   /**
-   * As a file: the consumer's own product as {@code .npy}, of generated operands the rounds' roots
-   * as JSON, a trained network as {@code .npz}.
+   * Encodes the result as a file: {@code .npy} for a product of the consumer's own matrices, JSON
+   * with the rounds' roots for generated matrices, and {@code .npz} for a trained network.
    */
   public byte[] toFile() {
     return switch (suffix()) {
@@ -51,7 +51,7 @@ public record ExactResult(Workload kind, byte[] input, byte[] plaintext) {
     };
   }
 
-  /** The weights by the names that docs/reference/job-spec.md gives them. */
+  /** Encodes the weights as an .npz archive, named as in docs/reference/job-spec.md. */
   private byte[] network() {
     TrainingInput.Plan plan = TrainingInput.parse(input).plan();
     double[] weights = Checkpoint.parse(plaintext, plan).weights();
@@ -71,7 +71,7 @@ public record ExactResult(Workload kind, byte[] input, byte[] plaintext) {
     return out.toByteArray();
   }
 
-  /** A unit's weights stand together, its bias behind them. */
+  /** Splits a layer into weights and biases. Each unit's weights are followed by its bias. */
   private static void layer(Map<String, byte[]> arrays, String name, double[] both, int inputs) {
     int units = both.length / (inputs + 1);
     double[] weights = new double[units * inputs];

@@ -6,20 +6,20 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What the node must say that it has. Not part of the signed Order: the coordinator is believed to
- * keep to it, and only a grade proves hardware.
+ * Requirements for the hardware that a device reports. They are not part of the signed Order, so
+ * the coordinator is trusted to apply them. Only a verification grade proves hardware.
  *
- * @param gpuModels any of these; empty for any at all
- * @param cards whole cards of one node; 0 for a share, or none
- * @param vramMinBytes of one card; 0 for any
- * @param vramMaxBytes of one card; Long.MAX_VALUE for any
+ * @param gpuModels the allowed GPU models; empty for any
+ * @param cards the number of whole GPUs on one device; 0 for a share of one, or none
+ * @param vramMinBytes per GPU; 0 for any
+ * @param vramMaxBytes per GPU; Long.MAX_VALUE for any
  * @param computeCapabilityMin as in "8.9"; empty for any
  * @param tee none, cpu or cpu-and-gpu
  * @param reputationMin 0 to 1,000, by the coordinator's record of the device
- * @param confirmed whether oracles must have confirmed the device's class lately
- * @param avoided devices that are not wanted, whatever they have
- * @param owners whose node it may be
- * @param link the least that the oracles must have measured of its connection
+ * @param confirmed whether oracles must have confirmed the device's class recently
+ * @param avoided devices that are excluded regardless of their hardware
+ * @param owners the allowed and excluded providers
+ * @param link the minimum uptime and bandwidth, as measured by the oracles
  */
 public record HardwareWish(
     List<String> gpuModels,
@@ -51,7 +51,7 @@ public record HardwareWish(
     }
   }
 
-  /** With any connection. */
+  /** Creates requirements that accept any network connection. */
   public HardwareWish(
       List<String> gpuModels,
       int cards,
@@ -77,7 +77,7 @@ public record HardwareWish(
         LinkRequirements.ANY);
   }
 
-  /** Any such node, whosever it is. */
+  /** Creates requirements that accept any provider, and exclude no device. */
   public HardwareWish(
       List<String> gpuModels,
       int cards,
@@ -100,7 +100,7 @@ public record HardwareWish(
         OwnerWish.ANY);
   }
 
-  /** The same, but none of these devices. */
+  /** Returns a copy that excludes these devices. */
   public HardwareWish avoiding(List<Address> devices) {
     return new HardwareWish(
         gpuModels,
@@ -116,7 +116,7 @@ public record HardwareWish(
         link);
   }
 
-  /** The same with a minimum uptime and bandwidth. */
+  /** Returns a copy that requires a minimum uptime and bandwidth. */
   public HardwareWish withLink(LinkRequirements least) {
     return new HardwareWish(
         gpuModels,
@@ -132,7 +132,7 @@ public record HardwareWish(
         least);
   }
 
-  /** The same of these owners. */
+  /** Returns a copy with these allowed and excluded providers. */
   public HardwareWish of(OwnerWish wanted) {
     return new HardwareWish(
         gpuModels,
@@ -148,7 +148,7 @@ public record HardwareWish(
         link);
   }
 
-  /** The same behind a shield from the node's owner, at least around its processor. */
+  /** Returns a copy that requires at least a CPU TEE. */
   HardwareWish inATee() {
     return tee.equals("none")
         ? new HardwareWish(
@@ -166,7 +166,7 @@ public record HardwareWish(
         : this;
   }
 
-  /** The same of a card whose class oracles confirmed lately. */
+  /** Returns a copy that requires a GPU whose class oracles have confirmed recently. */
   public HardwareWish ofConfirmed() {
     return new HardwareWish(
         gpuModels,
@@ -182,7 +182,7 @@ public record HardwareWish(
         link);
   }
 
-  /** The same of a node with at least this reputation. */
+  /** Returns a copy that requires at least this reputation. */
   public HardwareWish reputed(int min) {
     return new HardwareWish(
         gpuModels,
@@ -198,7 +198,7 @@ public record HardwareWish(
         link);
   }
 
-  /** Adds the member {@code hardware}; nothing where nothing is wished. */
+  /** Adds the field {@code hardware} to a request body, unless there are no requirements. */
   void putInto(ObjectNode body) {
     if (equals(ANY)) {
       return;

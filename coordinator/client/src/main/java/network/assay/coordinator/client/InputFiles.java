@@ -23,21 +23,21 @@ import network.assay.contracts.protocol.StoredFile;
 import network.assay.contracts.protocol.content.ContentHasher;
 
 /**
- * What a container is given from this machine's disk. Small files travel within the order's input;
- * where they do not fit, the largest are sealed and sent beside it.
+ * A container's input files from the local disk. Small files are embedded in the order's input. If
+ * they do not all fit, the largest are encrypted and uploaded separately.
  *
- * @param large the files to send, by the content root of their sealed bytes
+ * @param large the files to upload, by the content root of their sealed bytes
  */
 public record InputFiles(FilePackage.Input input, Map<Bytes32, Large> large) {
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /** Of each file, beside its path: its lengths, or its reference. */
+  /** The overhead of each file besides its path: its length fields, or its reference. */
   private static final int HEAD_BYTES = 2 + 4 + 104;
 
   /** Room for sealing, and for an audit's salt. */
   private static final int SPARE_BYTES = 256;
 
-  /** A file that is read, and sealed anew, whenever its bytes are wanted. */
+  /** A large file, which is read and encrypted again for each upload instead of being copied. */
   public record Large(Path file, StoredFile stored) {
     InputStream sealed(long from) throws IOException {
       InputStream plain = Files.newInputStream(file);
@@ -51,18 +51,18 @@ public record InputFiles(FilePackage.Input input, Map<Bytes32, Large> large) {
   }
 
   /**
-   * Looks at the files; large ones are read once, and stay where they are.
+   * Reads the small files into memory, and hashes the large ones, which stay on disk.
    *
-   * @param files by the path at which the container finds them
+   * @param files the local files, by their paths in the container
    */
   public static InputFiles of(SortedMap<String, Path> files) {
     return of(files, Collections.emptySortedMap());
   }
 
   /**
-   * The same with small files that are in memory, such as secrets.
+   * Builds the input from files on disk and from small ones in memory, such as secrets.
    *
-   * @param inline always travel within the order's input
+   * @param inline files that are always embedded in the order's input
    */
   public static InputFiles of(SortedMap<String, Path> files, SortedMap<String, byte[]> inline) {
     if (files.size() + inline.size() > FilePackage.FILES_MAX_EXTENDED) {
@@ -101,7 +101,7 @@ public record InputFiles(FilePackage.Input input, Map<Bytes32, Large> large) {
     return EvidenceBundle.INPUT_BYTES_MAX - SPARE_BYTES - heads - held;
   }
 
-  /** The smallest ones, as many as the input holds. */
+  /** Selects the smallest files, as many as fit in the input. */
   private static TreeMap<String, Path> fitting(SortedMap<String, Path> files, long room)
       throws IOException {
     record Sized(String path, Path file, long bytes) {}
@@ -135,7 +135,7 @@ public record InputFiles(FilePackage.Input input, Map<Bytes32, Large> large) {
     }
   }
 
-  /** The content root of whatever is left of a stream. */
+  /** Computes the content root of the remaining bytes of a stream. */
   static Bytes32 rootOf(InputStream in) throws IOException {
     ContentHasher hasher = new ContentHasher();
     long _ = in.transferTo(hasher);

@@ -16,14 +16,14 @@ import network.assay.oracle.verify.attest.job.EvidencePackage;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 
 /**
- * Whether an input may be sealed to a key that a coordinator names. Unknown is no: without a
- * signature, in time, and evidence where hardware was asked for, nothing is sealed.
+ * Checks a device's input key before an input is sealed to it. The key needs a valid signature and
+ * expiry, and TEE evidence if that was requested. Anything unverifiable is rejected.
  */
 final class InputKeyCheck {
-  /** The rest of its time must be enough to order. */
+  /** The key must remain valid long enough to place the order. */
   private static final long MARGIN_S = 60;
 
-  /** Agents make one that holds two hours; one for years would be worth stealing. */
+  /** Agents issue keys for two hours. A long-lived key would be worth stealing. */
   private static final long LIFE_MAX_S = 86_400;
 
   /** How far the device's clock may be ahead of ours. */
@@ -37,7 +37,7 @@ final class InputKeyCheck {
     this.clock = clock;
   }
 
-  /** A key as somebody showed it. */
+  /** An input key and its signature, as received and not yet verified. */
   record Offered(InputKey key, Signature signature) {}
 
   Bytes32 digest(Offered offered) {
@@ -45,9 +45,9 @@ final class InputKeyCheck {
   }
 
   /**
-   * Why nothing may be sealed to it; empty where it may.
+   * Returns why the key must not be used, or empty if it is acceptable.
    *
-   * @param evidence fetches what the hardware says of the key with this digest; hostile bytes
+   * @param evidence fetches the untrusted TEE evidence for the key with the given digest
    */
   Optional<String> refusal(Offered offered, SealWish wish, Function<Bytes32, byte[]> evidence) {
     Bytes32 digest = digest(offered);

@@ -21,11 +21,11 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Finds a device whose key can be trusted with a container's input, and seals it: before anything
- * of the input, or its hash, leaves this machine.
+ * Finds a device with a trustworthy key, and seals a container's input to it. This happens before
+ * the input or its hash leaves this machine.
  */
 final class InputSealer {
-  /** Each costs two questions and maybe a look at its hardware's evidence. */
+  /** Each device costs up to two requests, and possibly a check of its TEE evidence. */
   private static final int DEVICES_TRIED_MAX = 8;
 
   private final CoordinatorApi api;
@@ -40,7 +40,7 @@ final class InputSealer {
   /**
    * A request whose input only one device can read.
    *
-   * @param resultSecret whose key the Order must carry: the input is bound to it
+   * @param resultSecret the Order must use this result key, because the input is bound to it
    */
   record Sealed(JobRequest request, Bytes32 resultSecret) {
     @Override
@@ -52,7 +52,7 @@ final class InputSealer {
   /**
    * Seals the input.
    *
-   * @throws ConsumerException NO_TRUSTED_KEY with the reason for each device that was turned down
+   * @throws ConsumerException NO_TRUSTED_KEY with the reason for each rejected device
    */
   Sealed seal(JobRequest request, SealWish wish, Address consumer) {
     ContainerJob job =
@@ -83,7 +83,7 @@ final class InputSealer {
     return new Sealed(request.with(job, InputSealing.seal(key, purpose, request.input())), secret);
   }
 
-  /** The specification before the input is sealed: with its length, and zeros for its root. */
+  /** Returns a draft specification with the sealed input's length, and zero as its root. */
   private static byte[] draft(JobRequest request, ContainerJob job) {
     int bytes = request.input().length + InputSealing.OVERHEAD_BYTES;
     return JobRequest.specOf(job, Bytes32.ZERO, bytes)
@@ -91,7 +91,7 @@ final class InputSealer {
         .toBytes();
   }
 
-  /** The key of the device that would get the job. Nothing of the input is in the question. */
+  /** Requests the key of the device that would get the job, without sending the input's content. */
   private InputKeyCheck.Offered next(
       JobRequest request, SealWish wish, Map<Address, String> refused) {
     JobRequest asked = wish.rules().isPresent() ? request.on(request.hardware().inATee()) : request;
@@ -127,7 +127,7 @@ final class InputSealer {
       return api.bytes(path, EvidenceBundle.ATTESTATION_BYTES_MAX).orElse(new byte[0]);
     } catch (ConsumerException e) {
       if (e.reason().equals("UNKNOWN_INPUT_KEY")) {
-        return new byte[0]; // replaced a moment ago
+        return new byte[0]; // the key has just been rotated
       }
       throw e;
     }

@@ -24,24 +24,24 @@ import network.assay.contracts.protocol.admission.Refusal;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What a consumer wants done.
+ * The description of a job and the consumer's terms.
  *
- * @param input UTF-8 text, or a container's files in one ({@link FilePackage}); at most 256 KiB
- * @param model registered model hash; of a container {@link ContainerJob#CAPABILITY}
+ * @param input UTF-8 text, or a container's packed files ({@link FilePackage}); at most 256 KiB
+ * @param model registered model hash; for a container, {@link ContainerJob#CAPABILITY}
  * @param deviceClass zero for any
  * @param regions bit set, 0 for anywhere
- * @param priceMax of the job, or of a second where there is a budget; token base units
- * @param hardware what the node must say that it has
- * @param container empty for what is built in
- * @param seal for whom a container's input is to be sealed; empty where everybody may read it, or
- *     it is sealed already
- * @param attemptsMax devices that may be tried one after the other; 0 as the coordinator proposes
- * @param budget what a container that is paid by the second begins with; empty for a fixed price
- * @param large files that are sent beside the input, which refers to them
- * @param deleteAfterS input and result go so long after the job's end; 0 as the coordinator does
- * @param replicas of a container that several owners run; its priceMax is for one of them
- * @param totalMax most that all orders for this work may cost together, token base units: it is
- *     ordered again where its device dies. Empty: no more than one order; 0: never ordered again
+ * @param priceMax the price limit in token base units: per job, or per second with a budget
+ * @param hardware the hardware that the device must report
+ * @param container empty for a built-in workload
+ * @param seal how to seal a container's input; empty if it is not secret, or is already sealed
+ * @param attemptsMax the most devices to try in turn; 0 for the coordinator's default
+ * @param budget the initial funds of a container paid by the second; empty for a fixed price
+ * @param large files that are uploaded separately, and that the input refers to
+ * @param deleteAfterS how long input and result are kept after the job; 0 for the default
+ * @param replicas how several providers run the container; priceMax then applies to each
+ * @param totalMax the cost limit in token base units for all orders together, if the work is
+ *     ordered again after its device dies. Empty means the cost of one order, and 0 disables
+ *     reordering
  */
 public record JobRequest(
     byte[] input,
@@ -62,7 +62,7 @@ public record JobRequest(
     Optional<BigInteger> totalMax) {
   private static final int RESULT_BYTES_MAX = 2 * 1024 * 1024;
 
-  /** For refusals of a sealed input, which the user may not have asked for. */
+  /** Explains in error messages why an input may be sealed although the user did not ask. */
   static final String CREDENTIALS_SEAL =
       "A variable seals the input if its name has a dot or a dash, or if it is a credential that --public-env NAME does not publish.";
 
@@ -99,7 +99,7 @@ public record JobRequest(
     }
   }
 
-  /** A request that asks nothing of the hardware but its class. */
+  /** Creates a request without hardware requirements other than the device class. */
   public JobRequest(
       byte[] input,
       Bytes32 model,
@@ -111,7 +111,7 @@ public record JobRequest(
     this(input, model, precision, grade, deviceClass, regions, priceMax, HardwareWish.ANY);
   }
 
-  /** Something built in, on hardware as wished. */
+  /** Creates a request for a built-in workload with hardware requirements. */
   public JobRequest(
       byte[] input,
       Bytes32 model,
@@ -140,15 +140,15 @@ public record JobRequest(
         Optional.empty());
   }
 
-  /** At grade SAMPLED, on any device, anywhere. */
+  /** Creates an embeddings request at grade SAMPLED, for any device and region. */
   public static JobRequest embeddings(byte[] input, Bytes32 model, BigInteger priceMax) {
     return new JobRequest(input, model, "fp32", Grade.SAMPLED, Bytes32.ZERO, 0, priceMax);
   }
 
   /**
-   * Work that is built in and has no model, at the first grade that fits it, on any device.
+   * Creates a request for a built-in workload without a model, at its first supported grade.
    *
-   * @param input a MatrixInput or a TrainingInput, in bytes
+   * @param input an encoded MatrixInput or TrainingInput
    */
   public static JobRequest of(Workload kind, byte[] input, BigInteger priceMax) {
     return new JobRequest(
@@ -161,7 +161,7 @@ public record JobRequest(
         priceMax);
   }
 
-  /** A container on any device, anywhere; its grade is ACCEPTED unless it is a program. */
+  /** Creates a container request. Its grade is SAMPLED for a listed program, else ACCEPTED. */
   public static JobRequest ofContainer(
       ContainerJob job, SortedMap<String, byte[]> files, BigInteger priceMax) {
     return ofContainer(
@@ -170,7 +170,7 @@ public record JobRequest(
         priceMax);
   }
 
-  /** The same with files that may be large. */
+  /** Creates a container request whose files may be too large to embed in the order. */
   public static JobRequest ofContainer(ContainerJob job, InputFiles files, BigInteger priceMax) {
     return new JobRequest(
         FilePackage.input(files.input()),
@@ -195,7 +195,7 @@ public record JobRequest(
     return with(parts -> parts.deviceClass = wanted);
   }
 
-  /** On hardware as wished; a container finds the whole cards inside. */
+  /** Returns a copy with these hardware requirements. A container gets the requested GPUs. */
   public JobRequest on(HardwareWish wish) {
     return with(parts -> {
       parts.hardware = wish;
@@ -203,29 +203,27 @@ public record JobRequest(
     });
   }
 
-  /** The same with the container's input sealed, once a device is found that may read it. */
+  /** Returns a copy whose container input will be sealed to the device that is chosen. */
   public JobRequest sealed(SealWish wish) {
     return with(parts -> parts.seal = Optional.of(wish));
   }
 
-  /** The same with at most so many attempts. */
+  /** Returns a copy with this limit on the number of attempts. */
   public JobRequest triedAtMost(int attempts) {
     return with(parts -> parts.attemptsMax = attempts);
   }
 
-  /**
-   * The same for at most so much over all of its orders, where a device dies; 0 to order it once.
-   */
+  /** Returns a copy with a cost limit that includes reorders. Zero disables reordering. */
   public JobRequest inAllAtMost(BigInteger total) {
     return with(parts -> parts.totalMax = Optional.of(total));
   }
 
-  /** The same for less. */
+  /** Returns a copy with this price limit. */
   JobRequest forAtMost(BigInteger price) {
     return with(parts -> parts.priceMax = price);
   }
 
-  /** The same on a device of these owners. */
+  /** Returns a copy with these allowed and excluded providers. */
   public JobRequest ownedBy(OwnerWish wish) {
     if (wish.equals(hardware.owners())) {
       return this;
@@ -238,12 +236,12 @@ public record JobRequest(
     return on(hardware.of(wish));
   }
 
-  /** The same container with other files. */
+  /** Returns a copy with other input files. */
   public JobRequest withInput(byte[] files) {
     return with(parts -> parts.input = files);
   }
 
-  /** The same files and terms with another container. */
+  /** Returns a copy with another container. */
   public JobRequest running(ContainerJob job) {
     return with(parts -> parts.container = Optional.of(job));
   }
@@ -258,7 +256,7 @@ public record JobRequest(
     }
   }
 
-  /** The same container with its input as it travels. */
+  /** Returns a copy with the sealed container and input, which needs no further sealing. */
   JobRequest with(ContainerJob sealedJob, byte[] sealedInput) {
     return with(parts -> {
       parts.input = sealedInput;
@@ -267,9 +265,7 @@ public record JobRequest(
     });
   }
 
-  /**
-   * The same paid by the second: its priceMax is for one, and the budget is what it begins with.
-   */
+  /** Returns a copy that is paid by the second from these funds. priceMax is then per second. */
   public JobRequest bySecond(BigInteger funds) {
     if (container.isEmpty() || funds.compareTo(priceMax) < 0) {
       throw new ConsumerException(
@@ -281,9 +277,9 @@ public record JobRequest(
   }
 
   /**
-   * The same container run by several owners; whoever agrees with most of them is paid.
+   * Returns a copy that several providers run. Those that agree with the majority are paid.
    *
-   * <p>What was to be paid is for all of them together.
+   * <p>The price limit is divided equally among the replicas.
    */
   public JobRequest replicated(ReplicaWish wish) {
     if (container.isEmpty() || seal.isPresent() || budget.isPresent()) {
@@ -308,7 +304,7 @@ public record JobRequest(
   }
 
   /**
-   * The same job at grade ATTESTED. A container is then paid on its TEE's quote, without this
+   * Returns a copy at grade ATTESTED. A container is then paid on its TEE's quote, without this
    * consumer's acceptance, and its result is at most 3 MiB.
    */
   public JobRequest attested() {
@@ -319,7 +315,7 @@ public record JobRequest(
   }
 
   /**
-   * The same container, paid for its run whether or not it succeeds. Call this after {@link
+   * Returns a copy that pays for the container's run even if it fails. Call this after {@link
    * #bySecond}: such a job then runs only while a client waits for it and signs vouchers.
    */
   public JobRequest payingForUsage() {
@@ -334,17 +330,17 @@ public record JobRequest(
             budget.isPresent() ? ContainerFeature.VOUCHERS : ContainerFeature.PAID_ON_DELIVERY));
   }
 
-  /** Of the offers that it is for. */
+  /** Returns the pricing unit that an offer must have for this request. */
   int unit() {
     return budget.isPresent() ? Offer.RATE : Offer.FIXED;
   }
 
-  /** The most that is paid when it is ordered. */
+  /** Returns the most that placing the order can cost. */
   public BigInteger amountMax() {
     return budget.orElse(priceMax);
   }
 
-  /** What a coordinator is asked about such a job. */
+  /** Builds the body of a quote request for this job. */
   ObjectNode ask(byte[] spec) {
     ObjectNode body = CoordinatorApi.JSON.createObjectNode();
     body.put("spec", new String(spec, StandardCharsets.UTF_8));
@@ -361,19 +357,19 @@ public record JobRequest(
     return with(parts -> parts.regions = wanted);
   }
 
-  /** What oracles are shown of a result whose pictures they compare is small. */
+  /** Returns the result's size limit, which is lower if oracles must compare its pictures. */
   private int resultBytesMax() {
     return replicas.flatMap(ReplicaWish::pictures).isPresent()
         ? Replicas.SHOWN_BYTES_MAX
         : EvidenceBundle.CIPHERTEXT_BYTES_MAX;
   }
 
-  /** The specification of this container with another input. */
+  /** Returns a container's specification for the given input root and length. */
   static JobSpec specOf(ContainerJob job, Bytes32 inputRoot, int inputBytes) {
     return JobSpec.ofContainer(job, inputRoot, inputBytes, EvidenceBundle.CIPHERTEXT_BYTES_MAX);
   }
 
-  /** Input and result go so long after the job's end, or sooner. */
+  /** Returns a copy whose input and result are deleted at most this long after the job ends. */
   public JobRequest deletedAfter(long seconds) {
     return with(parts -> parts.deleteAfterS = seconds);
   }

@@ -6,24 +6,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where an order stands, as the coordinator says; the chain and the receipt are the proof.
+ * An order's status as the coordinator reports it. Only the chain and the receipt prove it.
  *
- * @param state of the newest attempt
+ * @param state the state of the newest attempt
  */
 public record JobStatus(String orderHash, String state, List<Attempt> attempts) {
   /**
-   * What a job that is paid by the second comes to, in token base units.
+   * The billing status of a job that is paid by the second. Amounts are in token base units.
    *
-   * @param spent so far at most; once it is over what was paid
-   * @param runUntilS chain time to which the money lasts, or a stop lets it run
+   * @param spent an upper bound of the cost so far, or the amount paid once the job has ended
+   * @param runUntilS the chain time at which the funds run out, or a stop takes effect
    */
   public record Metered(String pricePerSecond, String funded, String spent, long runUntilS) {}
 
   /**
-   * One attempt; verdict empty before there is one; amounts in token base units.
+   * One attempt. Its verdict is empty until there is one, and amounts are in token base units.
    *
-   * @param deadlineS chain time after which its state ends by itself
-   * @param away whether its device's connection broke, and is not back
+   * @param deadlineS the chain time at which the current state times out
+   * @param away whether its device is disconnected
    * @param stalled whether the oracles have long been waiting for the device
    */
   public record Attempt(
@@ -76,16 +76,13 @@ public record JobStatus(String orderHash, String state, List<Attempt> attempts) 
           false);
     }
 
-    /** Whether the committee found something to pay for: there is a result and a receipt then. */
-    @JsonIgnore // else JSON would say it in place of the amount
+    /** Whether the verdict pays the provider, which means that a result and a receipt follow. */
+    @JsonIgnore // otherwise Jackson would serialize this as "paid" instead of the amount
     public boolean isPaid() {
       return verdict.equals("OK") || verdict.equals("PARTIAL");
     }
 
-    /**
-     * Whether the device that works on it is gone, or leaves the oracles waiting. It may still
-     * finish.
-     */
+    /** Whether the device is disconnected or stalled. It may still finish the job. */
     boolean isLost() {
       boolean runs = state.equals("RUNNING") || state.equals("CHECKPOINTED");
       return stalled || (away && runs && !hasResult);
@@ -96,7 +93,7 @@ public record JobStatus(String orderHash, String state, List<Attempt> attempts) 
     attempts = List.copyOf(attempts);
   }
 
-  /** The attempts without what changes every second. */
+  /** Returns the attempts without the fields that change every second. */
   List<Attempt> unmetered() {
     return attempts.stream()
         .map(a ->
@@ -119,7 +116,7 @@ public record JobStatus(String orderHash, String state, List<Attempt> attempts) 
         .toList();
   }
 
-  /** Whether nothing more will come of it that its consumer waits for. */
+  /** Whether the order is settled and, if it was paid, has its receipt. */
   boolean isOver() {
     return settled() && (!newest().isPaid() || newest().hasReceipt());
   }
@@ -129,7 +126,7 @@ public record JobStatus(String orderHash, String state, List<Attempt> attempts) 
     return !isOver() && (newest().verdict().isEmpty() || newest().isPaid());
   }
 
-  /** Whether its verified result is there. */
+  /** Whether the verified result and its receipt are available. */
   boolean isDelivered() {
     return newest().isPaid() && newest().hasReceipt() && newest().hasResult();
   }
@@ -138,7 +135,7 @@ public record JobStatus(String orderHash, String state, List<Attempt> attempts) 
     return attempts.getLast();
   }
 
-  /** Nothing more will happen to this order by itself. */
+  /** Whether the order is in a terminal state. */
   public boolean settled() {
     return switch (state) {
       case "FINAL", "REFUNDED", "CANCELLED" -> true;

@@ -25,8 +25,8 @@ import network.assay.contracts.support.AtomicWriter;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Files that no memory holds, to and from a coordinator's store. A transfer that breaks off, today
- * or by the end of this process, goes on where it broke.
+ * Uploads and downloads files that are too large for memory. An interrupted transfer is resumed,
+ * even after a restart of the process.
  */
 final class LargeTransfers {
   private static final long PART_BYTES = 8L << 20;
@@ -34,7 +34,7 @@ final class LargeTransfers {
   private static final int ANSWER_BYTES_MAX = 64 * 1024;
   private static final Duration PART_WITHIN = Duration.ofMinutes(5);
 
-  /** So often in a row without a byte more. */
+  /** The most consecutive attempts without progress. */
   private static final int TRIES_MAX = 8;
 
   private static final Duration PAUSE = Duration.ofMillis(300);
@@ -48,9 +48,9 @@ final class LargeTransfers {
   }
 
   /**
-   * Sends what is not there yet.
+   * Uploads the part of a file that the coordinator does not have yet.
    *
-   * @param coordinator the matcher of the order that will be made with it
+   * @param coordinator the matcher of the order that will use the file
    */
   void send(InputFiles.Large large, Address coordinator, EcdsaSigner signer) {
     send(
@@ -152,10 +152,9 @@ final class LargeTransfers {
   }
 
   /**
-   * Fetches a file of a job's result as it is, sealed, and keeps it where it opens to what the
-   * result says.
+   * Downloads an encrypted result file, and keeps it only if it decrypts to the expected root.
    *
-   * @return the sealed file, durable, named by its root
+   * @return the path of the stored file, which is still encrypted and is named by its root
    */
   Path fetch(String jobId, StoredFile file, Path folder) {
     Path whole = folder.resolve(file.sealedRoot().hex());
@@ -180,7 +179,7 @@ final class LargeTransfers {
     return whole;
   }
 
-  /** Effects: the part is longer, or it throws. */
+  /** Appends at least one more byte to the partial download, or throws. */
   private void goOn(URI uri, Path part, long from, long bytes) throws IOException {
     HttpRequest request =
         HttpRequest.newBuilder(uri)
@@ -207,7 +206,7 @@ final class LargeTransfers {
     }
   }
 
-  /** Nobody needs to believe the coordinator: what it sent opens with the key, to that root. */
+  /** Checks that a download decrypts to the expected root, and deletes it otherwise. */
   private static void check(Path sealed, StoredFile file) throws IOException {
     String why;
     try (InputStream in = open(sealed, file)) {

@@ -11,7 +11,7 @@ import network.assay.contracts.protocol.ResultSealing;
 import network.assay.contracts.support.PrintableText;
 import tools.jackson.databind.JsonNode;
 
-/** What happens to a job, line by line as it happens. */
+/** Streams a job's events and output, line by line. */
 final class LiveLines {
   /** Colour and cursor codes, and what a progress bar overwrote after a carriage return. */
   private static final Pattern REDRAWN =
@@ -77,7 +77,7 @@ final class LiveLines {
     }
   }
 
-  /** Its consumer alone can read what a container says. */
+  /** Returns the function that decrypts a container's log lines, if they are sealed. */
   private UnaryOperator<String> openLines(String id) {
     String orderHash =
         id.startsWith("0x") ? id : api.get("/v1/jobs/" + id).path("orderHash").asString("");
@@ -103,7 +103,7 @@ final class LiveLines {
     return new ConsumerClient.LiveLine(kind, id, PrintableText.ofProse(text, "?", "\t"));
   }
 
-  /** What the kernel counted for a container so far, as far as it is known. */
+  /** Formats the resource usage that is known for a container so far. */
   private static String usage(JsonNode data) {
     List<String> known = new ArrayList<>();
     if (data.has("cpuMs")) {

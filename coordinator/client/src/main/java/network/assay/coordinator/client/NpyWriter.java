@@ -13,7 +13,7 @@ public final class NpyWriter {
 
   private NpyWriter() {}
 
-  /** The file of a matrix of 32-bit integers. */
+  /** Encodes a matrix of 32-bit integers as a file. */
   public static byte[] of(int[][] rows) {
     int columns = rows[0].length;
     byte[] header = header("<i4", rows.length, columns);
@@ -30,9 +30,9 @@ public final class NpyWriter {
   }
 
   /**
-   * The file of an array of doubles.
+   * Encodes an array of doubles as a file.
    *
-   * @param numbers the last index running fastest
+   * @param numbers the elements in row-major order
    */
   public static byte[] of(double[] numbers, int... shape) {
     byte[] header = header("<f8", shape);
@@ -56,7 +56,7 @@ public final class NpyWriter {
     String text =
         "{'descr': '%s', 'fortran_order': False, 'shape': (%s%s), }"
             .formatted(type, sizes, shape.length == 1 ? "," : "");
-    int length = Math.ceilDiv(10 + text.length() + 1, 64) * 64; // numbers begin at a multiple
+    int length = Math.ceilDiv(10 + text.length() + 1, 64) * 64; // data is 64-byte aligned
     return ByteBuffer.allocate(length)
         .order(ByteOrder.LITTLE_ENDIAN)
         .put(MAGIC)

@@ -12,7 +12,7 @@ import network.assay.contracts.protocol.payment.PaymentAuthorization;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What a consumer may change of an order that he made: end it, or pay for more of it. */
+/** Stops an existing order, or tops up its funds. */
 final class OrderChanges {
   private final CoordinatorApi api;
   private final Deployment deployment;

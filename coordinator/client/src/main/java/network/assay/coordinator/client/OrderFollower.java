@@ -11,7 +11,7 @@ import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.JobSpec;
 import tools.jackson.databind.JsonNode;
 
-/** Where orders stand, asked until nothing more will happen. */
+/** Polls the coordinator for the status of orders until they end. */
 public final class OrderFollower {
   private final CoordinatorApi api;
   private final OrderStore store;
@@ -79,7 +79,7 @@ public final class OrderFollower {
   }
 
   private static Optional<JobStatus.Metered> metered(JsonNode node) {
-    // Before it is open there is nothing to show.
+    // A job has no billing status until it is open.
     return node.path("runUntilS").asLong(0) == 0
         ? Optional.empty()
         : Optional.of(
@@ -90,7 +90,7 @@ public final class OrderFollower {
                 node.path("runUntilS").asLong(0)));
   }
 
-  /** The newest entry of the timeline, and why the attempt failed if that entry does not say it. */
+  /** Returns the newest timeline entry, plus the cause of a failure if the entry lacks it. */
   private static String lastNote(JsonNode attempt) {
     JsonNode timeline = attempt.path("timeline");
     JsonNode last = timeline.isEmpty() ? timeline : timeline.get(timeline.size() - 1);
@@ -180,7 +180,7 @@ public final class OrderFollower {
             .formatted(status.state(), limit.toSeconds()));
   }
 
-  /** An order that is looked at again and again. */
+  /** The polling state of one order. */
   final class Watch {
     private final String id;
     private final Consumer<JobStatus> progress;
@@ -190,14 +190,14 @@ public final class OrderFollower {
     private Optional<JobStatus> paying = Optional.empty();
 
     /**
-     * @param progress is told each change once
+     * @param progress is called once for each change
      */
     Watch(String id, Consumer<JobStatus> progress) {
       this(id, progress, true);
     }
 
     /**
-     * @param isTrusting whether a result is accepted as it comes
+     * @param isTrusting whether a delivered result is accepted automatically
      */
     private Watch(String id, Consumer<JobStatus> progress, boolean isTrusting) {
       this.isTrusting = isTrusting;
@@ -205,12 +205,12 @@ public final class OrderFollower {
       this.progress = progress;
     }
 
-    /** Whether the last look showed that no result can be accepted. */
+    /** Whether the last poll showed that no result can be accepted. */
     boolean isAbandoned() {
       return abandoned;
     }
 
-    /** Giving up would end a container that runs on vouchers, so its client outlasts outages. */
+    /** Polls and pays vouchers. It tolerates outages while paying, or the container would end. */
     private JobStatus statusAndPay() {
       try {
         JsonNode job = api.get("/v1/jobs/" + id);
@@ -225,7 +225,7 @@ public final class OrderFollower {
       }
     }
 
-    /** Where it stands. A container's result that waits for its consumer's word gets it. */
+    /** Polls the status, and accepts a waiting container result if automatic acceptance is on. */
     JobStatus look() {
       JobStatus status = statusAndPay();
       if (isTrusting && accepts(status)) {
@@ -245,7 +245,7 @@ public final class OrderFollower {
         .matches(".*_(UNREACHABLE|UNAVAILABLE)|HTTP_(5..|429)|TOO_BUSY|INTERNAL.*|NOT_RUNNING");
   }
 
-  /** Whether a container's result waits for this consumer's word. */
+  /** Whether a container's result waits for this consumer's acceptance. */
   private boolean accepts(JobStatus status) {
     JobStatus.Attempt newest = status.newest();
     boolean waits =

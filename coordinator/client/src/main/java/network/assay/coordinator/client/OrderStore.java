@@ -19,7 +19,7 @@ import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.support.AtomicWriter;
 import tools.jackson.core.JacksonException;
 
-/** Orders of one consumer as files, readable by him alone, durable before they are used. */
+/** Stores a consumer's orders as files that only the consumer can read. Writes are durable. */
 public final class OrderStore {
   private final Path folder;
   private final Consumer<String> restore;
@@ -36,7 +36,7 @@ public final class OrderStore {
     this.folder = folder;
   }
 
-  /** Effects: the order is on disk when this returns, or it throws. */
+  /** Writes the order to disk before it returns. */
   public void keep(OrderFile order) {
     write(
         folder.resolve(order.orderHash() + ".json"), CoordinatorApi.JSON.writeValueAsBytes(order));
@@ -48,7 +48,7 @@ public final class OrderStore {
     }
   }
 
-  /** All orders for the work of this one, the first one first; itself where it never moved. */
+  /** Returns the original order of this order's work, followed by any replacement orders. */
   List<String> work(String orderHash) {
     String first = first(orderHash);
     List<String> all = new ArrayList<>(List.of(first));
@@ -69,11 +69,11 @@ public final class OrderStore {
   }
 
   /**
-   * Decides, once and for good, which order of a work is the one whose result its consumer accepts.
+   * Permanently chooses the order whose result is accepted, among the orders for the same work.
    *
-   * <p>Effects: on disk when this returns, whichever process asks first.
+   * <p>The first process to call this wins, and the choice is on disk when it returns.
    *
-   * @return that order; another one where it was decided before
+   * @return the chosen order, which may be another one if the choice was made before
    */
   String choose(String orderHash) {
     String hash = Bytes32.fromHex(orderHash).hex();
@@ -81,9 +81,9 @@ public final class OrderStore {
     Path mine = folder.resolve(hash + ".choice");
     write(mine, hash.getBytes(UTF_8));
     try {
-      Files.createLink(choice, mine); // whole or not at all, and never over another
+      Files.createLink(choice, mine); // atomic, and never replaces an existing file
     } catch (FileAlreadyExistsException e) {
-      // decided before
+      // The earlier choice remains.
     } catch (IOException | UnsupportedOperationException e) {
       throw new ConsumerException(
           "CANNOT_STORE",
@@ -93,18 +93,18 @@ public final class OrderStore {
     return chosen(hash).orElseThrow();
   }
 
-  /** The order of this work whose result is accepted, once there is one. */
+  /** Returns the order chosen for acceptance among those for the same work, if any. */
   Optional<String> chosen(String orderHash) {
     return kept(folder.resolve(first(orderHash) + ".chosen"))
         .map(bytes -> new String(bytes, UTF_8));
   }
 
-  /** Effects: the sealed result is on disk when this returns: only then is it accepted. */
+  /** Writes the sealed result to disk, which must happen before it is accepted. */
   void keepResult(String orderHash, byte[] blob) {
     write(folder.resolve(Bytes32.fromHex(orderHash).hex() + ".result"), blob);
   }
 
-  /** Of an order that is not sent yet: it is wanted again once a contract has funded it. */
+  /** Stores an order's input, for a contract's later submission or to check an exact result. */
   void keepInput(String orderHash, byte[] input) {
     write(folder.resolve(Bytes32.fromHex(orderHash).hex() + ".input"), input);
   }
@@ -119,12 +119,12 @@ public final class OrderStore {
     return kept(folder.resolve(first(orderHash) + ".text")).map(bytes -> new String(bytes, UTF_8));
   }
 
-  /** Notes, before cover is bought, that the order may have money in the insurance pool. */
+  /** Records, before insurance is bought, that the order may have funds in the insurance pool. */
   void keepCover(String orderHash, long jobId) {
     write(coverFile(orderHash), JobIds.text(jobId).getBytes(UTF_8));
   }
 
-  /** The id of the job that the order's cover is for; empty if it has no open cover. */
+  /** Returns the id of the order's insured job, or empty if it has no open insurance. */
   Optional<Long> coveredJob(String orderHash) {
     return kept(coverFile(orderHash))
         .map(bytes -> Long.parseUnsignedLong(new String(bytes, UTF_8).strip()));
@@ -147,7 +147,7 @@ public final class OrderStore {
     return folder.resolve("wallet-" + wallet.hex() + ".db");
   }
 
-  /** Effects: the file is on disk, whole, when this returns. */
+  /** Writes a file atomically and durably. */
   void put(String name, byte[] bytes) {
     write(folder.resolve(name), bytes);
   }
@@ -167,12 +167,12 @@ public final class OrderStore {
     }
   }
 
-  /** Where an order's large files lie, sealed. */
+  /** Returns the folder for an order's encrypted large files. */
   Path files(String orderHash) {
     return folder.resolve(Bytes32.fromHex(orderHash).hex() + ".files");
   }
 
-  /** A result that was kept before it was accepted. */
+  /** Returns the sealed result that was stored before its acceptance, if any. */
   Optional<byte[]> keptResult(String orderHash) {
     return kept(folder.resolve(Bytes32.fromHex(orderHash).hex() + ".result"));
   }

@@ -28,7 +28,9 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.service.Amounts;
 
-/** One transaction of the user's own wallet, by his own endpoints: needs coins for gas. */
+/**
+ * Sends a transaction from the user's wallet over the user's RPC endpoints. It needs ETH for gas.
+ */
 public final class OwnTransaction {
   public static final long TIMEOUT_MIN_S = 120;
   private static final long TIMEOUT_BLOCKS = 20;
@@ -40,8 +42,8 @@ public final class OwnTransaction {
   private final String refusal;
 
   /**
-   * @param journal one file a wallet
-   * @param refusal the reason by which a transaction that does nothing is reported
+   * @param journal the wallet's transaction journal; each wallet needs its own file
+   * @param refusal the error code with which a failed transaction is reported
    */
   public OwnTransaction(
       List<URI> rpcUrls, Deployment deployment, TxSigner wallet, Path journal, String refusal) {
@@ -53,17 +55,17 @@ public final class OwnTransaction {
   }
 
   /**
-   * Sends and waits until it is mined.
+   * Sends a transaction and waits until it is mined.
    *
-   * @param intent what to send, from what the chain says now
+   * @param intent builds the transaction from the current chain state
    * @return the transaction's hash
-   * @throws ConsumerException with the contract's reason; NO_GAS where the wallet has no coins
+   * @throws ConsumerException with the contract's reason, or NO_GAS if the wallet lacks ETH
    */
   public String send(Function<AssayContracts, TxIntent> intent) {
     return send(intent, TIMEOUT_MIN_S);
   }
 
-  /** The same, waiting at least this long for the transaction to be mined. */
+  /** Sends a transaction, and waits at least this long for it to be mined. */
   public String send(Function<AssayContracts, TxIntent> intent, long timeoutMinS) {
     return withSender((rpc, sender) -> send(intent, rpc, sender, timeoutMinS));
   }
@@ -92,7 +94,7 @@ public final class OwnTransaction {
       sender.start();
       TxOutcome outcome = await(sender, wanted, timeoutS);
       if (!(outcome
-          instanceof TxOutcome.Included)) { // it had no effect, and may be an earlier run's
+          instanceof TxOutcome.Included)) { // retry: the failure may be an earlier run's
         outcome = await(sender, renamed(wanted), timeoutS);
       }
       return switch (outcome) {
@@ -128,7 +130,7 @@ public final class OwnTransaction {
     }
   }
 
-  /** A wallet that only ever signed payments has none. */
+  /** Checks for ETH, which a wallet that has only signed payments usually lacks. */
   private void requireGas(RpcEndpoints rpc) {
     if (!canPay(rpc, wallet.address(), new GasEstimator(rpc, wallet.address()).transferGas())) {
       BigInteger has = coins(rpc, wallet.address());
@@ -152,7 +154,7 @@ public final class OwnTransaction {
   }
 
   /**
-   * A bond comes out of the user's credit: pays in what is missing there, out of his wallet.
+   * Deposits tokens from the wallet until its credit, from which bonds are taken, covers a bond.
    *
    * @param bond token base units
    */
@@ -160,13 +162,13 @@ public final class OwnTransaction {
     deposit(contracts, JobIds.text(jobId), bond);
   }
 
-  /** The same for any bond. The purpose names its transactions in the journal. */
+  /** Tops up the credit to cover any bond. The purpose names the transactions in the journal. */
   public void deposit(AssayContracts contracts, String purpose, BigInteger bond) {
     BigInteger missing = bond.subtract(contracts.money().credit(wallet.address()));
     if (missing.signum() <= 0) {
       return;
     }
-    // The chain says what is there; a journal that remembers an earlier bond would forbid this one.
+    // The id is unique, so that the journal does not take this for an earlier bond's deposit.
     String id = "bond/" + purpose + "/" + System.currentTimeMillis();
     String _ = send(at -> at.money().approve(id + "/approve", deployment.vault(), missing));
     String _ = send(at -> at.money().deposit(id + "/deposit", missing));

@@ -7,10 +7,10 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Whose devices may do a job.
+ * Restricts which providers' devices may run a job.
  *
- * @param only the one owner; zero for any
- * @param not owners whose devices get nothing of it
+ * @param only the only allowed provider; zero for any
+ * @param not the excluded providers
  */
 public record OwnerWish(Address only, Set<Address> not) {
   private static final int NOT_MAX = 200;

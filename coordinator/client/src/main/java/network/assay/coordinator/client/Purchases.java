@@ -23,18 +23,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Orders: signed, kept on disk, and only then sent. */
+/** Signs orders, stores them on disk, and only then sends them. */
 final class Purchases {
-  /** Beyond the deadline: clocks differ. */
+  /** How long a payment stays valid after the deadline, to allow for clock skew. */
   static final BigInteger SLACK_S = BigInteger.valueOf(60);
 
-  /** Refusals after which nobody knows whether the order was taken. */
+  /** The errors after which it is unknown whether the order was accepted. */
   private static final Set<String> UNHEARD =
       Set.of("COORDINATOR_UNREACHABLE", "DATABASE_UNAVAILABLE", "CHAIN_UNAVAILABLE");
 
-  /**
-   * A quarter of a second apart: a coordinator that is taken over needs longer, and may be asked.
-   */
+  /** Sends are 250 ms apart. A failover can take longer, so the user may have to check later. */
   private static final int SENDS_MAX = 20;
 
   private final CoordinatorApi api;
@@ -67,7 +65,7 @@ final class Purchases {
     }
   }
 
-  /** An order for each of the owners who are to do the work. */
+  /** Signs and sends one order for each replica. */
   List<ConsumerClient.Submitted> orderReplicas(JobRequest request) {
     sendFiles(request);
     ConsumerClient.Quote quote = ReplicaOrders.quote(api, request);
@@ -107,9 +105,9 @@ final class Purchases {
   }
 
   /**
-   * Signs one payment; the order and its result key are on disk when this returns.
+   * Signs one payment. The order and its result key are on disk when this returns.
    *
-   * @param first hash of the first order for the same work, where its device died
+   * @param first the original order's hash if this order replaces it, otherwise null
    */
   ConsumerClient.Purchase sign(ConsumerClient.Quote quote, @Nullable String first) {
     Bytes32 secret = quote.resultSecret().orElseGet(() -> ResultSealing.newSecret(random));
@@ -154,7 +152,7 @@ final class Purchases {
     return submission(quote, order, before, signature);
   }
 
-  /** Whether what comes of it is read, and may be proved wrong, beside what was ordered. */
+  /** Whether the workload is bit-exact, so that reading or disputing its result needs the input. */
   static boolean isExact(Bytes32 model) {
     Workload kind = Workload.ofModel(model);
     return kind == Workload.MATRIX || kind == Workload.TRAINING;

@@ -17,7 +17,7 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import tools.jackson.databind.JsonNode;
 
-/** Prices: asked of the coordinator, and checked to be for what was asked. */
+/** Requests quotes from the coordinator, and checks that they match the request. */
 final class QuoteService {
   private final CoordinatorApi api;
   private final Deployment deployment;
@@ -82,7 +82,7 @@ final class QuoteService {
             .asString());
   }
 
-  /** Zero where a coordinator does not say. */
+  /** Returns the provider, or zero if the coordinator does not report it. */
   private static Address owner(JsonNode node) {
     String text = node.path("owner").asString("");
     return text.isEmpty() ? Address.ZERO : Address.fromHex(text);
@@ -106,8 +106,8 @@ final class QuoteService {
   }
 
   /**
-   * The template may propose windows and the matcher; what is bought, and for how much, is the
-   * consumer's.
+   * Checks that the coordinator's proposed order matches the request's work and price limits. The
+   * coordinator may choose the time windows and the matcher.
    */
   static void requireAsAsked(JobRequest request, byte[] spec, Order order) {
     require("specHash", order.specHash().equals(JobSpec.hash(spec)));
@@ -127,7 +127,7 @@ final class QuoteService {
     }
   }
 
-  /** Members of a JSON object as text. */
+  /** Returns the fields of a JSON object as text. */
   private static Map<String, String> texts(JsonNode node) {
     Map<String, String> out = new LinkedHashMap<>();
     for (String name : node.propertyNames()) {

@@ -17,29 +17,29 @@ import network.assay.contracts.protocol.Replicas;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Work that several owners do: an order for each, and of their results the first that is good. */
+/** Quotes and follows replicated work, which has one order for each provider. */
 public final class ReplicaOrders {
   private static final Duration DELIVERY = Duration.ofSeconds(30);
 
   private ReplicaOrders() {}
 
   /**
-   * What all came to.
+   * The outcome of all replicas.
    *
-   * @param each in the order in which they were sent
-   * @param result of one that most agree with; empty where there is none
+   * @param each the status of each order, in the order in which they were sent
+   * @param result a result that agrees with the majority; empty if there is none
    */
   public record Outcome(List<JobStatus> each, Optional<Result> result) {
     public Outcome {
       each = List.copyOf(each);
     }
 
-    /** How many agree: these are paid. */
+    /** Returns the number of replicas that agree with the majority, and are therefore paid. */
     public long agreed() {
       return each.stream().filter(status -> status.newest().isPaid()).count();
     }
 
-    /** What all of them cost, in token base units. */
+    /** Returns the total cost of the replicas, in token base units. */
     public BigInteger paid() {
       return each.stream()
           .map(status -> new BigInteger(status.newest().paid()))
@@ -47,12 +47,12 @@ public final class ReplicaOrders {
     }
   }
 
-  /** A result and whose it is. */
+  /** A result and the status of the order that delivered it. */
   public record Result(JobStatus status, DecryptedResult content) {}
 
   /**
-   * The list of owners that the coordinator signed, and the Order of one of them; checked to be
-   * what was asked.
+   * Requests the coordinator's signed list of providers and the Order of one replica, and checks
+   * both against the request.
    */
   static ConsumerClient.Quote quote(CoordinatorApi api, JobRequest request) {
     ReplicaWish wish = request.replicas().orElseThrow();
@@ -91,7 +91,7 @@ public final class ReplicaOrders {
         Address.ZERO);
   }
 
-  /** Follows all until each has its verdict, and fetches a result that most agree with. */
+  /** Waits until every replica has a verdict, and downloads a result of the majority. */
   public static Outcome await(
       ConsumerClient client,
       List<ConsumerClient.Submitted> orders,
@@ -112,7 +112,7 @@ public final class ReplicaOrders {
     return new Outcome(each, result);
   }
 
-  /** Handed in once it is paid; a device that delivers something else is not the only one. */
+  /** Waits for a paid replica's result. A bad one gives empty, so that another is tried. */
   private static Optional<DecryptedResult> delivered(ConsumerClient client, JobStatus status) {
     long end = System.nanoTime() + DELIVERY.toNanos();
     while (true) {

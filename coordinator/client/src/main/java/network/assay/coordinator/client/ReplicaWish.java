@@ -5,14 +5,14 @@ import network.assay.contracts.protocol.Replicas;
 import org.jspecify.annotations.Nullable;
 
 /**
- * That several owners do a work.
+ * The settings for running a job on several providers.
  *
- * @param count how many, each of whom is paid if he agrees with most
- * @param pictures how alike PNG and PPM files must be, which oracles then see; empty: all files are
- *     equal, of which they see names, lengths and hashes
+ * @param count the number of replicas; each is paid if it agrees with the majority
+ * @param pictures how similar PNG and PPM files must be, which lets oracles see them; if empty, all
+ *     files must be equal, and oracles see only their names, lengths and hashes
  */
 public record ReplicaWish(int count, Optional<Replicas.Likeness> pictures) {
-  /** The fewest of whom one may be wrong. */
+  /** The smallest number of replicas that can outvote one wrong result. */
   public static final int COUNT = 3;
 
   public ReplicaWish {
@@ -24,13 +24,13 @@ public record ReplicaWish(int count, Optional<Replicas.Likeness> pictures) {
     }
   }
 
-  /** Files that are equal byte for byte. */
+  /** Creates settings that require the files to be equal byte for byte. */
   public static ReplicaWish of(int count) {
     return new ReplicaWish(count, Optional.empty());
   }
 
   /**
-   * As options say it.
+   * Creates settings from command-line options.
    *
    * @param alike {@code MEAN,WORST}, or null
    */

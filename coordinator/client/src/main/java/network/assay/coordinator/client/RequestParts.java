@@ -7,7 +7,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.Grade;
 
-/** A request while one of its copies is made. */
+/** A mutable copy of a {@link JobRequest}, used to build a modified request. */
 final class RequestParts {
   byte[] input;
   Bytes32 model;

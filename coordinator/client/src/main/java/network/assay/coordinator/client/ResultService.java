@@ -25,7 +25,7 @@ import network.assay.oracle.verify.receipt.RevealedResult;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Results: fetched, decrypted, checked, kept and accepted; and the receipts that prove them. */
+/** Downloads, decrypts, checks, stores and accepts results, and fetches their receipts. */
 public final class ResultService {
   private final CoordinatorApi api;
   private final Deployment deployment;
@@ -40,7 +40,7 @@ public final class ResultService {
     this.store = store;
   }
 
-  /** Whether this consumer said here that a result may be paid. */
+  /** Whether this client instance has signed the acceptance of the job's result. */
   boolean isAccepted(String jobId) {
     return accepted.contains(jobId);
   }
@@ -51,7 +51,7 @@ public final class ResultService {
     return looked.result();
   }
 
-  /** A result that is checked, with its sealed bytes. */
+  /** A checked result, with its sealed bytes. */
   private record Looked(DecryptedResult result, byte[] blob) {}
 
   private Looked look(String orderHash, String jobId) {
@@ -113,7 +113,7 @@ public final class ResultService {
         .map(ResultService::checked);
   }
 
-  /** Refuses a receipt that does not verify offline. */
+  /** Parses a receipt, and throws if it fails offline verification. */
   public static Receipt checked(byte[] json) {
     Receipt receipt = Receipt.parse(json);
     ReceiptVerdict verdict = ReceiptVerifier.verify(receipt, null);
@@ -164,19 +164,19 @@ public final class ResultService {
   }
 
   /**
-   * What everybody would see of a result, were its key revealed.
+   * The data that becomes public when a result's key is revealed.
    *
-   * @param receipt checked offline
+   * @param receipt the job's receipt, checked offline
    */
   public record Revealed(Receipt receipt, Bytes32 secret, RevealedResult result) {
-    /** The secret is one. */
+    /** Omits the secret key. */
     @Override
     public String toString() {
       return "Revealed(" + result + ")";
     }
   }
 
-  /** Opens a result whatever it is; empty before there is one with its receipt. */
+  /** Opens a result even if it is invalid. Returns empty until it and its receipt exist. */
   Optional<Revealed> reveal(String orderHash) {
     Bytes32 secret = store.find(orderHash).secret();
     return receipt(orderHash)

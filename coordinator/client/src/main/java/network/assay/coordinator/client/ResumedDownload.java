@@ -11,7 +11,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 
-/** A GET that goes on where it broke off, by ranges of bytes (RFC 9110 section 14). */
+/** A GET that resumes with byte ranges after an interruption (RFC 9110 section 14). */
 final class ResumedDownload {
   private static final int TRIES_MAX = 8;
   private static final Duration PAUSE = Duration.ofMillis(300);
@@ -28,7 +28,7 @@ final class ResumedDownload {
     this.bytesMax = bytesMax;
   }
 
-  /** All of it; throws where it breaks again and again, is refused, or is longer than allowed. */
+  /** Returns the whole content. Throws after repeated failures, an HTTP error or too many bytes. */
   byte[] run() {
     IOException last = new IOException("no try");
     for (int tries = 0; tries < TRIES_MAX; tries++) {
@@ -38,7 +38,7 @@ final class ResumedDownload {
       } catch (IOException e) {
         last = e;
         if (content.size() == 0 && isNobodyThere(e)) {
-          break; // the caller asks again if he wants to
+          break; // the caller decides whether to retry
         }
         pause();
       }
@@ -63,7 +63,7 @@ final class ResumedDownload {
         throw CoordinatorApi.problem(status, in.readNBytes(64 * 1024));
       }
       if (status != 206 || !isRest(response)) {
-        content.reset(); // another content by now, or a server that knows no ranges
+        content.reset(); // the content changed, or the server ignores ranges
       }
       tag = response.headers().firstValue("etag").orElse("");
       read(in);

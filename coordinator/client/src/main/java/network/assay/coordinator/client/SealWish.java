@@ -5,16 +5,17 @@ import java.util.function.LongFunction;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 
 /**
- * For whom the input of a container is sealed: coordinator and oracles see ciphertext in any case.
+ * Specifies the key to which a container's input is sealed. The coordinator and the oracles always
+ * see only ciphertext.
  *
- * @param rules what a device's hardware must show before anything is sealed to its key, for a chain
- *     by its id; empty where the device's signature is enough: then its owner can read the input
+ * @param rules maps a chain id to the TEE policy that a device must pass; if empty, the device's
+ *     signature is enough, and its provider can read the input
  */
 public record SealWish(Optional<LongFunction<HardwareRules>> rules) {
-  /** To the key of whatever device gets the job. */
+  /** Seals the input to the key of any device that gets the job. */
   public static final SealWish TO_DEVICE = new SealWish(Optional.empty());
 
-  /** Only to a key that trusted hardware holds. */
+  /** Seals the input only to a key inside a TEE that passes these rules. */
   public static SealWish attested(LongFunction<HardwareRules> rules) {
     return new SealWish(Optional.of(rules));
   }

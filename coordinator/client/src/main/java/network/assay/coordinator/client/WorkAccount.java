@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import network.assay.contracts.client.governance.Units;
 
 /**
- * What a work came to whose device died, order by order; amounts in token base units, as the
- * coordinator says.
+ * The cost of each order for work that was reordered after its device died. Amounts are in token
+ * base units, as the coordinator reports them.
  */
 public record WorkAccount(List<Part> orders) {
   public WorkAccount {
@@ -19,11 +19,12 @@ public record WorkAccount(List<Part> orders) {
   }
 
   /**
-   * One order for it.
+   * One of the work's orders.
    *
-   * @param escrow what was paid in
-   * @param held what is neither paid out nor back yet
-   * @param deadlineS chain time after which that comes back, unless its device delivers
+   * @param escrow the amount paid in
+   * @param held the amount that is not yet paid out or refunded
+   * @param deadlineS the chain time after which the held amount is refunded, if nothing is
+   *     delivered
    */
   public record Part(
       String orderHash,
@@ -56,7 +57,7 @@ public record WorkAccount(List<Part> orders) {
           newest.deadlineS());
     }
 
-    /** For programs: amounts as text, as everywhere. */
+    /** Returns the fields for JSON output, with amounts as strings. */
     Map<String, Object> json() {
       Map<String, Object> out = new LinkedHashMap<>();
       out.put("orderHash", orderHash);
@@ -71,7 +72,7 @@ public record WorkAccount(List<Part> orders) {
       return out;
     }
 
-    /** For people. */
+    /** Returns a human-readable line. */
     String line() {
       String money =
           held.signum() > 0
@@ -98,13 +99,13 @@ public record WorkAccount(List<Part> orders) {
     return orders.stream().map(amount).reduce(BigInteger.ZERO, BigInteger::add);
   }
 
-  /** For people, a line each. */
+  /** Returns a human-readable summary with one line for each order. */
   public String text() {
     return "its device died, and the work was ordered again:\n"
         + orders.stream().map(part -> "  " + part.line()).collect(Collectors.joining("\n"));
   }
 
-  /** Adds what all orders came to, and each of them: for programs as objects. */
+  /** Adds the totals and each order to a summary: as objects for JSON, otherwise as lines. */
   public void putInto(Map<String, Object> summary, boolean json) {
     summary.put("paid", paid().toString());
     summary.put("refunded", refunded().toString());

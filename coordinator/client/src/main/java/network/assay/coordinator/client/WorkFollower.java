@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Waits for a work's result, whichever of its orders brings it. */
+/** Waits for the result of work that may have several orders, because its device died. */
 final class WorkFollower {
   private final OrderFollower orders;
   private final OrderStore store;
@@ -27,7 +27,7 @@ final class WorkFollower {
   }
 
   /**
-   * @param said gets a sentence for each move, and for why there is none
+   * @param said receives a message when the work is reordered, or cannot be
    */
   JobStatus awaitResult(
       String id, Duration limit, Consumer<JobStatus> progress, Consumer<String> said) {
@@ -68,9 +68,9 @@ final class WorkFollower {
   }
 
   /**
-   * All orders of a work at one time.
+   * The result of polling all orders for the same work once.
    *
-   * @param missed whether one could not be seen, or its result not be taken
+   * @param missed whether polling an order, or accepting its result, failed
    */
   private record Look(List<JobStatus> seen, boolean missed) {
     boolean isOver() {
@@ -78,7 +78,7 @@ final class WorkFollower {
     }
   }
 
-  /** Where there are several, one that fails does not end the wait for another. */
+  /** Polls each order. If there are several, one failure does not end the wait for the others. */
   private static Look look(List<OrderFollower.Watch> watches) {
     List<JobStatus> seen = new ArrayList<>();
     boolean missed = false;
@@ -89,7 +89,7 @@ final class WorkFollower {
         if (watches.size() == 1 || e.reason().equals("INTERRUPTED")) {
           throw e;
         }
-        missed |= !e.reason().equals("UNKNOWN_JOB"); // that was signed, and never sent
+        missed |= !e.reason().equals("UNKNOWN_JOB"); // unknown: signed but never sent
       }
     }
     return new Look(seen, missed);
@@ -106,13 +106,15 @@ final class WorkFollower {
     return new WorkAccount(parts);
   }
 
-  /** What there is of an order, or of another one for the same work. */
+  /**
+   * Applies a lookup to an order and to the others for the same work, and returns the first hit.
+   */
   <T> Optional<T> find(String orderHash, Function<String, Optional<T>> of) {
     List<String> work = store.work(orderHash);
     if (work.size() == 1) {
       return of.apply(orderHash);
     }
-    // Of several containers one is accepted; the others' results are nobody's.
+    // Once one container's result is accepted, the other orders' results are ignored.
     List<String> asked = new ArrayList<>(store.chosen(orderHash).map(List::of).orElse(work));
     if (asked.remove(orderHash)) {
       asked.addFirst(orderHash);
@@ -129,7 +131,7 @@ final class WorkFollower {
         .isPresent();
   }
 
-  /** Empty of an order that was signed, and never sent. */
+  /** Runs a lookup, and returns empty for an order that was signed but never sent. */
   private static <T> Optional<T> sent(Supplier<Optional<T>> asked) {
     try {
       return asked.get();

@@ -17,22 +17,22 @@ import network.assay.contracts.service.Amounts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders work again, elsewhere, whose device died. What all of its orders may cost together is
- * counted from what was signed here, never from what a coordinator says.
+ * Orders work again from another device after its device has died. The total cost is computed from
+ * the orders that were signed locally, never from the coordinator's reports.
  */
 final class WorkMover {
   /**
-   * Longer than an agent needs to start again, when it goes on with its job; short enough that the
-   * work runs elsewhere 15 s after its device died.
+   * How long a device may be lost. It is long enough for an agent to restart and resume its job,
+   * and short enough that the work runs elsewhere 15 s after the device died.
    */
   static final Duration PATIENCE = Duration.ofSeconds(8);
 
   private static final Duration ASKED_EVERY = Duration.ofSeconds(2);
 
-  /** Work that loses so many devices may be what kills them. */
+  /** The limit on orders for one work, which may itself be what crashes the devices. */
   private static final int ORDERS_MAX = 4;
 
-  /** Each may hold an input of 256 KiB; of older ones nothing is ordered again. */
+  /** Each request can hold a 256 KiB input. Evicted requests are not reordered. */
   private static final int REMEMBERED_MAX = 64;
 
   private final QuoteService prices;
@@ -43,7 +43,7 @@ final class WorkMover {
   private final Map<String, JobRequest> remembered = new LinkedHashMap<>();
 
   /**
-   * @param patience how long a device may be away
+   * @param patience how long a device may be lost before its work is reordered
    */
   WorkMover(
       QuoteService prices,
@@ -58,7 +58,7 @@ final class WorkMover {
     this.patience = patience;
   }
 
-  /** Keeps in mind what an order is about, so that the same can be asked of another device. */
+  /** Remembers an order's request, so that it can be ordered again from another device. */
   synchronized void remember(Bytes32 orderHash, JobRequest asked) {
     if (asked.totalMax().filter(total -> total.signum() == 0).isPresent()) {
       return;
@@ -78,14 +78,14 @@ final class WorkMover {
   }
 
   /**
-   * What another order may cost at most, in token base units.
+   * Returns the most that another order may cost, in token base units.
    *
-   * @param signed what the orders so far were for
+   * @param signed the amounts of the orders signed so far
    */
   static BigInteger left(JobRequest asked, List<BigInteger> signed) {
     if (asked.grade() == Grade.ACCEPTED
         && asked.container().filter(ContainerJob::paysForUsage).isEmpty()) {
-      return asked.amountMax(); // paid at its consumer's word alone, and that is given once
+      return asked.amountMax(); // only one of the orders can be accepted and paid
     }
     BigInteger spent = signed.stream().reduce(BigInteger.ZERO, BigInteger::add);
     return asked
@@ -97,16 +97,16 @@ final class WorkMover {
   }
 
   /**
-   * One work that is waited for.
+   * Starts watching one work.
    *
-   * @param first its first order
-   * @param said gets a sentence for each thing that is new
+   * @param first the hash of its original order
+   * @param said receives each new progress message
    */
   Watch watch(String first, Consumer<String> said) {
     return new Watch(first, said);
   }
 
-  /** Looks after one work while somebody waits for it. */
+  /** The failover state of one work, while a caller waits for its result. */
   final class Watch {
     private final String first;
     private final Consumer<String> said;
@@ -122,9 +122,9 @@ final class WorkMover {
     }
 
     /**
-     * Orders the work again where every device that had it is gone for too long.
+     * Reorders the work if all of its devices have been lost for too long.
      *
-     * @param orders all that are known to the coordinator
+     * @param orders the work's orders that the coordinator knows
      */
     void step(List<JobStatus> orders) {
       stopLost();
@@ -166,7 +166,7 @@ final class WorkMover {
         var _ = purchases.sendSurely(purchase);
       } catch (ConsumerException e) {
         if (e.reason().endsWith("_EXPIRED")) {
-          signed = null; // nobody can take it any more
+          signed = null; // it has expired, so sign a new one next time
         }
         throw e;
       }
@@ -178,7 +178,7 @@ final class WorkMover {
       stopLost();
     }
 
-    /** Nothing more is begun for orders that another one took the place of; again is the same. */
+    /** Stops the replaced orders, so that they start no further attempt. This is idempotent. */
     private void stopLost() {
       try {
         for (String order : List.copyOf(unstopped)) {
@@ -188,7 +188,7 @@ final class WorkMover {
       } catch (ConsumerException e) {
         if (e.reason().equals("INTERRUPTED")) {
           throw e;
-        } // else it is said again with the next look
+        } // other failures are retried in the next step
       }
     }
 

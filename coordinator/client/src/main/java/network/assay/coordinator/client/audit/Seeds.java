@@ -3,7 +3,7 @@ package network.assay.coordinator.client.audit;
 import java.security.SecureRandom;
 import network.assay.contracts.protocol.Bytes32;
 
-/** Chance that nobody else can know. */
+/** Generates secret random seeds. */
 final class Seeds {
   static final SecureRandom RANDOM = new SecureRandom();
 

@@ -4,24 +4,24 @@ import java.math.BigInteger;
 import network.assay.oracle.verify.replica.Credibility;
 
 /**
- * How an owner stands with one consumer.
+ * A provider's record in one consumer's audit history.
  *
- * @param passed answers that were those of most others
- * @param failed answers that were not; one ends it
- * @param jobs that he was paid for, tests among them
- * @param paid for them, token base units
+ * @param passed the number of its answers that matched the majority
+ * @param failed the number of answers that did not; one is enough to exclude the provider
+ * @param jobs the number of paid jobs, including tests
+ * @param paid the total paid for them, in token base units
  */
 public record Standing(int passed, int failed, int jobs, BigInteger paid) {
   static final Standing STRANGER = new Standing(0, 0, 0, BigInteger.ZERO);
 
-  /** Share of owners that is assumed to cheat. */
+  /** The assumed fraction of providers that cheat. */
   static final double FAULTY = 0.2;
 
   public boolean isExcluded() {
     return failed > 0;
   }
 
-  /** How likely an answer of his that nobody compares is right, whatever share he cheats in. */
+  /** The probability that an unchecked answer is correct, whatever the provider's cheating rate. */
   public double credibility() {
     return isExcluded() ? 0 : new Credibility(FAULTY, passed).value();
   }

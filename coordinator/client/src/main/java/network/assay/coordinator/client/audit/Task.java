@@ -13,7 +13,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.JobRequest;
 
-/** A job that owners are tested with. */
+/** An audited job, with the hashes that identify its program and its input. */
 final class Task {
   private final JobRequest request;
   private final Bytes32 kind;
@@ -32,9 +32,9 @@ final class Task {
   }
 
   /**
-   * Takes a request that answers can be compared of.
+   * Creates a task from a request whose results can be compared.
    *
-   * @throws ConsumerException AUDIT_NEEDS_CONTAINER for anything else, or AUDIT_SECRETS
+   * @throws ConsumerException AUDIT_NEEDS_CONTAINER for any other request, or AUDIT_SECRETS
    */
   static Task of(JobRequest request) {
     boolean isPaidOnItsWord =
@@ -71,32 +71,32 @@ final class Task {
   }
 
   /**
-   * Of its program, its limits, its class of device and its seal. An earlier input is sent again
-   * only in a job of the same kind.
+   * Returns the hash of the program, its limits, the device class and the sealing mode. An earlier
+   * input is sent again only in a job of the same kind.
    */
   Bytes32 kind() {
     return kind;
   }
 
-  /** Of kind and input. */
+  /** Returns the hash of the kind and the input together. */
   Bytes32 work() {
     return work;
   }
 
-  /** Without salt. */
+  /** Returns the input without a salt. */
   byte[] input() {
     return request.input();
   }
 
-  /** As it is ordered: no two orders have the same input for whoever cannot open it. */
+  /** Returns the request with a fresh salt, so that its input root differs in every order. */
   JobRequest salted() {
     return with(request.input());
   }
 
-  /** The same program on another input. */
+  /** Returns a request for the same program with another input, freshly salted. */
   JobRequest with(byte[] input) {
     return request
         .withInput(SaltedInput.of(input, Seeds.RANDOM))
-        .inAllAtMost(BigInteger.ZERO); // if a device dies, another owner is chosen here
+        .inAllAtMost(BigInteger.ZERO); // if a device dies, the auditor picks the next provider
   }
 }

@@ -11,22 +11,22 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * Something that more than one owner was given to do.
+ * A program and input that are used to compare providers, with the answers received.
  *
- * @param id of program and input together
- * @param kind of the program alone: jobs of one kind look alike until they are opened
- * @param asked owners who know it, whether or not they answered
- * @param answers what the files of each came to
+ * @param id the hash of the program and the input
+ * @param kind the hash of the program alone; jobs of one kind look alike from outside
+ * @param asked the providers that were given this work, whether or not they answered
+ * @param answers the hash of each provider's result files
  */
 record Work(Bytes32 id, Bytes32 kind, Set<Address> asked, Map<Address, Bytes32> answers) {
-  /** One voice agrees with nobody. */
+  /** Agreement needs at least two equal answers. */
   private static final int VOICES_MIN = 2;
 
   static Work fresh(Bytes32 id, Bytes32 kind) {
     return new Work(id, kind, new TreeSet<>(), new TreeMap<>());
   }
 
-  /** What several owners say, and more than say anything else. */
+  /** Returns the most frequent answer, if at least two providers gave it and there is no tie. */
   Optional<Bytes32> agreed() {
     Map<Bytes32, Integer> voices = new HashMap<>();
     answers.values().forEach(answer -> voices.merge(answer, 1, Integer::sum));

@@ -1,6 +1,6 @@
 /**
- * A consumer tests the owners whose word he takes: with his own money, and for himself alone
- * (decision 0018).
+ * Lets a consumer test the providers of unverified containers. The consumer pays for the tests, and
+ * the results stay private (decision 0018).
  */
 @org.jspecify.annotations.NullMarked
 package network.assay.coordinator.client.audit;

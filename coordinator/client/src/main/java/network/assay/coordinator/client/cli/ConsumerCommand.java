@@ -35,8 +35,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * The consumer's command line. The first argument is the word that the launcher was called with:
- * {@code job}, {@code run}, {@code models} or {@code proxy}.
+ * The consumer's command line. The first argument is the launcher's subcommand, such as {@code
+ * job}, {@code run}, {@code models} or {@code proxy}.
  */
 @Command(
     name = "assay",
@@ -80,7 +80,7 @@ public final class ConsumerCommand implements Runnable {
         .execute(args);
   }
 
-  /** A sentence for what the user can act on; anything else is a defect and says so. */
+  /** Prints an expected failure and returns its exit code. Other exceptions are rethrown. */
   private static int explain(Exception e, CommandLine command, CommandLine.ParseResult parsed)
       throws Exception {
     String reason =
@@ -123,7 +123,7 @@ public final class ConsumerCommand implements Runnable {
   }
 
   public static void main(String[] args) {
-    // A command line has no log; its library's word about that is not for the user.
+    // The command line has no logger, so hide SLF4J's warning about that.
     System.setProperty("slf4j.internal.verbosity", "ERROR");
     CacheFiles.resumeSearches();
     System.exit(

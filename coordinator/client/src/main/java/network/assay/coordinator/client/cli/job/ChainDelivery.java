@@ -21,8 +21,8 @@ import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.OwnTransaction;
 
 /**
- * Hands the result of a FINAL job to the contract that ordered it, out of its receipt and the
- * chain: anyone may, at his own gas, and nobody's word is needed.
+ * Delivers a FINAL job's result to the contract that ordered it. This needs only the receipt and
+ * the chain, so any account that pays the gas can do it.
  */
 final class ChainDelivery {
   static final String REFUSAL = "NOT_DELIVERED";
@@ -32,7 +32,7 @@ final class ChainDelivery {
   private final Order order;
 
   /**
-   * @param receipt checked before
+   * @param receipt a receipt that the caller has already verified
    */
   ChainDelivery(Receipt receipt) {
     this.receipt = receipt.authenticated();
@@ -47,7 +47,7 @@ final class ChainDelivery {
     return leaf.jobId();
   }
 
-  /** Whether its contract has the result already. */
+  /** Whether the result was already delivered to the contract. */
   boolean isDone(List<URI> rpcUrls, Deployment deployment) {
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(rpcUrls, deployment.chainId()))) {
       return new AssayContracts(rpc, deployment).callbacks().isDelivered(leaf.jobId());
@@ -55,10 +55,10 @@ final class ChainDelivery {
   }
 
   /**
-   * Sends; the gas is at most the order's callbackGas and some 250,000.
+   * Sends the delivery transaction. It uses at most the order's callbackGas plus about 250,000 gas.
    *
    * @return the transaction's hash
-   * @throws ConsumerException NOT_DELIVERED where it is too early, or the contract takes it not
+   * @throws ConsumerException NOT_DELIVERED if the job is not FINAL, or the callback would fail
    */
   String send(OwnTransaction wallet) {
     return wallet.send(contracts -> {
@@ -74,7 +74,7 @@ final class ChainDelivery {
             "The callback to %s would fail with %d gas. Nothing was sent, and you can retry."
                 .formatted(order.callback(), order.callbackGas()));
       }
-      // The chain records what was delivered; a journal that remembers a failure would forbid more.
+      // The id is unique, so that an earlier failure in the journal does not block a retry.
       String id = "deliver/" + JobIds.text(leaf.jobId()) + "/" + System.currentTimeMillis();
       return contracts.callbacks().deliver(id, shown);
     });

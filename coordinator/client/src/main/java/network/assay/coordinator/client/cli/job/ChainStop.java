@@ -24,9 +24,9 @@ final class ChainStop {
   private ChainStop() {}
 
   /**
-   * Cancels or stops, and waits until it is mined.
+   * Cancels or stops the job, and waits until the transaction is mined.
    *
-   * @param journal one file a wallet
+   * @param journal the wallet's transaction journal
    * @return the transaction's hash
    * @throws ConsumerException NOT_CANCELLED with the contract's reason
    */

@@ -19,7 +19,7 @@ import network.assay.coordinator.client.cli.options.ClientOptions;
 
 /** Withdraws a consumer's credit, with its own gas or else through the coordinator. */
 final class ChainWithdrawal {
-  /** Four a second, for as long as a few blocks take. */
+  /** The most polls. At four a second, they cover the time of a few blocks. */
   private static final int LOOKS = 120;
 
   private final List<URI> rpcUrls;
@@ -42,26 +42,26 @@ final class ChainWithdrawal {
   }
 
   /**
-   * What an account has in the contracts, token base units.
+   * An account's funds in the contracts, in token base units.
    *
-   * @param ripe credit once it is claimed
-   * @param waits for the end of its challenge windows
-   * @param transactions of the account so far
+   * @param ripe the amount that can be claimed as credit now
+   * @param waits the amount that waits for the end of its challenge windows
+   * @param transactions the account's nonce
    */
   private record Held(
       BigInteger credit, BigInteger ripe, BigInteger waits, long transactions, boolean hasGas) {}
 
   /**
-   * What was taken out, and what comes later; token base units.
+   * The amount withdrawn and the amount still pending, in token base units.
    *
-   * @param transaction its hash; empty where there was nothing
+   * @param transaction the transaction's hash; empty if there was nothing to withdraw
    */
   record Withdrawn(BigInteger amount, BigInteger waits, Optional<String> transaction) {}
 
   /**
-   * Takes all of it out, and waits until that is mined. Interrupted and said again it pays once.
+   * Withdraws all credit and waits until that is mined. A retry after an interruption pays once.
    *
-   * @throws ConsumerException NOT_WITHDRAWN with the contract's reason; NO_GAS
+   * @throws ConsumerException NOT_WITHDRAWN with the contract's reason, or NO_GAS
    */
   Withdrawn run(Address to) {
     Held held = look();
@@ -89,7 +89,7 @@ final class ChainWithdrawal {
         "The chain does not show the coordinator's withdrawal yet. Run the command again.");
   }
 
-  /** A little ETH may still be enough. */
+  /** Falls back to the wallet's own gas, because a small ETH balance may still be enough. */
   private Withdrawn withOwnGasAfter(ConfigProblem refusal, Address to) {
     try {
       return withOwnGas(look(), to);
@@ -106,7 +106,7 @@ final class ChainWithdrawal {
     if (amount.signum() == 0) {
       return new Withdrawn(amount, held.waits(), Optional.empty());
     }
-    // The same until one of the account's transactions is mined: then its credit is another, too.
+    // The id stays the same until the account's nonce changes, so a retry does not pay twice.
     String id = "withdraw/%d/%s/%s".formatted(held.transactions(), amount, to);
     String hash = wallet.send(contracts -> contracts.money().withdraw(id, to, amount));
     return new Withdrawn(amount, held.waits(), Optional.of(hash));
@@ -126,8 +126,8 @@ final class ChainWithdrawal {
   }
 
   /**
-   * A coordinator claims unasked. Endpoints count its transaction, and so refuse ours, before it is
-   * mined.
+   * Waits for a coordinator's automatic claim, which makes RPC endpoints reject this client's claim
+   * even before it is mined.
    */
   private Optional<Held> claimedByOthers() {
     for (int i = 0; i < LOOKS; i++) {
@@ -142,8 +142,7 @@ final class ChainWithdrawal {
 
   private Held look() {
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(rpcUrls, deployment.chainId()))) {
-      // Before the credit: what is mined in between makes a new name, and is refused where it is
-      // too much.
+      // Read the nonce first, so that a withdrawal mined between the two reads is not resent.
       long transactions = rpc.read("the wallet's nonce", node -> node.nonceLatest(owner.hex()));
       AssayContracts contracts = new AssayContracts(rpc, deployment);
       return new Held(

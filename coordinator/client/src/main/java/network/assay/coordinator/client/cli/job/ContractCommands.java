@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What a contract that orders compute needs of people: see docs/buy/callbacks.md. */
+/** The commands for orders that a contract funds. See docs/buy/callbacks.md. */
 final class ContractCommands {
   private ContractCommands() {}
 

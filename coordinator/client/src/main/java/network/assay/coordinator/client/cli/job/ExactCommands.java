@@ -29,11 +29,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code assay job multiply} and {@code train}: work whose every bit is defined. */
+/** {@code assay job multiply} and {@code train}: the bit-exact workloads. */
 final class ExactCommands {
   private ExactCommands() {}
 
-  /** From whom, and for how much. */
+  /** The options for the price limit and the hardware. */
   static final class Terms {
     @Option(
         names = "--max-price",
@@ -88,7 +88,7 @@ final class ExactCommands {
           (result, folder, name, summary) -> keep(factors, result, folder, name, summary));
     }
 
-    /** All entries are computed here once more: of those that nobody drew, only this says. */
+    /** Writes the product and recomputes every entry, because the oracles check only a sample. */
     private static Path keep(
         MatrixOperands factors,
         DecryptedResult result,

@@ -104,7 +104,7 @@ public final class JobCommands implements Runnable {
     }
   }
 
-  /** A program that reads the line gets base units and Unix seconds. */
+  /** Formats a quote. Scripts, which have no terminal, get base units and Unix seconds. */
   private static String line(ConsumerClient.Quote quote) {
     String dollars = Amounts.dollars(quote.price());
     if (Output.isTerminal()) {
@@ -232,7 +232,9 @@ public final class JobCommands implements Runnable {
     }
   }
 
-  /** An order is kept before it is sent, so one that was refused is known here alone. */
+  /**
+   * Returns an order's state. A rejected order is stored locally, but unknown to the coordinator.
+   */
   private static String state(ConsumerClient client, String orderHash) {
     try {
       return client.status(orderHash).state();

@@ -6,19 +6,18 @@ import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.numpy.Npy;
 
 /**
- * Two matrices as a job takes them: square, with a multiple of 64 rows, filled up with zeros that
- * change no entry of the product.
+ * Two matrices in a job's format: square, and padded with zeros to a multiple of 64 rows.
  *
- * @param rows of the product
- * @param columns of the product
+ * @param rows the number of rows of the unpadded product
+ * @param columns the number of columns of the unpadded product
  */
 record MatrixOperands(MatrixInput input, int rows, int columns) {
-  /** A job's input holds so many: 256 KiB, half a byte an operand. */
+  /** The most rows and columns that fit in a 256 KiB input, at half a byte for each entry. */
   static final int SIZE_MAX = 512;
 
   private static final int GRAIN = 64;
 
-  /** Refuses, naming the file, what does not fit together or into a job. */
+  /** Pads two matrices, and rejects those that cannot be multiplied or do not fit in a job. */
   static MatrixOperands of(Npy a, Npy b) {
     if (a.columns() != b.rows()) {
       throw new ConsumerException(
@@ -54,7 +53,7 @@ record MatrixOperands(MatrixInput input, int rows, int columns) {
     return out;
   }
 
-  /** The product without what was filled up. */
+  /** Removes the padding from a product. */
   int[][] cut(int[][] product) {
     return Arrays.stream(product)
         .limit(rows)

@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code assay job owners}: what {@code run --audit} learnt. */
+/** {@code assay job owners}: lists the provider test results of {@code run --audit}. */
 @Command(
     name = "owners",
     mixinStandardHelpOptions = true,

@@ -82,7 +82,7 @@ final class StopCommand implements Callable<Integer> {
     }
   }
 
-  /** With --on-chain they go on, because that is how a lost order is refunded sooner. */
+  /** Stops the work's other orders, unless --on-chain is given to refund a lost order sooner. */
   private String stopOthers(ConsumerClient client, WalletOrders wallet, Map<String, Object> out) {
     List<String> others = client.othersAtWork(Bytes32.fromHex(id).hex());
     if (others.isEmpty()) {
@@ -129,7 +129,7 @@ final class StopCommand implements Callable<Integer> {
     return (mayBePaid ? "no further attempts; " : "stopped; ") + stop.sentence();
   }
 
-  /** Once billing has ended, the transaction only brings the refund forward. */
+  /** Stops the job on chain. Once billing has ended, that only speeds up the refund. */
   private String tryOnChain(WalletOrders.Stop stop, Map<String, Object> out) {
     try {
       return onChain(stop, out);
@@ -171,7 +171,7 @@ final class StopCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** What is on its way into a block cannot be cancelled yet, and can a moment later. */
+  /** Stops an order. One in flight cannot be cancelled on chain yet, so this waits for it. */
   private WalletOrders.Stop stop(WalletOrders wallet, Bytes32 order) {
     long end = System.nanoTime() + PATIENCE.toNanos();
     WalletOrders.Stop stopped = wallet.stop(order);

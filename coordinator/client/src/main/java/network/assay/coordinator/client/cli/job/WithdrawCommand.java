@@ -89,7 +89,7 @@ final class WithdrawCommand implements Callable<Integer> {
     }
   }
 
-  /** Scripts may read the line that a pipe gets, so its words stay. */
+  /** Describes the pending amount. Scripts may parse the piped text, so it must not change. */
   private static String pending(BigInteger units) {
     return Output.isTerminal()
         ? Output.amount(units) + " more is credited after its challenge window"

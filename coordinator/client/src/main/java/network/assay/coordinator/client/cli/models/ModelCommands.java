@@ -57,7 +57,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code assay models …}: what a model's hash means, as the chain has it. */
+/** {@code assay models …}: commands for the models in the on-chain registry. */
 @Command(
     name = "models",
     mixinStandardHelpOptions = true,
@@ -136,7 +136,7 @@ public final class ModelCommands implements Runnable {
     return 0;
   }
 
-  /** Adds what the manifest says. */
+  /** Adds the manifest's fields to a model's output. */
   private static void describe(
       ListedModel model, List<ListedModel> listed, Map<String, Object> out) {
     Manifest manifest = model.manifest();

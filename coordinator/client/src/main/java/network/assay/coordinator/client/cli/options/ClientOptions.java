@@ -40,14 +40,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Options that every consumer command shares. Defaults come from the environment, so that a script
- * says them once.
+ * Options that every consumer command shares. Their defaults are read from the environment, so that
+ * a script sets them only once.
  */
 public final class ClientOptions {
-  /** The help of a parameter for {@link #orderOf}. */
+  /** The help text for a parameter that is passed to {@link #orderOf}. */
   public static final String ORDER_HELP = "The order's name, its hash or a job id.";
 
-  /** For keys and address books. */
+  /** The size limit of key files and address books. */
   private static final int FILE_BYTES_MAX = 1 << 20;
 
   private static final Pattern IMAGE =
@@ -163,7 +163,7 @@ public final class ClientOptions {
         !asksLocalSecrets() && !remembersLocalSecrets, true, System.err::println);
   }
 
-  /** Continues with the choice of a service or cluster, which its subfolder remembers. */
+  /** Returns the backup setting of a service or cluster, which is remembered in its subfolder. */
   public SecretBackup backupOf(String subfolder) throws IOException {
     Path marker = orders.resolve(subfolder).resolve("local-secrets");
     if (asksLocalSecrets()) {
@@ -192,10 +192,10 @@ public final class ClientOptions {
   }
 
   /**
-   * Continues in the wallet's orders folder that has this file, unless the current one has it.
+   * Switches to the wallet's orders folder that has this file, unless the current one has it.
    *
    * @param file a relative path that is unique to one purchase
-   * @return whether any folder has it
+   * @return whether any folder has the file
    */
   public boolean useFolderWith(String file) {
     if (!Files.exists(orders.resolve(file))) {
@@ -239,7 +239,7 @@ public final class ClientOptions {
     return maxGas.consent();
   }
 
-  /** An image that the coordinator says its nodes have; empty where it says none. */
+  /** Returns the image that the coordinator reports its nodes to have, if any. */
   public Optional<String> proposedImage() {
     try (CoordinatorApi api = new CoordinatorApi(coordinator())) {
       return Optional.of(api.get("/v1/network").path("containerImage").asString(""))
@@ -249,7 +249,7 @@ public final class ClientOptions {
     }
   }
 
-  /** The word of whoever sits at the terminal; without one, and for programs, it is no. */
+  /** Asks the user a yes-or-no question. Without a terminal, or with --json, the answer is no. */
   public boolean agrees(String question) {
     return Optional.ofNullable(System.console())
         .filter(terminal -> !json && terminal.isTerminal())
@@ -310,7 +310,7 @@ public final class ClientOptions {
     return Deployment.parse(read(deployment));
   }
 
-  /** Beside the orders: one file a wallet. */
+  /** Returns the wallet's transaction journal, which is in the orders folder. */
   public Path journal() {
     try {
       Files.createDirectories(orders);
@@ -321,7 +321,7 @@ public final class ClientOptions {
     return new OrderStore(orders).journal(wallet().address());
   }
 
-  /** For transactions of the wallet's own. */
+  /** Returns the signer for the wallet's own transactions. */
   public TxSigner wallet() {
     return new DigestTxSigner(signer());
   }

@@ -8,7 +8,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Where a command reads and writes the chain itself: it needs no coordinator for that. */
+/** The RPC endpoint options of commands that access the chain without a coordinator. */
 public final class RpcOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();

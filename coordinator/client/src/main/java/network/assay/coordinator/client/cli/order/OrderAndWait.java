@@ -44,8 +44,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /**
- * Orders, waits, and brings receipt and result home: what several commands do. Interrupted, it
- * loses nothing: the order goes on, and job get finds it.
+ * The flow that several commands share: order a job, wait, and save its receipt and result. An
+ * interruption loses nothing, because the order continues and "job get" finds it.
  */
 public final class OrderAndWait {
   private static final List<String> AMOUNTS = List.of("paid", "refunded", "held", "premium");
@@ -95,13 +95,13 @@ public final class OrderAndWait {
     return payment.rpc();
   }
 
-  /** What becomes of a verified result. */
+  /** Saves a verified result in a command's own format. */
   public interface Keeping {
     /**
-     * Writes it.
+     * Writes the result and returns its path.
      *
-     * @param name without a suffix
-     * @param summary may be added to
+     * @param name the file name without an extension
+     * @param summary the command's output, to which fields may be added
      */
     Path keep(DecryptedResult result, Path folder, String name, Map<String, Object> summary)
         throws IOException;
@@ -122,9 +122,9 @@ public final class OrderAndWait {
   }
 
   /**
-   * The same by owners who are tested.
+   * Runs the work and returns the exit code, optionally testing its providers.
    *
-   * @param audited by whom; empty: nobody is
+   * @param audited runs the tests; empty for none
    */
   public int run(
       CommandSpec spec,
@@ -194,7 +194,7 @@ public final class OrderAndWait {
         && (summary.containsKey("exitCode") || status.state().equals("REFUNDED"));
   }
 
-  /** The same for a text that needs several jobs. */
+  /** Runs a text that needs several jobs, and returns the exit code. */
   public int runSplit(CommandSpec spec, ClientOptions options, Work work, VectorFormat format)
       throws IOException {
     requireWritableOutput();
@@ -280,7 +280,7 @@ public final class OrderAndWait {
         .println(options.json() ? CoordinatorApi.JSON.writeValueAsString(summary) : lines(summary));
   }
 
-  /** One command's wait for its orders. */
+  /** The state that a command needs while it waits for its orders. */
   private record Waiting(
       ConsumerClient client,
       ClientOptions options,
@@ -308,9 +308,9 @@ public final class OrderAndWait {
   }
 
   /**
-   * Orders and waits.
+   * Orders the work and waits for it.
    *
-   * @param learnt gets what several owners came to
+   * @param learnt receives the outcome of replicated work
    */
   private JobStatus ordered(Waiting waiting, Work work, Consumer<ReplicaOrders.Outcome> learnt) {
     PrintWriter err = waiting.err();
@@ -341,7 +341,7 @@ public final class OrderAndWait {
     err.flush();
   }
 
-  /** Of several owners one whose result most have; else the first, which says what became of it. */
+  /** Waits for the orders. For replicas, it returns a majority status, or else the first one. */
   private JobStatus await(
       Waiting waiting,
       List<ConsumerClient.Submitted> orders,
@@ -361,7 +361,7 @@ public final class OrderAndWait {
     return outcome.result().map(ReplicaOrders.Result::status).orElse(outcome.each().getFirst());
   }
 
-  /** What was paid and what came back, where a device died and the work was ordered again. */
+  /** Adds the payments and refunds of reordered work to the summary. */
   private void tellMoves(
       ConsumerClient client,
       String id,
@@ -377,7 +377,7 @@ public final class OrderAndWait {
           }
         }
       } catch (ConsumerException e) {
-        err.println(e.getMessage()); // the result is here, and is said all the same
+        err.println(e.getMessage()); // the result has arrived, so it is still reported
       }
       account = client.account(id);
     }
@@ -388,7 +388,7 @@ public final class OrderAndWait {
     return new JobProgress(err);
   }
 
-  /** The verdict OK says only that the provider did its part, so a failure is shown instead. */
+  /** Formats the summary. A failed container is shown as FAILED, even if its verdict is OK. */
   private static String lines(Map<String, Object> summary) {
     Map<String, Object> shown = new LinkedHashMap<>(summary);
     if (Output.isTerminal()) {

@@ -8,19 +8,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A container's command as it is typed, {@code python job.py}: words that name files below the
- * current folder are sent, and stand in the command as the paths where the container finds them. A
- * word that names a folder is replaced only if that folder is an input.
+ * A container's command, such as {@code python job.py}. Arguments that name files below the current
+ * folder are uploaded, and replaced by their paths in the container. An argument that names a
+ * folder is replaced only if that folder is an input.
  *
  * @param argv the command inside the container
- * @param files what is sent, by path below /assay/in
+ * @param files the files to upload, by path below /assay/in
  */
 record ContainerArguments(List<String> argv, SortedMap<String, Path> files) {
   private static final String FOLDER = "/assay/in/";
 
   /**
-   * @param inputs what is sent anyway, by path below /assay/in
-   * @param here the folder whose files are meant
+   * @param inputs the explicit inputs, by path below /assay/in
+   * @param here the folder against which arguments are resolved
    */
   static ContainerArguments of(List<String> words, Map<String, Path> inputs, Path here) {
     SortedMap<String, Path> files = new TreeMap<>(inputs);
@@ -37,7 +37,7 @@ record ContainerArguments(List<String> argv, SortedMap<String, Path> files) {
     return FOLDER + name;
   }
 
-  /** Nothing outside the folder goes anywhere because a word happens to name it. */
+  /** Whether an argument names a file to upload. Paths outside the folder are never uploaded. */
   private static boolean isSent(Path here, String word, Map<String, Path> inputs) {
     if (word.isBlank() || word.indexOf('\0') >= 0 || word.length() > 255) {
       return false;

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What the node must have, as options. */
+/** The command-line options for hardware requirements. */
 @OptionHeading("Hardware and providers")
 public final class HardwareOptions {
   private static final long GIB = 1L << 30;
 
-  /** A card that is sold as one of 24 GB has less than 24 GiB, so both are understood. */
+  /** Accepts both GB and GiB, because a GPU that is sold as 24 GB has less than 24 GiB. */
   private static final Pattern MEMORY = Pattern.compile("(>=|<=)([1-9][0-9]{0,4})(GB|GiB)");
 
   @Option(
@@ -106,7 +106,7 @@ public final class HardwareOptions {
     return combine(describesGpu(options) ? options : file, file, options);
   }
 
-  /** The file's TEE stays with any GPU, because it decides who can read the inputs. */
+  /** Merges requirements. The file's TEE applies to any GPU, as it decides who can read inputs. */
   private static HardwareWish combine(HardwareWish gpu, HardwareWish file, HardwareWish options) {
     return new HardwareWish(
             gpu.gpuModels(),
@@ -156,7 +156,7 @@ public final class HardwareOptions {
         && (isGpuClass || describesGpu(hardware) || hardware.tee().equals("cpu-and-gpu"));
   }
 
-  /** Names the file's GPU conditions that the options removed, as its price limit still holds. */
+  /** Warns of the file's GPU conditions that the options removed. Its price limit still applies. */
   public Optional<String> droppedNotice(HardwareWish file, HardwareWish wanted) {
     List<String> dropped = new ArrayList<>();
     if (cards == null && wanted.cards() < file.cards()) {
@@ -192,7 +192,7 @@ public final class HardwareOptions {
     return given.cards() == 0 && describesGpu(given) ? toWish(1) : given;
   }
 
-  /** The same for a rental whose file asks for hardware too. */
+  /** Returns a rental's requirements, merged with those of its file. */
   public HardwareWish toRentalWish(HardwareWish file) {
     return applyTo(file, toRentalWish());
   }
@@ -212,7 +212,7 @@ public final class HardwareOptions {
         .withLink(link.requirements());
   }
 
-  /** The bounds of one kind among the words of {@code --gpu}, in bytes. */
+  /** Returns the memory bounds in {@code --gpu} that have this comparison sign, in bytes. */
   private LongStream memory(String sign) {
     return cardWords.stream()
         .filter(word -> word.matches("[<>=].*"))

@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What to buy, as options. */
+/** The command-line options that describe the job to buy. */
 public final class RequestOptions {
   private static final BigInteger HOUR_S = BigInteger.valueOf(3_600);
 
@@ -151,7 +151,7 @@ public final class RequestOptions {
         options::isPrivate);
   }
 
-  /** For a program, which is never asked to agree to an image. */
+  /** Builds the work for a non-interactive caller, which cannot agree to a proposed image. */
   public Work toWork(Traffic wanted, Predicate<Path> isPrivate) {
     traffic = wanted;
     return toWork(
@@ -159,12 +159,12 @@ public final class RequestOptions {
   }
 
   /**
-   * What is to be bought.
+   * Builds the work from the options.
    *
-   * @param usual image of commands without --image
-   * @param proposed by the coordinator: taken only if the consumer {@code agrees}, for whoever
-   *     makes the image makes the result
-   * @param isPrivate tells the files that are never sent
+   * @param usual the default image for commands without --image
+   * @param proposed the coordinator's image, used only if the consumer {@code agrees}, because an
+   *     image's author controls the result
+   * @param isPrivate matches the files that must never be uploaded
    */
   Work toWork(
       Optional<String> usual,
@@ -197,7 +197,9 @@ public final class RequestOptions {
     command.commandLine().getErr().println(sentence);
   }
 
-  /** A single word is a specification, unless it follows -- and names none. */
+  /**
+   * Whether the arguments are a command. One argument is, only after -- and if it names no file.
+   */
   private boolean isCommand() {
     return words.size() > 1
         || (words.size() == 1
@@ -206,7 +208,7 @@ public final class RequestOptions {
             && !Files.isRegularFile(Path.of(words.getFirst())));
   }
 
-  /** Docker takes the image as its first argument. */
+  /** Rejects an image or a model in place of the command, as Docker users may write it. */
   private void refuseImageAsCommand() {
     String first = words.getFirst();
     if (first.matches("[a-z0-9][a-z0-9._/@-]*:[\\w.-]+") && Files.notExists(Path.of(first))) {
@@ -223,7 +225,7 @@ public final class RequestOptions {
     }
   }
 
-  /** No program has such a name, so the order would only fail after its payment. */
+  /** Rejects a command that is quoted as one argument, which would only fail after payment. */
   private void refuseShellLine() {
     boolean isLine =
         words.size() == 1
@@ -294,7 +296,7 @@ public final class RequestOptions {
     return new Work(List.of(attestedIfAsked(graded, false)), Optional.empty(), declaresOutputs);
   }
 
-  /** Released commands with these options must keep running, at the same price. */
+  /** This only warns, because existing commands must keep running at the same price. */
   private void warnOfIgnoredReplicas() {
     if (replicas != null || alike != null) {
       say(
@@ -515,7 +517,7 @@ public final class RequestOptions {
     return classHash(deviceClass);
   }
 
-  /** Of a kind of device by name or hash; zero for any. */
+  /** Converts a device class's name or hash to its hash. Null gives zero, meaning any class. */
   public static Bytes32 classHash(@Nullable String name) {
     if (name == null) {
       return Bytes32.ZERO;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** For whom a container's input is sealed, as options. */
+/** The command-line options for sealing a container's input. */
 @OptionHeading("Secrecy")
 final class SealOptions {
   private static final String DEVICE = "device";
@@ -28,7 +28,7 @@ final class SealOptions {
   @Mixin private AttestationOptions attestation = new AttestationOptions();
 
   /**
-   * What was wished.
+   * Returns the requested sealing, or empty for none.
    *
    * @param attested whether a specification asks for sealing to a TEE
    */

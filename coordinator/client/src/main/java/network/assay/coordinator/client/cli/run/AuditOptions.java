@@ -11,7 +11,7 @@ import network.assay.coordinator.client.audit.OwnerCheck;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import picocli.CommandLine.Option;
 
-/** Whether owners are tested, as options. */
+/** The command-line options for testing providers. */
 @OptionHeading("Audits")
 final class AuditOptions {
   @Option(
@@ -30,7 +30,7 @@ final class AuditOptions {
               + "${DEFAULT-VALUE}.")
   private int sharePercent = AuditRule.SHARE_PERCENT;
 
-  /** Empty where nobody is tested. */
+  /** Returns the runner for audited jobs, or empty without --audit. */
   Optional<AuditedJobs> toAudit(ClientOptions options, List<URI> rpc, Consumer<String> told) {
     if (!audit) {
       return Optional.empty();

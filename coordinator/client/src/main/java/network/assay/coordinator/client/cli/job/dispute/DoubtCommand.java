@@ -138,7 +138,7 @@ public final class DoubtCommand implements Callable<Integer> {
     out.put("bond", demand.bond().toString());
     out.put("challenger", demand.challenger().hex());
     out.put("answerUntilS", demand.answerUntil());
-    // The command follows an earlier demand for the same entry, whoever made it.
+    // The command follows an earlier demand for the same entry, even another account's.
     boolean isOwn = demand.challenger().equals(options.wallet().address());
     String bond =
         (isOwn ? "your" : "another account's") + " bond of " + Units.dollars(demand.bond());
