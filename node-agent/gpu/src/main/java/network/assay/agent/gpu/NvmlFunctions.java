@@ -91,12 +91,12 @@ final class NvmlFunctions {
     return call(() -> (int) shutdown.invokeExact());
   }
 
-  /** Writes an {@code unsigned int}. */
+  /** Writes the number of GPUs to {@code out}, as an {@code unsigned int}. */
   int deviceCount(MemorySegment out) {
     return call(() -> (int) deviceGetCount.invokeExact(out));
   }
 
-  /** Writes an {@code nvmlDevice_t}. */
+  /** Writes the GPU's handle to {@code out}, as an {@code nvmlDevice_t}. */
   int deviceHandle(int index, MemorySegment out) {
     return call(() -> (int) deviceGetHandleByIndex.invokeExact(index, out));
   }
@@ -140,7 +140,7 @@ final class NvmlFunctions {
     return call(() -> (int) deviceGetTotalEnergyConsumption.invokeExact(device, out));
   }
 
-  /** Writes major and minor, each an {@code int}. */
+  /** Writes the major and minor compute capability, each as an {@code int}. */
   int computeCapability(MemorySegment device, MemorySegment major, MemorySegment minor) {
     if (deviceGetCapability.isEmpty()) {
       return NvmlReturn.FUNCTION_NOT_FOUND;
@@ -158,7 +158,9 @@ final class NvmlFunctions {
     return call(() -> (int) handle.invokeExact(text, (int) text.byteSize()));
   }
 
-  /** Reads the nonce from, and writes, an {@code nvmlConfComputeGpuAttestationReport_t}. */
+  /**
+   * Reads the nonce from an {@code nvmlConfComputeGpuAttestationReport_t} and fills in the rest.
+   */
   int attestationReport(MemorySegment device, MemorySegment inOut) {
     return optional(deviceGetAttestationReport, device, inOut);
   }

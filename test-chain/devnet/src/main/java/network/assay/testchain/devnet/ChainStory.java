@@ -17,7 +17,9 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
-/** What happened, read back from the chain's logs alone: nobody's word for it. */
+/**
+ * The history of a network's jobs, rebuilt only from the chain's logs without trusting any role.
+ */
 public final class ChainStory {
 
   private final RpcEndpoints rpc;
@@ -26,7 +28,7 @@ public final class ChainStory {
   private final List<AssayEvent.JobSlashed> slashes = new ArrayList<>();
   private final Map<String, List<AssayEvent>> byTransaction = new LinkedHashMap<>();
 
-  /** One job id. */
+  /** The state of one job, accumulated from its events. */
   public static final class JobLine {
     public final long jobId;
     public final Bytes32 orderHash;
@@ -102,10 +104,7 @@ public final class ChainStory {
     }
   }
 
-  /**
-   * A log of a job whose funding is not among the logs would mean that the deployment began later
-   * than it says.
-   */
+  /** Looks up a job. It is missing only if the address book's deployment block is too late. */
   private JobLine job(long jobId) {
     return Objects.requireNonNull(jobs.get(jobId), "a job without JobFunded or JobOpened");
   }
@@ -118,9 +117,7 @@ public final class ChainStory {
     return List.copyOf(slashes);
   }
 
-  /**
-   * Median whole-transaction gas by operation; an operation is known by the events that it left.
-   */
+  /** Returns the median gas per operation. A transaction's events identify its operation. */
   public Map<String, Long> gas() {
     Map<String, List<Long>> all = new TreeMap<>();
     byTransaction.forEach((hash, events) -> {

@@ -33,10 +33,10 @@ import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.replay.ModelRegistry;
 
 /**
- * A whole network, end to end. A consumer chats with a real model ({@link ChatDemo}) and buys three
- * embedding jobs. One provider is honest, one never answers, and one runs coarser models than it
- * declares and tries to escape when it is sampled. Two weather stations send readings ({@link
- * TelemetryDemo}).
+ * An end-to-end demo of a whole network. A consumer chats with a real model ({@link ChatDemo}) and
+ * buys three embedding jobs. One provider is honest, one never responds, and one runs less precise
+ * models than it declares and tries to avoid the penalty when it is sampled. Two weather stations
+ * send readings ({@link TelemetryDemo}).
  */
 public final class Demo {
   private static final String PLAIN = "cpu-x86-64";
@@ -57,12 +57,12 @@ public final class Demo {
     this.progress = progress;
   }
 
-  /** Runs it all in one process; the folder keeps receipts, results and the log. */
+  /** Runs the demo in this process, and stores receipts, results and the log in the folder. */
   public static DemoReport run(TestChain.Kind kind, Path folder, Progress progress) {
     return run(kind, folder, progress, (_, _) -> {});
   }
 
-  /** The same, with a step that gets the network and the report before the network stops. */
+  /** Runs the demo, and passes the network and the report to a callback before stopping. */
   public static DemoReport run(
       TestChain.Kind kind,
       Path folder,
@@ -92,13 +92,13 @@ public final class Demo {
   private DemoReport run(CompletableFuture<Optional<LocalModel>> model) {
     try (ConsumerClient consumer = devnet.consumerClient();
         TelemetryDemo stations = TelemetryDemo.start(devnet)) {
-      // A quote keeps its place for a minute: so each is asked for once, and used.
+      // A quote reserves a provider's capacity for a minute, so every quote is used.
       ConsumerClient.Quote premium = awaitQuote(consumer, PREMIUM);
       ConsumerClient.Quote plain = awaitQuote(consumer, PLAIN);
       progress.detail("The providers' offers are listed.");
       Map<String, BigInteger> before = Wealth.ofAll(devnet);
-      // The cheapest provider is busy with the first job when the second comes, so that one goes to
-      // the silent one.
+      // The cheapest provider is still busy with the first job, so the second goes to the silent
+      // provider.
       Bytes32 first = submit(consumer, plain, "the honest provider");
       Bytes32 second =
           submit(
@@ -192,7 +192,7 @@ public final class Demo {
     }
   }
 
-  /** Tells each step of the cheat's job once the chain shows it. */
+  /** Prints each step of the cheating provider's job once the chain shows it. */
   private void followEscape(long jobId) {
     progress.say("For the third job, the cheat ran a cheaper model and committed to its result.");
     tell(
@@ -247,7 +247,7 @@ public final class Demo {
     }
   }
 
-  /** Anyone may claim for an account. Here the coordinator and the agents do. */
+  /** Waits until the coordinator and the agents have claimed the refunds and the pay. */
   private void awaitMoney() {
     Address consumer = devnet.consumer().address();
     until(

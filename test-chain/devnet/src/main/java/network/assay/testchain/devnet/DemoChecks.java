@@ -11,7 +11,7 @@ import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.VerdictCode;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the demo ended as it should, judged by the chain's logs and state. */
+/** Checks the demo's outcome against the chain's logs and state. */
 final class DemoChecks {
   private final Devnet devnet;
   private final ChainStory story;
@@ -51,8 +51,8 @@ final class DemoChecks {
   }
 
   /**
-   * Whoever says nothing is passed over: before anything is paid where another device is free by
-   * then; otherwise the order waits for him on chain, and its refund pays the next attempt.
+   * Checks that the silent provider was replaced. If another device was free, that happened before
+   * payment. Otherwise the first attempt expired on chain, and its refund paid for the second.
    */
   private void silent(
       Optional<ChainStory.JobLine> first,

@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code assay demo}: exit 0 when all ended as it should, 1 otherwise. */
+/** {@code assay demo}. Exits with 0 if every check passed, and with 1 otherwise. */
 @Command(
     name = "demo",
     mixinStandardHelpOptions = true,

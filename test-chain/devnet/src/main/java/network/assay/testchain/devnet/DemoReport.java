@@ -11,14 +11,14 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What a demo ended with; {@code --json} prints just this. Amounts are token base units, as decimal
- * strings.
+ * The result of a demo, exactly as {@code --json} prints it. Amounts are token base units, as
+ * decimal strings.
  *
- * @param chain software and version
- * @param gas whole-transaction gas by operation, median of what this run sent
- * @param deployment the address book's file, which says whose committee signed the receipts
- * @param failures what did not end as it should; empty means that the demo ended well
- * @param chats empty where the chat model is not available
+ * @param chain the chain's software and version
+ * @param gas the median transaction gas of each operation in this run
+ * @param deployment the path of the address book, which identifies the receipts' committee
+ * @param failures the checks that failed; empty if the demo succeeded
+ * @param chats the chat responses; empty if the chat model is not available
  */
 public record DemoReport(
     String chain,
@@ -36,7 +36,7 @@ public record DemoReport(
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
-  /** One job id: an attempt at one Order. {@code verdict} is NONE where no quorum reported. */
+  /** One job, which is one attempt at an Order. {@code verdict} is NONE without a report. */
   public record JobRow(
       String id,
       int attempt,
@@ -48,7 +48,7 @@ public record DemoReport(
       String providerName,
       String story) {}
 
-  /** One executed slash, as the contracts' event has it. */
+  /** One executed slash, with the values of the contract's event. */
   public record SlashRow(
       String jobId,
       String provider,
@@ -57,7 +57,7 @@ public record DemoReport(
       String burned,
       String insurance) {}
 
-  /** Who ended with more or less money than he began with, wallet, credit and stake together. */
+  /** An account's total of wallet, credit and stake, before and after the demo. */
   public record PaymentRow(String who, String before, String after, String change) {}
 
   /** One answer that was paid per token; {@code audit} is the receipt's audit state. */
@@ -85,7 +85,7 @@ public record DemoReport(
     return JSON.writeValueAsString(this);
   }
 
-  /** Tables for people. */
+  /** Prints the report as text tables. */
   public void print(PrintWriter out, boolean verbose) {
     if (!chats.isEmpty()) {
       out.println();

@@ -41,7 +41,7 @@ import network.assay.oracle.inference.catalog.ModelRegistration;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.RequestRefused;
 
-/** A whole network on this machine. Everything that it starts ends with it, last started first. */
+/** A complete network on this machine. Closing it stops its parts in reverse order of starting. */
 public final class Devnet implements AutoCloseable {
 
   static final BigInteger CONSUMER_DOLLARS = BigInteger.valueOf(1_000_000_000);
@@ -63,7 +63,7 @@ public final class Devnet implements AutoCloseable {
   private final DevnetRoles roles;
   private final ModelLoads loads = new ModelLoads(InstantSource.system());
 
-  @SuppressWarnings("NullAway.Init") // set by start, before anybody sees this object
+  @SuppressWarnings("NullAway.Init") // set during preparation, before the object is returned
   private TestChain chain;
 
   @SuppressWarnings("NullAway.Init")
@@ -72,7 +72,7 @@ public final class Devnet implements AutoCloseable {
   @SuppressWarnings("NullAway.Init")
   private AssayContracts contracts;
 
-  /** The funder's. */
+  /** Sends transactions from the funder's account. */
   @SuppressWarnings("NullAway.Init")
   private TransactionSender sender;
 
@@ -95,16 +95,17 @@ public final class Devnet implements AutoCloseable {
   }
 
   /**
-   * Starts chain, contracts and accounts, and writes every role's configuration; starts no role.
+   * Starts the chain, deploys the contracts, funds the accounts and writes every role's
+   * configuration. Starts no role.
    *
-   * @param folder empty or new
+   * @param folder an empty or new folder
    */
   public static Devnet prepare(
       TestChain.Kind kind, Path folder, List<ProviderSetup> providers, Progress progress) {
     return prepare(kind, folder, providers, progress, DevnetFiles.ORACLES);
   }
 
-  /** The same with a committee of 3f+1 oracles. */
+  /** Prepares a network with a committee of {@code oracleCount} oracles, which must be 3f+1. */
   public static Devnet prepare(
       TestChain.Kind kind,
       Path folder,
@@ -121,13 +122,13 @@ public final class Devnet implements AutoCloseable {
         oracleCount);
   }
 
-  /** The same on Anvil with other market parameters. */
+  /** Prepares a network on Anvil with the given market parameters. */
   public static Devnet prepare(
       Path folder, List<ProviderSetup> providers, Progress progress, MarketParams market) {
     return prepare(folder, providers, progress, market, CourtParams.development());
   }
 
-  /** The same with other court parameters too. */
+  /** Prepares a network on Anvil with the given market and court parameters. */
   public static Devnet prepare(
       Path folder,
       List<ProviderSetup> providers,
@@ -137,7 +138,7 @@ public final class Devnet implements AutoCloseable {
     return prepare(TestChain.Kind.ANVIL, folder, providers, progress, market, court);
   }
 
-  /** The same on a chain that the caller starts, given its folder and the funder. */
+  /** Prepares a network on a chain that {@code start} starts from a folder and the funder. */
   public static Devnet prepare(
       BiFunction<Path, Address, TestChain> start,
       Path folder,
@@ -153,7 +154,7 @@ public final class Devnet implements AutoCloseable {
         DevnetFiles.ORACLES);
   }
 
-  /** The same on any chain, with other market and court parameters. */
+  /** Prepares a network on any kind of chain, with the given market and court parameters. */
   public static Devnet prepare(
       TestChain.Kind kind,
       Path folder,
@@ -220,16 +221,16 @@ public final class Devnet implements AutoCloseable {
     return devnet.prepared(start, devnet::readAddressBook);
   }
 
-  /** Prepares and starts every role in this process, side by side. */
+  /** Prepares a network and starts all its roles in this process. */
   public static Devnet start(
       TestChain.Kind kind, Path folder, List<ProviderSetup> providers, Progress progress) {
     return started(prepare(kind, folder, providers, progress));
   }
 
   /**
-   * The same with shortened telemetry hours and reward weeks.
+   * Starts a network with shortened telemetry hours and reward weeks.
    *
-   * @param openingWindowS for a story in which a provider withholds an opening
+   * @param openingWindowS overrides the opening window, for scenarios with a withheld opening
    */
   public static Devnet start(
       TestChain.Kind kind,
@@ -269,12 +270,12 @@ public final class Devnet implements AutoCloseable {
         (data, funder) -> TestChain.start(kind, data, funder), () -> devnet.deploy(adjust));
   }
 
-  /** The same on an Anvil that mines each transaction at once: for measuring what is ours. */
+  /** Starts a network on an Anvil that mines instantly, so that benchmarks exclude block time. */
   public static Devnet startInstant(Path folder, List<ProviderSetup> providers, Progress progress) {
     return started(prepare(TestChain::startInstant, folder, providers, progress));
   }
 
-  /** The same where verdicts may be challenged for so long that somebody can. */
+  /** Starts a network with the given challenge window, so that verdicts can be disputed. */
   public static Devnet startDisputable(
       TestChain.Kind kind,
       Path folder,
@@ -441,7 +442,7 @@ public final class Devnet implements AutoCloseable {
     roles.stopAll();
   }
 
-  /** Starts a provider's agent that was stopped. */
+  /** Restarts a provider's stopped agent. */
   public void startAgent(String name) {
     providers.stream().filter(provider -> provider.name().equals(name)).forEach(roles::startAgent);
   }
@@ -506,7 +507,7 @@ public final class Devnet implements AutoCloseable {
     return setup.providerAddress(name);
   }
 
-  /** A consumer of this network with its own wallet. */
+  /** Creates a client that uses this network's funded consumer wallet. */
   public ConsumerClient consumerClient() {
     return new ConsumerClient(
         files.coordinatorUrl(), contracts.deployment(), KeySigner.of(consumer()), layout.orders());

@@ -11,8 +11,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code assay demo} and {@code assay devnet}. The first argument is the word that the launcher was
- * called with.
+ * The entry point of {@code assay demo} and {@code assay devnet}. The first argument is the name of
+ * the subcommand.
  */
 @Command(
     name = "assay",

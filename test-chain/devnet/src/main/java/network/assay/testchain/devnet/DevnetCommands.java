@@ -47,7 +47,7 @@ final class DevnetCommands implements Runnable {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Where the network lives. */
+  /** The option that selects the network's folder. */
   static final class Where {
     @Option(
         names = "--folder",
@@ -188,7 +188,7 @@ final class DevnetCommands implements Runnable {
       more.add("--simulated-tee");
     }
     if (model.isPresent()) {
-      // A model that cannot be listed then leaves no network behind.
+      // Check the model first, so that a failure does not leave a network behind.
       var _ = manifestOf(model.get(), ratios, progress);
       more.addAll(List.of("--model", model.get(), "--ratios=" + ratios));
     } else if (ratios) {
@@ -363,7 +363,7 @@ final class DevnetCommands implements Runnable {
     return 0;
   }
 
-  /** Jobs and containers need no default model, so only the chosen one must succeed. */
+  /** Lists the models and waits for their offers. A default model's failure is not fatal. */
   private static void offerModels(
       Devnet devnet, List<Manifest> defaults, Optional<Manifest> chosen, Progress progress)
       throws IOException {
@@ -407,12 +407,12 @@ final class DevnetCommands implements Runnable {
     return running && health.equals("UP") ? 0 : 1;
   }
 
-  /** The coordinator's own word; unknown is never healthy. */
+  /** Returns the health level that the coordinator reports, or UNKNOWN without a response. */
   private static String health(DevnetState state) {
     return ask(state, "/v1/health").path("level").asString("UNKNOWN");
   }
 
-  /** What the coordinator says; an empty object where it says nothing. */
+  /** Returns the coordinator's JSON response, or an empty object if the request fails. */
   private static JsonNode ask(DevnetState state, String path) {
     try (HttpClient http = HttpClient.newHttpClient()) {
       HttpResponse<String> answer =
@@ -460,8 +460,7 @@ final class DevnetCommands implements Runnable {
   }
 
   /**
-   * Ends exactly the processes of this network, known by pid and start time or by their command
-   * line.
+   * Stops only this network's processes, identified by pid and start time or by their command line.
    */
   private static void sweep(DevnetState state, Path folder) {
     state.process().ifPresent(p -> end(p));

@@ -1,6 +1,6 @@
 package network.assay.testchain.devnet;
 
-/** The development network cannot go on; the message says why and what to do. */
+/** A fatal error of the development network. The message gives the cause and the remedy. */
 public final class DevnetException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -25,15 +25,15 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Writes each role's configuration file, the same ones that an operator would write: every role can
- * also be started from its file.
+ * Writes each role's configuration file in the format that a real deployment uses, so that every
+ * role can also be started separately from its file.
  */
 final class DevnetFiles {
   static final int ORACLES = 4;
   static final long IMAGE_BYTES_MAX = 16L << 30;
   static final BigInteger STAKE = BigInteger.valueOf(100_000_000);
 
-  /** Of a session with any provider: 50 millionths of a test dollar. */
+  /** Every provider's price per session request, in millionths of a test dollar. */
   private static final String PRICE_PER_REQUEST = "50";
 
   /** Devices find an oracle's telemetry port by this distance from its ingress port. */
@@ -42,7 +42,7 @@ final class DevnetFiles {
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
-  /** Short by default, because stories wait for it to end. */
+  /** Short by default, because test scenarios wait for it to expire. */
   long acceptWindowS = 8;
 
   private final DevnetLayout layout;
@@ -65,7 +65,7 @@ final class DevnetFiles {
     }
   }
 
-  /** Their signing keys, by index. */
+  /** Returns the oracles' signing keys, in index order. */
   List<Secp256k1.PrivateKey> oracleKeys() {
     return oracles.stream()
         .map(seat ->
@@ -98,7 +98,7 @@ final class DevnetFiles {
     }
   }
 
-  /** Changes the oracles' written configuration. The default is half of the liability window. */
+  /** Sets the opening window in the oracles' files. The default is half the liability window. */
   void setOpeningWindow(long windowS) {
     for (OracleSeat seat : oracles) {
       Path file = layout.oracleConfig(seat.index());
@@ -109,9 +109,7 @@ final class DevnetFiles {
     }
   }
 
-  /**
-   * @param providers with what some of them need: a simulator that is believed, a challenged class
-   */
+  /** Writes the oracles' files, with the TEE, model and challenge settings that providers need. */
   void writeOracles(URI rpc, List<ProviderSetup> providers) {
     boolean simulated = providers.stream().anyMatch(ProviderSetup::simulatesTee);
     List<Map<String, Object>> classes =
@@ -159,7 +157,7 @@ final class DevnetFiles {
     }
   }
 
-  /** A small challenge every few seconds, without a bound on time that says something. */
+  /** Returns the profile of a small GPU challenge every five seconds, with very lax deadlines. */
   private static Map<String, Object> challenged(String deviceClass) {
     Map<String, Object> profile = new LinkedHashMap<>();
     profile.put("deviceClass", deviceClass);
@@ -191,7 +189,7 @@ final class DevnetFiles {
     config.put("reportWindowS", 60);
     config.put("pollIntervalMs", 100);
     config.put("callbackGasMax", 1_000_000);
-    // As coordinator init writes them.
+    // These are the values that "coordinator init" writes.
     config.put("objects", Map.of("bytesMax", 1L << 40, "consumerBytesMax", 256L << 30));
     config.put("apiKeys", Map.of("balanceMax", 100_000_000));
     config.put("gasAllowance", Map.of("newWalletsPercent", 15, "pricePerMillion", 20_000));
@@ -216,7 +214,7 @@ final class DevnetFiles {
     write(layout.description(), JSON.readValue(description.toJson(), new TypeReference<>() {}));
   }
 
-  /** Of a folder of OCI layouts; none where it holds archives alone. */
+  /** Returns the digest of the first OCI layout in a folder. Tar archives are ignored. */
   private static Optional<String> firstImage(Path folder) {
     try (Stream<Path> files = Files.walk(folder, 2)) {
       return files

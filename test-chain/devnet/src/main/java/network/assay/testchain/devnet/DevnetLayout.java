@@ -9,8 +9,8 @@ import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.network.NetworkDescription;
 
 /**
- * Where a development network keeps what: one folder, one sub-folder a role. Its keys are worth
- * nothing anywhere else.
+ * The paths of a development network's files: one folder, with a subfolder for each role. Its keys
+ * have no value outside this network.
  */
 public record DevnetLayout(Path folder) {
   public Path chain() {
@@ -29,7 +29,7 @@ public record DevnetLayout(Path folder) {
     return oracle(index).resolve("oracle.json");
   }
 
-  /** The named panel's member: oracle.json, oracle.key and operator.key. */
+  /** The folder of the appeal panel's member: oracle.json, oracle.key and operator.key. */
   public Path panel() {
     return folder.resolve("panel");
   }
@@ -66,12 +66,11 @@ public record DevnetLayout(Path folder) {
     return folder.resolve("assay.log");
   }
 
-  /** The file of a key of this network. */
   public Path keyFile(String name) {
     return folder.resolve("keys").resolve(name + ".key");
   }
 
-  /** A key of this network, made on first use. */
+  /** Returns the named key, and generates it on first use. */
   public Secp256k1.PrivateKey key(String name) {
     try {
       Files.createDirectories(folder.resolve("keys"));

@@ -9,7 +9,7 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 public final class DevnetLogging {
   private DevnetLogging() {}
 
-  /** Must run before the first logger is made. logback.xml of this module reads the property. */
+  /** Sets the log file for this module's logback.xml. Call it before any logger is created. */
   public static void to(Path file) {
     System.setProperty("assay.log", file.toString());
     // gRPC and Tomcat use the JDK's logging, which writes to the console by default.

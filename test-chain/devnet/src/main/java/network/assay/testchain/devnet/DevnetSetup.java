@@ -12,9 +12,9 @@ import network.assay.contracts.client.send.SenderConfig;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.protocol.Address;
 
-/** The contracts' plan and the first funds of a development network. */
+/** Builds a development network's deployment plan, and funds its accounts. */
 record DevnetSetup(DevnetLayout layout, DevnetFiles files, List<ProviderSetup> providers) {
-  /** More than the longest job and its dispute take. */
+  /** The unbonding period, which exceeds the longest job plus its dispute. */
   private static final long UNBONDING_S = 6 * 3_600;
 
   void fund(RpcEndpoints rpc, AssayContracts contracts, TransactionSender sender) {

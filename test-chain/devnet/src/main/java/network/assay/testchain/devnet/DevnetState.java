@@ -13,10 +13,10 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What a running development network says of itself, in {@code devnet.json} of its folder.
+ * The description of a running development network, stored as {@code devnet.json} in its folder.
  *
- * @param startedAtMs of the process: with the pid it names one process, not its successor under the
- *     same number
+ * @param startedAtMs the process's start time, which distinguishes it from a later process with the
+ *     same pid
  */
 public record DevnetState(
     long pid,
@@ -67,7 +67,7 @@ public record DevnetState(
     }
   }
 
-  /** The process, if it is still the one that wrote this. */
+  /** Returns the network's process, if it is still running. */
   Optional<ProcessHandle> process() {
     return ProcessHandle.of(pid)
         .filter(ProcessHandle::isAlive)
@@ -75,8 +75,8 @@ public record DevnetState(
   }
 
   /**
-   * The chain's process, if it is still one of Anvil or Besu: left behind where the network was
-   * killed.
+   * Returns the Anvil or Besu process if it is still running, as it is after the network's process
+   * was killed.
    */
   Optional<ProcessHandle> chainProcess() {
     return ProcessHandle.of(chainPid)

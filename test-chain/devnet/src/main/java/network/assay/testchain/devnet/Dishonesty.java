@@ -9,20 +9,20 @@ import network.assay.agent.runtime.EmbeddingsRuntime;
 import network.assay.oracle.replay.ModelRegistry;
 
 /**
- * What bad providers do, as wrappers around an honest agent's ports; it exists here and nowhere
- * else.
+ * Wrappers around an honest agent's ports that simulate misbehaving providers. They are not part of
+ * the production agent.
  */
 public final class Dishonesty {
   private Dishonesty() {}
 
-  /** Declares fp32 and runs weights of eight bits, which are cheaper. */
+  /** Declares fp32 weights, but runs the cheaper int8 weights. */
   public static UnaryOperator<Ports> coarserModel() {
     return ports ->
         ports.withRuntime(
             EmbeddingsRuntime.load(Map.of(ModelRegistry.MINI_LM_FP32, ModelRegistry.MINI_LM_INT8)));
   }
 
-  /** Offers, stays connected, and says nothing to any assignment: a machine that hangs. */
+  /** Simulates a hung machine, which offers and stays connected but ignores all assignments. */
   public static UnaryOperator<Ports> neverAnswers() {
     return ports -> ports.withAcceptance(ticket -> hang());
   }

@@ -16,7 +16,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.OracleRegistration;
 import network.assay.contracts.protocol.Secp256k1;
 
-/** Gives a development network's accounts gas money and test dollars. */
+/** Funds a development network's accounts with ETH for gas and with test dollars. */
 final class Funding {
   private static final BigInteger ETHER = BigInteger.TEN.pow(18);
   private static final BigInteger GAS_MONEY = ETHER.multiply(BigInteger.valueOf(100));
@@ -44,7 +44,7 @@ final class Funding {
             .toList());
   }
 
-  /** Puts the least stake behind each oracle's key; the funder answers for all of them. */
+  /** Registers each oracle key with the minimum stake. The funder is the operator of all. */
   void bonds(AssayContracts contracts, List<Secp256k1.PrivateKey> oracles, long nowS) {
     OracleStakeCalls stake = contracts.oracleStake();
     BigInteger each = stake.params().bondMin();

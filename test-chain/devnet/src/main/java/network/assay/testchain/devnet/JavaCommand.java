@@ -4,7 +4,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How to start another Java process like this one: same Java, same class path, lean options. */
+/** Builds the command for a lightweight child JVM with this process's Java and class path. */
 final class JavaCommand {
   private JavaCommand() {}
 

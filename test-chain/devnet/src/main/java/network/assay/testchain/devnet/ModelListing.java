@@ -24,8 +24,8 @@ import network.assay.oracle.replay.ModelRegistry;
 import network.assay.oracle.verify.work.Band;
 
 /**
- * Puts the models that this build serves on the network's own list, as a protocol team does: by a
- * proposal that waits its time in the timelock.
+ * Lists this build's models in the network's registry through governance proposals, which wait in
+ * the timelock as they would in production.
  */
 final class ModelListing {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -43,7 +43,7 @@ final class ModelListing {
     this.sender = sender;
   }
 
-  /** The transactions that propose them all and start the timelock. */
+  /** Returns the transactions that propose all models and start the timelock. */
   List<TxIntent> propose() {
     List<TxIntent> intents = new ArrayList<>();
     GovernanceCalls governance = contracts.governance();
@@ -71,7 +71,7 @@ final class ModelListing {
         (int) Band.MARGIN);
   }
 
-  /** Carries out what was proposed, as soon as the chain's time allows. */
+  /** Executes the proposals as soon as the timelock allows. */
   void carryOut() {
     List<Callable<Boolean>> tasks = new ArrayList<>();
     proposals.forEach(each -> tasks.add(() -> Waiting.within(LIMIT, () -> tryToCarryOut(each))));
@@ -98,7 +98,7 @@ final class ModelListing {
     }
   }
 
-  /** Before the timelock's delay is over, the sender refuses it. */
+  /** Tries to execute a proposal. Returns false while the timelock's delay has not passed. */
   private boolean tryToCarryOut(Proposal proposal) {
     String id = proposal.call().id() + "/" + tries.getAndIncrement();
     return sent(contracts.governance().carryOut(id, proposal.call(), proposal.salt()))

@@ -9,7 +9,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Runs tasks side by side and waits for all; the first failure is thrown once every task has ended.
+ * Runs tasks in parallel and waits for all of them. The first failure is thrown after every task
+ * has ended.
  */
 public final class Parallel {
   private Parallel() {}

@@ -5,8 +5,8 @@ import java.util.Locale;
 import network.assay.contracts.support.PrintableText;
 
 /**
- * Tells a person what happens, with the seconds since the start; never on standard output, which
- * belongs to the result.
+ * Prints progress messages with the seconds since the start. They never go to standard output,
+ * which is reserved for the result.
  */
 public final class Progress {
   private static final String INDENT = " ".repeat(10) + "> ";
@@ -16,7 +16,7 @@ public final class Progress {
   private final long startNs = System.nanoTime();
   private boolean streaming;
 
-  /** Prints details too. */
+  /** Creates a verbose instance, which also prints details. */
   public Progress(PrintWriter out) {
     this(out, true);
   }

@@ -8,18 +8,18 @@ import java.util.function.UnaryOperator;
 import network.assay.agent.execute.Ports;
 
 /**
- * One provider of a development network.
+ * The configuration of one provider in a development network.
  *
- * @param name of its folder and in tables
- * @param deviceClass name of the class that it claims
- * @param price of a job, token base units
- * @param concurrentMax jobs at once
- * @param ports what a dishonest or broken one does differently; identity for an honest one
- * @param simulatesTee whether it offers ATTESTED with the simulator, whose root this network's
- *     oracles then believe
- * @param containers where it takes containers of strangers, and which images it has
- * @param answersChallenges whether the oracles challenge its class, and it answers by its processor
- * @param exactWork whether it multiplies matrices and trains networks, too
+ * @param name the name of its folder, also shown in tables
+ * @param deviceClass the name of the device class that it claims
+ * @param price the price of a job, in token base units
+ * @param concurrentMax the maximum number of concurrent jobs
+ * @param ports wraps the agent's ports to simulate misbehaviour; the identity if it is honest
+ * @param simulatesTee whether it offers ATTESTED with the TEE simulator, whose root certificate
+ *     this network's oracles then trust
+ * @param containers its container settings, if it runs consumers' containers
+ * @param answersChallenges whether it answers GPU challenges for its class, on the CPU
+ * @param exactWork whether it also runs matrix and training jobs
  * @param tokens how it sells open-weight models, if it does
  * @param measured whether the oracles measure its uptime and bandwidth
  */
@@ -37,12 +37,12 @@ public record ProviderSetup(
     boolean measured) {
 
   /**
-   * Containers of one provider.
+   * The container settings of one provider.
    *
    * @param engine podman, bubblewrap or auto
-   * @param state a folder that others may pass
-   * @param images folder of OCI layouts
-   * @param pricePerSecond of containers that are paid so, token base units; empty: none are
+   * @param state the state folder, which other users must be able to traverse
+   * @param images a folder of OCI layouts
+   * @param pricePerSecond in token base units; empty if it offers no metered containers
    */
   public record ContainerSetup(
       String engine,
@@ -51,7 +51,7 @@ public record ProviderSetup(
       Optional<BigInteger> pricePerSecond,
       boolean trustConsumers,
       Map<String, Object> optIns) {
-    /** With the strict sandbox alone. */
+    /** Creates settings without opt-in features, so only the strict sandbox is offered. */
     public ContainerSetup(
         String engine,
         Path state,
@@ -62,7 +62,7 @@ public record ProviderSetup(
     }
 
     /**
-     * With podman, a writable root, outgoing traffic and rentals.
+     * Returns a copy with podman, a writable root, outgoing traffic and rentals.
      *
      * @param openNetwork the section of that name in agent.json
      */
@@ -71,25 +71,25 @@ public record ProviderSetup(
       return new ContainerSetup("podman", state, images, pricePerSecond, trustConsumers, all);
     }
 
-    /** With podman and a writable root. */
+    /** Returns a copy with podman and a writable root. */
     public ContainerSetup writable() {
       return new ContainerSetup(
           "podman", state, images, pricePerSecond, trustConsumers, Map.of("writableRoot", true));
     }
 
-    /** Of a provider that also takes payment on acceptance. */
+    /** Creates settings for a provider that also sells jobs that are paid on acceptance. */
     public ContainerSetup(
         String engine, Path state, Path images, Optional<BigInteger> pricePerSecond) {
       this(engine, state, images, pricePerSecond, true);
     }
 
-    /** At the provider's fixed price alone. */
+    /** Creates settings for fixed-price jobs only. */
     public ContainerSetup(String engine, Path state, Path images) {
       this(engine, state, images, Optional.empty());
     }
   }
 
-  /** One without trusted hardware. */
+  /** Creates a provider without a TEE or any other optional feature. */
   public ProviderSetup(
       String name,
       String deviceClass,
@@ -110,13 +110,12 @@ public record ProviderSetup(
         false);
   }
 
-  /** One that does what it says. */
   public static ProviderSetup honest(
       String name, String deviceClass, BigInteger price, int concurrentMax) {
     return new ProviderSetup(name, deviceClass, price, concurrentMax, ports -> ports);
   }
 
-  /** The same with a simulated TEE. */
+  /** Returns a copy with a simulated TEE. */
   public ProviderSetup withSimulatedTee() {
     return new ProviderSetup(
         name,
@@ -132,7 +131,7 @@ public record ProviderSetup(
         measured);
   }
 
-  /** The same taking containers, too. */
+  /** Returns a copy that also runs containers. */
   public ProviderSetup withContainers(ContainerSetup setup) {
     return new ProviderSetup(
         name,
@@ -148,7 +147,7 @@ public record ProviderSetup(
         measured);
   }
 
-  /** The same answering GPU challenges. */
+  /** Returns a copy that answers GPU challenges. */
   public ProviderSetup withChallenges() {
     return new ProviderSetup(
         name,
@@ -164,7 +163,7 @@ public record ProviderSetup(
         measured);
   }
 
-  /** The same taking matrix work and trainings, too. */
+  /** Returns a copy that also runs matrix and training jobs. */
   public ProviderSetup withExactWork() {
     return new ProviderSetup(
         name,
@@ -180,7 +179,7 @@ public record ProviderSetup(
         measured);
   }
 
-  /** The same selling open-weight models by the token, too. */
+  /** Returns a copy that also sells open-weight models by the token. */
   public ProviderSetup selling(TokenSales sales) {
     return new ProviderSetup(
         name,

@@ -16,13 +16,13 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A development network's simulated TEE: a secret of its own, the root that follows from it, and
- * the policy with which its oracles judge. Nothing outside this network believes it.
+ * A development network's simulated TEE: a random secret, the root certificate derived from it, and
+ * the oracles' policy for it. No other network trusts this root.
  */
 public final class SimulatedHardware {
   private SimulatedHardware() {}
 
-  /** The oracles' setting; writes the files that it names. */
+  /** Writes the root and policy files, and returns the oracles' attestation settings. */
   public static Map<String, Object> write(DevnetLayout layout) {
     Path folder = DevnetFiles.made(layout.folder().resolve("simulator"));
     Path root = folder.resolve("root.pem");
@@ -44,7 +44,7 @@ public final class SimulatedHardware {
         Simulator.SENTENCE);
   }
 
-  /** The agent's setting. */
+  /** Returns the {@code tee} section of an agent's configuration. */
   public static Map<String, Object> tee(DevnetLayout layout, boolean containers) {
     var _ = secret(layout);
     return Map.of(

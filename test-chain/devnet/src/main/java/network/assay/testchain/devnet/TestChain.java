@@ -10,13 +10,13 @@ import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.pay.UptoPayment;
 import network.assay.testchain.devnet.besu.BesuLocator;
 
-/** A chain of our own on loopback, for development only. Blocks come every second. */
+/** A local chain on the loopback interface, for development only. It mines a block a second. */
 public interface TestChain extends AutoCloseable {
   /** Which software runs the chain. */
   enum Kind {
     ANVIL,
     BESU,
-    /** The only one with Amsterdam rules. */
+    /** The only kind that supports Ethereum's Amsterdam rules. */
     HARDHAT;
 
     public static Kind parse(String text) {
@@ -61,16 +61,16 @@ public interface TestChain extends AutoCloseable {
 
   long CHAIN_ID = 31337;
 
-  /** What other chains have at these addresses, for x402's scheme upto. */
+  /** Substitutes for the contracts that x402's "upto" scheme expects, as bytecode by address. */
   Map<Address, String> STAND_INS =
       Map.of(UptoPayment.PERMIT2, StandIns.PERMIT2, UptoPayment.PROXY, StandIns.UPTO_PROXY);
 
   Kind kind();
 
-  /** JSON-RPC over HTTP. */
+  /** Returns the URL of the chain's JSON-RPC endpoint. */
   URI rpc();
 
-  /** What runs, with its version, for the report. */
+  /** Returns the name and version of the chain's software. */
   String version();
 
   long pid();
@@ -85,9 +85,9 @@ public interface TestChain extends AutoCloseable {
   void close();
 
   /**
-   * Starts a chain whose only money is {@code funder}'s.
+   * Starts a chain and gives {@code funder} its ETH.
    *
-   * @param folder for data and logs
+   * @param folder the folder for data and logs
    */
   static TestChain start(Kind kind, Path folder, Address funder) {
     return switch (kind) {
@@ -97,12 +97,12 @@ public interface TestChain extends AutoCloseable {
     };
   }
 
-  /** An Anvil that mines each transaction at once and asks for no signatures, for measuring gas. */
+  /** Starts an Anvil for measuring gas, which mines instantly and requires no signatures. */
   static TestChain startInstant(Path folder, Address funder) {
     return AnvilChain.startInstant(folder, funder);
   }
 
-  /** The same that saves nothing: with many thousand jobs, saving takes a core and gigabytes. */
+  /** Like {@code startInstant}, but saves no state, which is costly with thousands of jobs. */
   static TestChain startUnsaved(Path folder, Address funder) {
     return AnvilChain.startUnsaved(folder, funder);
   }

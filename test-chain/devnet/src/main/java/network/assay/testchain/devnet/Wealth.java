@@ -8,8 +8,8 @@ import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.protocol.Address;
 
 /**
- * All that an account owns in test dollars: wallet, credit, stake, and what ripens in buckets. Base
- * units.
+ * Sums an account's test dollars in base units: its wallet, credit, stake, and the pending and
+ * claimable amounts in its buckets.
  */
 public final class Wealth {
   private Wealth() {}

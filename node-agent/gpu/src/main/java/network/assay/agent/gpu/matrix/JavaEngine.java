@@ -120,6 +120,6 @@ public final class JavaEngine extends CpuEngine {
 
   @Override
   public void close() {
-    // Nothing is held between rounds.
+    // This engine holds no resources.
   }
 }

@@ -11,7 +11,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/** Runs {@link AttestBenchmark} for one operation: short iterations, one fork, bounded time. */
+/** Runs {@link AttestBenchmark} for one operation, with one fork and short iterations. */
 final class JmhRun {
   private static final int WARMUPS = 1;
 

@@ -12,8 +12,8 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * contracts/gas.json: the committed figures, with each goal's distance. Written by {@code assay
- * bench gas --write}.
+ * The file contracts/gas.json, with the committed gas figures and their goals. It is written by
+ * {@code assay bench gas --write}.
  */
 record GasFile(Map<String, Long> gas, List<BenchReport.Goal> goals) {
   private static final JsonMapper JSON =

@@ -36,7 +36,7 @@ final class GasJobs {
   static final BigInteger DOLLAR = BigInteger.valueOf(1_000_000);
   static final int OPENED_AT_ONCE = 50;
 
-  /** Payment lanes. */
+  /** The ids of the payment methods (lanes). */
   private static final int PRIOR_BALANCE = 0;
 
   private static final int EIP3009 = 1;

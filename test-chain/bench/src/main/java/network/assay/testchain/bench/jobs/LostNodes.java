@@ -63,7 +63,7 @@ final class LostNodes implements AutoCloseable {
     List<Long> times = new ArrayList<>();
     JobRequest request = LiveJobs.request(HANGING, SHORT);
     for (int i = 0; i < jobs; i++) {
-      devnet.stopAgent("other"); // so that the silent one is quoted, and asked first
+      devnet.stopAgent("other"); // so the silent provider is quoted and asked first
       LiveJobs.awaitPrice(consumer, request, DEAR);
       ConsumerClient.Quote quote = consumer.quote(request);
       devnet.startAgent("other");
@@ -93,7 +93,7 @@ final class LostNodes implements AutoCloseable {
     JobRequest request = LiveJobs.request(MUTE, SHORT);
     for (int i = 0; i < jobs; i++) {
       LiveJobs.awaitPrice(consumer, request, CHEAP);
-      devnet.stopAgent("helper"); // so that the mute one gets it
+      devnet.stopAgent("helper"); // so that the mute provider gets the job
       LiveJobs.awaitPrice(consumer, request, DEAR);
       String order = consumer.submit(consumer.quote(request)).orderHash().hex();
       LiveJobs.awaitState(consumer, order, Set.of("ASSIGNED"), 1);

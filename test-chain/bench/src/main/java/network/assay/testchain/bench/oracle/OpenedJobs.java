@@ -29,7 +29,7 @@ import network.assay.testchain.bench.gas.GasChain;
  * The keys are derived from public strings.
  */
 final class OpenedJobs {
-  /** A cent. */
+  /** The price of each job: one cent, in token base units. */
   private static final BigInteger PRICE = BigInteger.valueOf(10_000);
 
   private static final BigInteger FUNDS = BigInteger.valueOf(5_000_000_000L);

@@ -25,7 +25,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A client with an open session; signs vouchers, and sends requests with or without one. */
+/** A client with an open session, which signs vouchers and sends paid requests. */
 final class Wallet {
   private static final JsonMapper JSON = JsonMapper.shared();
   private static final byte[] BODY =

@@ -2,7 +2,7 @@ package network.assay.testchain.bench.scheduler;
 
 import java.util.Arrays;
 
-/** Durations in nanoseconds; of more than a million only the first million are kept. */
+/** Collects durations in nanoseconds, and keeps at most the first million. */
 final class Samples {
   private static final int MAX = 1_000_000;
 

@@ -8,7 +8,7 @@ import network.assay.testchain.fixtures.PublicData;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code assay bench scheduler}: placements with GPU constraints in one thread. */
+/** {@code assay bench scheduler}: measures job placements with GPU constraints in one thread. */
 @Command(
     name = "scheduler",
     description = {

@@ -57,7 +57,7 @@ record SampleWork(WorkCommit commit, MatrixDraw draw, byte[] opening) {
   }
 
   /** A row of A and the resulting row of C, which is filled one entry at a time. */
-  @SuppressWarnings("ArrayRecordComponent") // filled here, never compared
+  @SuppressWarnings("ArrayRecordComponent") // the record is never compared or hashed
   private record Row(short[] operands, int[] entries) {
     void fill(int column, short[] b) {
       int sum = 0;
