@@ -30,15 +30,15 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
-/** What happens to a job, live: {@code GET /v1/jobs/ID/stream}; what was said, afterwards. */
+/** Serves a job's live updates at {@code GET /v1/jobs/ID/stream}, and its log and events. */
 @RestController
 public class StreamController {
-  /** Each holds a connection and a thread that sleeps. */
+  /** The most open streams. Each uses a connection and a virtual thread. */
   private static final int STREAMS_MAX = 200;
 
   private static final int LINES_AT_ONCE = 500;
 
-  /** Also what a lost ring left behind; and a sign of life for proxies. */
+  /** The polling interval, which covers lost notifications and keeps proxies from timing out. */
   private static final long LOOK_EVERY_MS = 2_000;
 
   private final Database database;
@@ -60,10 +60,9 @@ public class StreamController {
   }
 
   /**
-   * Server-sent events: {@code state} where it changed, {@code log} for each line (its id is the
-   * line's number: a client that comes back with Last-Event-ID goes on behind it), {@code usage}
-   * for what it used so far, {@code now} once all that was there before is told, {@code end} when
-   * nothing more will come.
+   * Streams server-sent events: {@code state} on each change, {@code log} for each line, {@code
+   * usage} for resource use, {@code now} once the backlog is sent, and {@code end} when the job is
+   * finished. A log event's id is its line number, so a client can resume with Last-Event-ID.
    */
   @Operation(summary = "Server-sent events: state, log, usage, now, end")
   @ApiResponse(
@@ -99,7 +98,7 @@ public class StreamController {
     return out;
   }
 
-  /** Wakes one stream. */
+  /** Wakes a stream's thread when its job changes or the stream closes. */
   private static final class Waker implements ChangeNotifier.Listener {
     private final Semaphore rung = new Semaphore(0);
     private volatile boolean closed;
@@ -160,7 +159,7 @@ public class StreamController {
       }
       out.complete();
     } catch (IOException | IllegalStateException e) {
-      out.complete(); // the client went away
+      out.complete(); // The client disconnected.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
@@ -186,7 +185,7 @@ public class StreamController {
     }
   }
 
-  /** What it used so far, where that is new; of a job that is over its receipt tells. */
+  /** Sends the resource usage if it changed. A finished job's usage is in its receipt. */
   private Optional<Usage> usage(JobQueryService.Live live, Optional<Usage> told, SseEmitter out)
       throws IOException {
     Optional<Usage> now = database.transaction(tx -> Usage.of(tx, live.jobId()));

@@ -23,15 +23,14 @@ import network.assay.coordinator.app.store.Call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the coordinator asks of the chain. Every read is of the newest block; what is decided by one
- * is decided again by the contract, so a stale or false answer costs a refused transaction, never
- * money.
+ * The coordinator's interface to the chain. Reads use the newest block. The contracts repeat every
+ * check, so a stale or false response can cause a reverted transaction, but no loss of funds.
  *
- * <p>All reads throw {@link ChainUnavailable} where no endpoint answers.
+ * <p>All reads throw {@link ChainUnavailable} if no RPC endpoint responds.
  */
 public interface Chain extends DeviceUse, TokenLedger {
 
-  /** No endpoint answers now; the caller may try again. */
+  /** Thrown when no RPC endpoint responds. The caller may retry. */
   final class ChainUnavailable extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -40,7 +39,7 @@ public interface Chain extends DeviceUse, TokenLedger {
     }
   }
 
-  /** The market's bounds; see IJobMarket.Params for the units. */
+  /** The market contract's fee and limits; see IJobMarket.Params for the units. */
   record Bounds(
       int feeBps,
       long bucketS,
@@ -50,14 +49,14 @@ public interface Chain extends DeviceUse, TokenLedger {
       long orderWindowMaxS,
       int attemptsMaxMax) {}
 
-  /** A registered device; {@code provider} zero for an unknown one. */
+  /** A device's registration. {@code provider} is zero for an unknown device. */
   record Device(Address provider, boolean active, Bytes32 deviceClass) {}
 
   Deployment deployment();
 
   Bounds bounds();
 
-  /** Our key's address: the matcher of Orders, the sender of transactions. */
+  /** Returns the coordinator's address, which is the Orders' matcher and sends transactions. */
   Address self();
 
   /** Chain time: the newest block's timestamp, Unix seconds. */
@@ -88,9 +87,10 @@ public interface Chain extends DeviceUse, TokenLedger {
   }
 
   /**
-   * Call it before accepting a payment: without gas, the order would wait until someone sends some.
+   * Checks that the coordinator has gas. Call it before accepting a payment, or the order may
+   * stall.
    *
-   * @throws RefusedException COORDINATOR_OUT_OF_GAS
+   * @throws RefusedException with COORDINATOR_OUT_OF_GAS if it has too little
    */
   default void requireGas() {}
 
@@ -98,7 +98,7 @@ public interface Chain extends DeviceUse, TokenLedger {
     return GasAllowance.UNLIMITED;
   }
 
-  /** The highest fixed price that the provider's stake is a standing bond for; empty for any. */
+  /** Returns the highest fixed price that the provider's stake covers; empty for no limit. */
   default Optional<BigInteger> jobPriceMax(Address provider) {
     return Optional.empty();
   }
@@ -106,15 +106,15 @@ public interface Chain extends DeviceUse, TokenLedger {
   /** The stored state of a job, NONE for an unknown one. */
   JobState state(long jobId);
 
-  /** The market of metered jobs; empty where the deployment has none. */
+  /** Returns the market for metered jobs, or empty if the deployment has none. */
   default Optional<MeteredMarket> metered() {
     return Optional.empty();
   }
 
   /**
-   * The market that offers of this unit are joined in.
+   * Returns the market contract that handles offers of this unit.
    *
-   * @throws ProtocolException UNKNOWN_MARKET where there is none
+   * @throws ProtocolException with UNKNOWN_MARKET if there is none
    */
   default DeviceUse market(int unit) {
     return unit == Offer.FIXED
@@ -127,10 +127,10 @@ public interface Chain extends DeviceUse, TokenLedger {
 
   Device device(Address device);
 
-  /** What the account may take out of the vault by a transaction of its own. */
+  /** Returns the account's withdrawable balance in the vault. */
   BigInteger credit(Address account);
 
-  /** Whether a contract is there; one that is stays. */
+  /** Returns whether the address has contract code. Deployed code is assumed to be permanent. */
   boolean hasCode(Address at);
 
   default PayerSignatures signatures() {
@@ -138,38 +138,38 @@ public interface Chain extends DeviceUse, TokenLedger {
   }
 
   /**
-   * Whether the token takes a signature of this account's own key as its payment (EIP-3009). Not so
-   * of contracts, of an EIP-7702 account whose delegate rejects it, or where the token knows no
-   * such thing.
+   * Returns whether the account can pay with a signature of its own key (EIP-3009). It is false for
+   * contracts, for an EIP-7702 account whose delegate rejects the signature, and for tokens without
+   * EIP-3009.
    */
   default boolean paysBySignature(Address account) {
     return true;
   }
 
   /**
-   * The nonce of the account's next permit (EIP-2612). Empty of contracts, and where the token
-   * knows no such thing.
+   * Returns the nonce of the account's next permit (EIP-2612), or empty if the account is a
+   * contract or the token has no permits.
    */
   Optional<BigInteger> permitNonce(Address account);
 
-  /** What the account allows the vault to take of its token. */
+  /** Returns the token allowance that the account has granted to the vault. */
   BigInteger vaultAllowance(Address account);
 
-  /** What {@code claim(account)} would move to its credit now. */
+  /** Returns the amount that {@code claim(account)} would add to the account's credit now. */
   BigInteger claimable(Address account);
 
-  /** Why our own call would revert at the head, as name and arguments; empty where it would not. */
+  /** Simulates the call, and returns its revert error with arguments; empty on success. */
   Optional<String> wouldRevert(Call call);
 
-  /** The arguments of a mined {@code settle} transaction; empty where it is none. */
+  /** Returns the arguments of a mined {@code settle} call; empty for any other transaction. */
   Optional<Settled> settled(String txHash);
 
   Committee committee(long epoch);
 
-  /** Of the committee that new jobs take. */
+  /** Returns the epoch of the committee that judges new jobs. */
   long currentEpoch();
 
-  /** Whether an oracle's key was removed: then it signs nothing any more, in no epoch. */
+  /** Returns whether the oracle's key was removed, which invalidates it in every epoch. */
   boolean isRemoved(Address oracle);
 
   /** The stake behind an oracle's key; empty if the deployment has no such stake. */
@@ -177,62 +177,62 @@ public interface Chain extends DeviceUse, TokenLedger {
     return Optional.empty();
   }
 
-  /** A block by hash and time. */
+  /** A block's hash and timestamp. */
   record Block(Bytes32 hash, long timeS) {}
 
-  /** The first block of this time or later; empty where the chain is not there yet. */
+  /** Returns the first block at or after this time, or empty if there is none yet. */
   Optional<Block> firstBlockFrom(long timeS);
 
-  /** A transaction's input; empty for an unknown one and for one that is too large. */
+  /** Returns a transaction's calldata, or empty if it is unknown or too large. */
   default Optional<byte[]> input(String txHash) {
     return Optional.empty();
   }
 
   /**
-   * Pays and joins. Of a metered job the device's Accept is missing, without which its market
-   * refuses it (WrongSigner): whoever sends this learns all else that is wrong, and no more.
+   * Builds the call that pays for an order and assigns it to the offer. A metered job also needs
+   * the device's Accept, so its call reverts with WrongSigner and only helps to find other errors.
    */
   Call open(Order order, Payment payment, Offer offer, Signature offerSignature);
 
-  /** As {@link #open}, and accepts: with the device's Accept instead of the offer's signature. */
+  /** Like {@link #open}, but with the device's signed Accept, so the job starts at once. */
   Call openAccepted(
       Order order, Payment payment, Offer offer, Bytes32 inputRoot, Signature acceptSignature);
 
-  /** Pays, and joins nothing yet. */
+  /** Builds the call that pays for an order without assigning it to an offer. */
   Call fund(Order order, Payment payment);
 
-  /** Hash of a block; empty where it is not there yet. */
+  /** Returns the block's hash, or empty if the block does not exist yet. */
   Optional<Bytes32> blockHash(long block);
 
   /**
-   * Joins an offer to a funded attempt.
+   * Builds the call that assigns a funded attempt to an offer.
    *
-   * @param amount what the attempt was funded with
+   * @param amount the amount with which the attempt was funded
    */
   Call join(Order order, int attempt, BigInteger amount, Offer offer, Signature offerSignature);
 
   Call retry(Order order, int attempt, Bytes32 offerHash, JobCard card);
 
-  /** The default after the deadline; of a metered job its closing. */
+  /** Builds the call that expires a job after its deadline, or closes a metered job. */
   Call expire(long jobId, JobCard card);
 
   Call slash(long jobId, JobCard card, JobOutcome outcome);
 
-  /** Frees a refunded job's stake lock after its liability window; empty if it holds none. */
+  /** Builds the call that frees a refunded job's stake lock; empty if the job has no lock. */
   default Optional<Call> releaseLock(long jobId, JobCard card) {
     return Optional.empty();
   }
 
   Call claim(Address account);
 
-  /** Whether the contract that ordered the job has its result. */
+  /** Returns whether the job's result was delivered to the contract that ordered it. */
   default boolean isDelivered(long jobId) {
     return false;
   }
 
   /**
-   * Hands the result of a FINAL job to the contract that ordered it; empty where that would not
-   * take it now, or where there is no router.
+   * Builds the call that delivers a FINAL job's result to the contract that ordered it. Returns
+   * empty if the delivery would be rejected now, or if the deployment has no router.
    */
   default Optional<Call> deliver(CallbackCalls.Shown shown) {
     return Optional.empty();

@@ -57,7 +57,7 @@ import network.assay.coordinator.app.store.JobEvent;
 import network.assay.coordinator.app.store.StateCodes;
 import network.assay.coordinator.pay.TransferAuthorization;
 
-/** The chain through the typed contracts. */
+/** Implements {@link Chain} with the typed contract bindings. */
 public final class ContractsChain implements Chain, PaymentCalls {
   private static final int TX_INPUT_BYTES_MAX = 1 << 20;
 
@@ -82,7 +82,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
   private final AtomicReference<BlockPace> pace;
   private final Set<Address> contractsSeen = ConcurrentHashMap.newKeySet();
 
-  /** Reads the market's bounds, which never change. */
+  /** Creates a client that accepts only key signatures and has no limit on gas. */
   public ContractsChain(
       RpcEndpoints rpc, AssayContracts contracts, RevertReasons reasons, Address self) {
     this(
@@ -95,7 +95,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
         Optional::empty);
   }
 
-  /** The same with a check for the signatures of smart wallets, and with the sender's outlook. */
+  /** Reads the block interval and the market's fixed parameters from the chain. */
   public ContractsChain(
       RpcEndpoints rpc,
       AssayContracts contracts,
@@ -185,7 +185,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
 
   @Override
   public void requireGas() {
-    // The sender knows what is pending, but its balance can be minutes old.
+    // The sender's outlook includes pending transactions, but its balance may be old.
     Optional<String> shortfall =
         outlook
             .get()
@@ -317,7 +317,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
     return ask(() -> wallets.takesKeySignature(account));
   }
 
-  /** The token's answer; empty where it has no such function. */
+  /** Calls the token, and returns empty if it does not implement the function. */
   private static <T> Optional<T> ifKnown(Supplier<T> question) {
     return ask(() -> {
       try {
@@ -328,7 +328,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
         }
         throw answer;
       } catch (ProtocolException e) {
-        return Optional.empty(); // a fallback function that answers everything with nothing
+        return Optional.empty(); // A fallback function returned no data.
       }
     });
   }
@@ -363,7 +363,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
     try {
       return inputText(txHash).map(SettlementCalls::parse);
     } catch (ProtocolException e) {
-      return Optional.empty(); // settled through another contract: its calldata is not ours to read
+      return Optional.empty(); // Another contract made the call, so its calldata is unknown.
     }
   }
 
@@ -575,7 +575,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
         : Optional.empty();
   }
 
-  /** A log as an event about a job, where it is one. */
+  /** Decodes a log as a job event, or returns empty if it is any other log. */
   public Optional<JobEvent> event(ChainLog log) {
     return contracts
         .events()
@@ -593,7 +593,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
                 log.transactionHash()));
   }
 
-  /** The members in text; their names are Solidity's. */
+  /** Returns the event's parameters as text, keyed by their Solidity names. */
   private static Map<String, String> values(AssayEvent.AboutJob event) {
     Map<String, String> out = new LinkedHashMap<>();
     for (RecordComponent member : event.getClass().getRecordComponents()) {

@@ -14,7 +14,7 @@ import network.assay.contracts.protocol.TopUp;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.coordinator.app.store.Call;
 
-/** The market of metered jobs through the typed contracts. */
+/** Implements {@link MeteredMarket} with the typed contract bindings. */
 final class ContractsMeteredMarket implements MeteredMarket {
 
   private final AssayContracts contracts;

@@ -3,17 +3,17 @@ package network.assay.coordinator.app.chain;
 import java.math.BigInteger;
 import network.assay.contracts.protocol.Address;
 
-/** What one market has of a device. */
+/** Reads what one market contract has recorded about a device's offers and jobs. */
 public interface DeviceUse {
 
   /**
-   * Sum of the prices that a device's offers were joined for, or of the escrows of its metered
-   * jobs; an offer's volumeMax is a ceiling on it.
+   * Returns the device's volume so far: the sum of its jobs' prices, or of its metered jobs'
+   * escrows. An offer's volumeMax limits this sum.
    */
   BigInteger volumeOf(Address device);
 
   int activeJobs(Address device);
 
-  /** Offers of the device with a smaller nonce (unsigned) are void. */
+  /** Returns the lowest nonce (unsigned) that a valid offer of the device may have. */
   long nonceFloor(Address device);
 }

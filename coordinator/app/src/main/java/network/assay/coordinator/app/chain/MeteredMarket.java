@@ -9,22 +9,22 @@ import network.assay.contracts.protocol.TopUp;
 import network.assay.coordinator.app.store.Call;
 
 /**
- * What the market of metered jobs knows beyond {@link Chain}, whose calls go to the market that
- * their offer or job is of.
+ * The operations that only the market for metered jobs has. Those that both markets share are in
+ * {@link Chain}, which selects the market by the offer or the job id.
  */
 public interface MeteredMarket extends DeviceUse {
 
-  /** State NONE for an unknown one. */
+  /** Returns the job's on-chain record, with state NONE if the job is unknown. */
   RateFacts job(long jobId);
 
   /**
-   * Adds to a running job.
+   * Builds the call that adds funds to a running job.
    *
    * @param payment the consumer's EIP-3009 signature, with the TopUp's digest as nonce
    */
   Call topUp(TopUp topUp, JobCard card, Payment payment);
 
-  /** Ends a running job or session after a short notice. Its consumer must send it. */
+  /** Builds the consumer's call that ends a running job or session after a short notice. */
   Call stop(long jobId);
 
   /** The escrow that the provider's free stake can still secure. */

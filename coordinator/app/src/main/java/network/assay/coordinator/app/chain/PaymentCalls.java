@@ -9,24 +9,24 @@ import network.assay.contracts.protocol.payment.AccountSignature;
 import network.assay.coordinator.app.store.Call;
 import network.assay.coordinator.pay.TransferAuthorization;
 
-/** Calls by which money that a client signed for moves. */
+/** Builds the contract calls that move funds on the basis of a client's signature. */
 public interface PaymentCalls {
-  /** Hands a signed transfer to the token. */
+  /** Builds the call that submits a signed transfer to the token contract. */
   Call transfer(TransferAuthorization authorization, AccountSignature signature);
 
-  /** Sends what waits at an order's deposit address back to its payer. */
+  /** Builds the call that refunds the balance of an order's deposit address to its payer. */
   Call giveBack(Bytes32 orderHash, Address payer, long refundableAt);
 
   /**
    * A session's highest voucher.
    *
-   * @param cumulative what its consumer owes by it, base units
+   * @param cumulative the total that the consumer owes, in base units
    */
   record Owed(long jobId, BigInteger cumulative, Signature voucher) {}
 
-  /** Pays what sessions owe, all by one transaction. */
+  /** Builds one call that claims the vouchers of several sessions. */
   Call claim(List<Owed> vouchers);
 
-  /** Ends a session whose time for claims is over: the rest goes back to its consumer. */
+  /** Builds the call that closes a session after its claim period, and refunds the rest. */
   Call close(long jobId);
 }

@@ -3,27 +3,27 @@ package network.assay.coordinator.app.chain;
 import java.util.concurrent.CompletableFuture;
 import network.assay.coordinator.app.store.Call;
 
-/** Sends transactions of the coordinator's key, each key once whatever crashes. */
+/** Sends the coordinator's transactions, once per idempotency key even across crashes. */
 public interface Sender {
 
-  /** What became of one. */
+  /** The outcome of a transaction. */
   sealed interface Sent {}
 
-  /** Mined and executed. */
+  /** The transaction was mined and succeeded. */
   record Included(String txHash) implements Sent {}
 
   /**
-   * Never will be, or was mined and reverted.
+   * The transaction reverted, or will never be mined.
    *
-   * @param txHash empty where nothing was mined
-   * @param reason the contract's error, or our own
-   * @param detail with its arguments
+   * @param txHash empty if nothing was mined
+   * @param reason the name of the contract's error or of the sender's own
+   * @param detail the error with its arguments
    */
   record Failed(String txHash, String reason, String detail) implements Sent {}
 
   /**
-   * Effects: durable when this returns. The same key again, also after a restart, sends nothing
-   * more and completes with the same end.
+   * Records the transaction durably before returning, and sends it. A repeated key, even after a
+   * restart, sends nothing new and completes with the same outcome.
    */
   CompletableFuture<Sent> send(String key, Call call);
 }

@@ -20,37 +20,39 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.wallet.Invitations;
 import network.assay.coordinator.app.problem.RefusedException;
 
-/** Mints test dollars where anyone may. Only on a development chain does it also give gas. */
+/** Mints test dollars if the token allows it. On a development chain it also gives gas. */
 public final class Faucet {
-  /** That of Anvil and of our Besu; no public chain has it. */
+  /** The id of a development chain (Anvil or the project's Besu). No public chain uses it. */
   public static final long CHAIN_ID = 31_337;
 
-  /** A hundred test dollars, token base units. */
+  /** The amount minted per request: 100 test dollars, in token base units. */
   public static final BigInteger MONEY = BigInteger.valueOf(100_000_000);
 
-  /** A hundredth coin, in wei: enough for some twenty transactions. */
+  /** The gas given per request: 0.01 ETH in wei, enough for about twenty transactions. */
   public static final BigInteger COINS = BigInteger.TEN.pow(16);
 
   private static final long HOUR_MS = 3_600_000;
 
-  /** A development chain's default. Its coins are a hundredth of the coordinator's gas money. */
+  /** The default hourly limit on a development chain, which gives away at most 1 ETH. */
   private static final int DEVELOPMENT_PER_HOUR = 100;
 
-  /** On other chains, one caller gets this part of an hour's addresses. */
+  /** Outside development chains, one caller gets at most the hourly limit divided by this. */
   private static final int CALLER_SHARES = 10;
 
-  /** The faucet leaves the gas of so many calls for sales. */
+  /** The faucet stops when the coordinator has gas for only this many calls, kept for sales. */
   private static final int CALLS_KEPT = 50;
 
   private static final long TIMEOUT_S = 30;
 
-  /** {@code TransactionSender::submit}: the same id is sent once, also after a restart. */
+  /**
+   * Submits a transaction once per id, even across restarts ({@code TransactionSender::submit}).
+   */
   @FunctionalInterface
   public interface Submit {
     CompletableFuture<TxOutcome> submit(TxIntent intent);
   }
 
-  /** {@code MoneyCalls::faucet}, which the test token alone has. */
+  /** Builds the mint call ({@code MoneyCalls::faucet}), which only the test token supports. */
   @FunctionalInterface
   public interface Mint {
     TxIntent make(String id, Address to, BigInteger amount);
@@ -83,7 +85,7 @@ public final class Faucet {
     this.clockMs = clockMs;
   }
 
-  /** The most addresses that get dollars in an hour; 0 where there is no faucet. */
+  /** Returns the most addresses that are funded per hour, or 0 if there is no faucet. */
   public static int perHour(Deployment at, Optional<Integer> configured) {
     boolean isDevelopment = at.chainId() == CHAIN_ID;
     if (Invitations.exist(at) || !(isDevelopment || at.hasTestToken())) {
@@ -97,10 +99,10 @@ public final class Faucet {
   }
 
   /**
-   * Gives once an hour; asking again then tells of the same transactions.
+   * Funds an address at most once an hour. A repeated request returns the same transactions.
    *
-   * @return the transactions' hashes, money first
-   * @throws RefusedException FAUCET_EMPTY, NOT_YET_INCLUDED, NOT_GIVEN
+   * @return the hash of the token transaction, followed by that of the gas transfer, if any
+   * @throws RefusedException with FAUCET_EMPTY, NOT_YET_INCLUDED or NOT_GIVEN
    */
   public List<String> give(Address to, boolean withGas, String caller) {
     if (withGas && !givesGas) {

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a wallet paid for one attempt at an order, with the transactions that moved the money.
  *
- * @param unit of the price: 0 the job, 1 a second, 2 a request
- * @param spec what was ordered; empty where another coordinator took the order, or it was lost
- * @param refunded what returned to the wallet
- * @param carriedOver what paid for the order's next attempt instead
+ * @param unit what the price is for: 0 the job, 1 a second, 2 a request
+ * @param spec the job's specification; empty if another coordinator took the order, or it was lost
+ * @param refunded the amount returned to the wallet
+ * @param carriedOver the amount that funded the order's next attempt instead of being refunded
  */
 public record BookLine(
     Bytes32 orderHash,
@@ -36,9 +36,9 @@ public record BookLine(
     int verdict) {
 
   /**
-   * A wallet's attempts that got their money between two moments, oldest first.
+   * Returns a wallet's attempts that were funded in the given period, oldest first.
    *
-   * @param toS not included
+   * @param toS the end of the period, exclusive
    */
   public static List<BookLine> of(Transaction tx, Address consumer, long fromS, long toS, int max) {
     return tx.sql(

@@ -15,14 +15,14 @@ import network.assay.contracts.service.stats.WorkCounts;
 import network.assay.coordinator.app.store.Transaction;
 
 /**
- * The network between two moments, computed from the jobs that were settled then.
+ * The network's statistics for a period, computed from the jobs that were settled in it.
  *
- * @param through how far the chain was read
- * @param beginS when the first device was registered; the span's beginning where none was
- * @param seenSinceS since when this coordinator watches devices, chain time; none for not yet
- * @param revenue of the nodes that were on offer or had a settled job; none where none was
- * @param classes with the most sold first
- * @param steps one a grain of the span's time line, also those in which nothing was settled
+ * @param through the last block that was read
+ * @param beginS when the first device was registered, or the span's start if there is none
+ * @param seenSinceS the chain time at which recording of devices' online time began, if it has
+ * @param revenue the revenue of the nodes that had an offer or a settled job; empty if none did
+ * @param classes the statistics by device class, most seconds sold first
+ * @param steps one entry for each interval of the span, including those without a settled job
  */
 public record Figures(
     Span span,
@@ -43,26 +43,26 @@ public record Figures(
   public record Through(long block, long atS) {}
 
   /**
-   * Device time, seconds.
+   * Total device time, in seconds.
    *
-   * @param seenS connected to this coordinator with an offer
-   * @param busyS the part of that under an accepted job, even one that failed or expired
-   * @param soldS the part of that which consumers paid for; concurrent jobs count once
+   * @param seenS the time connected to this coordinator with an offer
+   * @param busyS the part of that spent on accepted jobs, including failed and expired ones
+   * @param soldS the part of the busy time that consumers paid for; concurrent jobs count once
    */
   public record Time(long seenS, long busyS, long soldS) {}
 
-  /** What consumers paid per node, in token base units; each a figure that some node reached. */
+  /** Percentiles of revenue per node, in token base units. They are not interpolated. */
   public record Revenue(long nodes, BigInteger p10, BigInteger p50, BigInteger p90) {}
 
   /**
-   * Devices of one class.
+   * The statistics of one device class.
    *
-   * @param models of its cards, as nodes say
+   * @param models the GPU models that its nodes declare
    */
   public record OfClass(
       Bytes32 deviceClass, List<String> models, long nodes, Sums sums, Time time) {}
 
-  /** From a moment on for one grain. */
+  /** The sales in one interval of the time series, which starts at {@code fromS}. */
   public record Step(long fromS, Sums sums, InferenceSales inference) {
     public long soldS() {
       return sums.soldS() + inference.busyS();
@@ -80,21 +80,21 @@ public record Figures(
 
   private static final String SETTLED = " FROM network_settled WHERE ended_s>=? AND ended_s<? ";
 
-  /** What is known through now; none before anything of the chain was read. */
+  /** Returns the last block that was read, or empty if none has been read yet. */
   public static Optional<Through> through(Transaction tx) {
     return tx.sql("SELECT block, at_s FROM network_through")
         .query((row, _) -> new Through(row.getLong(1), row.getLong(2)))
         .optional();
   }
 
-  /** When the first device was registered; none before. */
+  /** Returns when the first device was registered, or empty if there is none. */
   public static Optional<Long> beginS(Transaction tx) {
     return tx.sql("SELECT min(registered_s) FROM network_devices")
         .query((row, _) -> Optional.ofNullable(row.getObject(1, Long.class)))
         .single();
   }
 
-  /** Computes them. It asks for the devices' use last, which may be computed meanwhile. */
+  /** Computes the statistics. It reads {@code devices} last, so that can run in parallel. */
   static Figures of(Transaction tx, Span span, Through through, Supplier<DeviceUse> devices) {
     List<Step> steps = steps(tx, span);
     WorkCounts work = Work.of(tx, span, Optional.empty());

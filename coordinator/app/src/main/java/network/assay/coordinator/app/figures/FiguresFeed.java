@@ -28,7 +28,7 @@ import network.assay.coordinator.app.store.Lease;
 import network.assay.coordinator.app.store.NotifyingTransactions;
 import network.assay.coordinator.app.store.Transaction;
 
-/** Keeps the network's books: every job of every coordinator, as the contracts' events tell it. */
+/** Fills the statistics tables from the contracts' events, for the jobs of all coordinators. */
 public final class FiguresFeed implements ChainHandler {
   private final AssayEvents events;
   private final Set<Address> inferenceMarkets;
@@ -39,14 +39,14 @@ public final class FiguresFeed implements ChainHandler {
     this.inferenceMarkets = inferenceMarkets(at);
   }
 
-  /** The market that an upgrade replaced still clears its windows. */
+  /** Includes the market that an upgrade replaced, because it still clears its windows. */
   private static Set<Address> inferenceMarkets(Deployment at) {
     return Stream.of(InferenceCalls.CONTRACT, InferenceCalls.PREVIOUS)
         .flatMap(name -> at.find(name).stream())
         .collect(Collectors.toSet());
   }
 
-  /** Reads the chain's whole history from the deployment on, then each new block. */
+  /** Creates a follower that reads all blocks since the deployment, then each new block. */
   public static ChainFollower follower(
       Lease lease,
       RpcEndpoints rpc,

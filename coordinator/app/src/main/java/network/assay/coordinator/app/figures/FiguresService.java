@@ -18,17 +18,17 @@ import network.assay.coordinator.app.store.MeasuredDay;
 import network.assay.coordinator.app.store.Transaction;
 
 /**
- * Answers strangers' questions about the network. One is computed at a time and its answer kept for
- * a moment, so that asking costs the database little however many ask.
+ * Serves public queries for network statistics. It computes one query at a time and caches the
+ * result briefly, so that the database's load stays low for any number of clients.
  */
 public final class FiguresService {
   private static final long KEPT_MS = 5_000;
   private static final int KEPT_MAX = 64;
 
-  /** More than the 35 days for which a device's hours are kept. */
+  /** The most hourly rows returned for a device, which exceeds the 35 days that are kept. */
   private static final int HOURS_MAX = 1_000;
 
-  /** Of a span that nobody named. */
+  /** The default length of a period. */
   private static final long STANDARD_S = 30 * 86_400L;
 
   private final Database database;
@@ -43,9 +43,9 @@ public final class FiguresService {
     this.clockMs = clockMs;
   }
 
-  /** A span as it was asked for; what is left out is up to now, and 30 days or since the start. */
+  /** A requested period. By default it ends now, and covers up to 30 days. */
   public record Asked(Optional<Long> fromS, Optional<Long> toS) {
-    /** The newest. */
+    /** The default period, which ends at the newest block. */
     public static final Asked NEWEST = new Asked(Optional.empty(), Optional.empty());
   }
 
@@ -54,12 +54,11 @@ public final class FiguresService {
   private record Jobs(
       Asked span, Optional<Address> device, Optional<JobLine.Cursor> after, int max) {}
 
-  /** All figures of a span. */
   public Figures figures(Asked asked) {
     return keep(asked, this::compute);
   }
 
-  /** The devices' time takes as long as all other figures, so a second connection computes it. */
+  /** Computes device time on a second connection, as it takes as long as all the rest. */
   private Figures compute(Transaction tx, Span span, Figures.Through through) {
     try (ExecutorService thread = Executors.newVirtualThreadPerTaskExecutor()) {
       CompletableFuture<DeviceUse> use =
@@ -72,7 +71,7 @@ public final class FiguresService {
   }
 
   /**
-   * The span that a question is answered for.
+   * A requested period with its defaults resolved.
    *
    * @param beginS when the first device was registered, or else the span's start
    */
@@ -91,7 +90,7 @@ public final class FiguresService {
         asked);
   }
 
-  /** The devices, those who were paid most first. */
+  /** Returns the devices' statistics, highest revenue first. */
   public List<NodeLine> nodes(Asked asked, int max) {
     return keep(new Nodes(asked, max), (tx, span, through) -> NodeLine.of(tx, span, max), asked);
   }
@@ -124,7 +123,7 @@ public final class FiguresService {
 
   private record OneDevice(Asked span, Address device) {}
 
-  /** Refuses a device that is not registered. */
+  /** Returns one device's statistics, or throws UNKNOWN_DEVICE if it is not registered. */
   public Device device(Asked asked, Address device) {
     return keep(new OneDevice(asked, device), (tx, span, _) -> device(tx, span, device), asked);
   }
@@ -143,9 +142,9 @@ public final class FiguresService {
   }
 
   /**
-   * Answers any other question about the last 30 days, under the same limits.
+   * Runs a custom query over the last 30 days, with the same cache and limits.
    *
-   * @param key equal for equal questions, and different for answers of different types
+   * @param key the cache key, which must differ between different queries and result types
    */
   public <T> T recent(Object key, BiFunction<Transaction, Span, T> question) {
     return keep(key, (tx, span, _) -> question.apply(tx, span), Asked.NEWEST);
@@ -160,7 +159,7 @@ public final class FiguresService {
     return keep(asked, question, asked);
   }
 
-  @SuppressWarnings("unchecked") // a key's class tells its answer's
+  @SuppressWarnings("unchecked") // A key's class determines its result's type.
   private synchronized <T> T keep(Object key, Question<T> question, Asked asked) {
     Kept known = kept.get(key);
     if (known != null && known.untilMs > clockMs.getAsLong()) {
@@ -172,7 +171,7 @@ public final class FiguresService {
               Figures.through(tuned(tx)).orElseThrow(FiguresService::nothingRead);
           return question.ask(tx, span(tx, asked, through.atS()), through);
         });
-    kept.remove(key); // so that the newest are the last
+    kept.remove(key); // Reinserting makes the entry the newest in the FIFO cache.
     kept.put(key, new Kept(answer, clockMs.getAsLong() + KEPT_MS));
     return answer;
   }
@@ -181,7 +180,7 @@ public final class FiguresService {
     int _ = tx.sql("SET LOCAL statement_timeout='5s'").update();
     // Compiling these queries takes PostgreSQL longer than running them.
     int _ = tx.sql("SET LOCAL jit=off").update();
-    // Sums by device then fit in memory. Only one question runs at a time.
+    // Lets the sums by device fit in memory. Only one query runs at a time.
     int _ = tx.sql("SET LOCAL work_mem='64MB'").update();
     return tx;
   }
@@ -191,7 +190,7 @@ public final class FiguresService {
         "HISTORY_NOT_READ", "The chain's history has not been read yet. Retry shortly.");
   }
 
-  /** Without a word about it: up to and with the newest block. */
+  /** Resolves the period's defaults. Without an end, it includes the newest block. */
   private static Span span(Transaction tx, Asked asked, long nowS) {
     long toS = asked.toS().orElse(nowS + 1);
     if (asked.fromS().isPresent()) {

@@ -11,10 +11,10 @@ import network.assay.coordinator.app.store.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One settled attempt: what the figures are computed from, with the transactions that prove it.
+ * A settled attempt that the statistics count, with the transactions that prove it.
  *
- * @param verdict {@code VerdictCode.code}, 0 where no quorum judged it
- * @param work what checked the job; null unless it was paid and not slashed
+ * @param verdict {@code VerdictCode.code}, or 0 if the job had no verdict
+ * @param work how the job was verified; null unless it was paid and not slashed
  */
 public record JobLine(
     long jobId,
@@ -33,14 +33,14 @@ public record JobLine(
     long soldS,
     @Nullable WorkKind work) {
 
-  /** Behind this line a page goes on. */
+  /** A pagination cursor, which identifies the last job of the previous page. */
   public record Cursor(long endedS, long jobId) {}
 
   /**
-   * Newest first.
+   * Returns a page of the span's settled jobs, newest first.
    *
-   * @param device none for all
-   * @param after none for the first page
+   * @param device the device to filter by; empty for all
+   * @param after the previous page's cursor; empty for the first page
    */
   public static List<JobLine> of(
       Transaction tx, Span span, Optional<Address> device, Optional<Cursor> after, int max) {

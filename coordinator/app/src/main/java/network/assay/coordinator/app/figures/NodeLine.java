@@ -12,11 +12,11 @@ import network.assay.coordinator.app.store.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One registered device and what it did in a span.
+ * A registered device and its statistics for a period.
  *
- * @param model as it says; empty for nothing said, or never seen here
- * @param seenToS when this coordinator last saw it on offer, chain time; null for never
- * @param retiredS when its provider took it out of service; null for not
+ * @param model the GPU model that it declares; empty if it declares none or never connected here
+ * @param seenToS the chain time when this coordinator last saw it with an offer; null if never
+ * @param retiredS when its provider deactivated it; null if it is active
  */
 public record NodeLine(
     Address device,
@@ -47,12 +47,12 @@ public record NodeLine(
   private static final String ORDER =
       " ORDER BY coalesce(paid, 0)+coalesce(inference_paid, 0) DESC, paid DESC NULLS LAST, to_s DESC NULLS LAST, device";
 
-  /** Highest revenue first. */
+  /** Returns the devices' statistics, highest revenue first. */
   public static List<NodeLine> of(Transaction tx, Span span, int max) {
     return query(tx, span, null, max);
   }
 
-  /** Empty if the device is not registered. */
+  /** Returns one device's statistics, or empty if it is not registered. */
   static Optional<NodeLine> of(Transaction tx, Span span, Address device) {
     return query(tx, span, device, 1).stream().findFirst();
   }

@@ -12,8 +12,8 @@ import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Transaction;
 
 /**
- * Notes how long devices are connected here with an offer, in chain time, so that it compares with
- * the time of their jobs. Nobody proves it: it is what this coordinator saw.
+ * Records how long devices are connected to this coordinator with an offer. It uses chain time, to
+ * be comparable with job durations. These records are observations, and cannot be verified.
  */
 public final class OnlineTimeRecorder {
   private final Database database;
@@ -21,11 +21,11 @@ public final class OnlineTimeRecorder {
   private final Supplier<Set<Address>> connected;
   private final Supplier<Set<Address>> sellingTokens;
 
-  /** Since when, for those that were connected at the last look, too. */
+  /** For each device that was online at the last sample, the start of its current interval. */
   private final Map<Address, Long> since = new HashMap<>();
 
   /**
-   * @param holder names this process's life
+   * @param holder the unique id of this process
    * @param connected the devices that could take a job
    * @param sellingTokens the devices with an inference offer
    */
@@ -40,7 +40,7 @@ public final class OnlineTimeRecorder {
     this.sellingTokens = sellingTokens;
   }
 
-  /** One look; called every few seconds, which is how exact the intervals are. */
+  /** Takes one sample. It runs every few seconds, which sets the intervals' precision. */
   public void step() {
     Set<Address> here = connected.get();
     Set<Address> selling = new HashSet<>(sellingTokens.get());
@@ -51,7 +51,7 @@ public final class OnlineTimeRecorder {
     database.run(tx -> {
       Optional<Long> at =
           tx.sql("SELECT at_s FROM network_through").query((row, _) -> row.getLong(1)).optional();
-      if (at.isPresent()) { // before that the chain has no time for us
+      if (at.isPresent()) { // Chain time is unknown until the first block has been read.
         selling.addAll(selling(tx, here));
         keep(tx, selling, at.get());
       }

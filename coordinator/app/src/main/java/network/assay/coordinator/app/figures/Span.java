@@ -5,12 +5,12 @@ import java.util.stream.LongStream;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * A span of chain time, seconds: from one moment, included, to another, not included.
+ * A period of chain time in seconds, including its start and excluding its end.
  *
- * @param stepS grain of its time line
+ * @param stepS the length of one interval in its time series
  */
 public record Span(long fromS, long toS, long stepS) {
-  /** A year and a day. */
+  /** The longest period: 366 days. */
   public static final long SECONDS_MAX = 366L * 86_400;
 
   private static final int STEPS_MAX = 62;
@@ -25,14 +25,14 @@ public record Span(long fromS, long toS, long stepS) {
     }
   }
 
-  /** The start of each step. The first may lie before the span. */
+  /** Returns the start time of each interval. The first may be before the span's start. */
   public List<Long> steps() {
     return LongStream.iterate(fromS / stepS * stepS, atS -> atS < toS, atS -> atS + stepS)
         .boxed()
         .toList();
   }
 
-  /** With the finest grain that gives at most 62 steps. */
+  /** Creates a span with the shortest interval length that gives at most 62 intervals. */
   public static Span of(long fromS, long toS) {
     for (long stepS : STEPS_S) {
       if ((toS - fromS) / stepS < STEPS_MAX) {

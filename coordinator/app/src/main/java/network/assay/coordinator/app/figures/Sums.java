@@ -7,18 +7,18 @@ import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.app.store.Transaction;
 
 /**
- * What settled jobs come to.
+ * Totals over a set of settled jobs. All amounts are in token base units.
  *
- * @param jobs that ended, however
- * @param accepted of them by a device
- * @param paidJobs that were paid for and not slashed
- * @param judged by a quorum that saw their evidence
- * @param slashedJobs for which stake was taken
- * @param refundedJobs for which nothing was paid and everything came back
- * @param paid by consumers, the market's fee included; token base units, as all amounts
- * @param refunded to consumers, unspent budgets of jobs by the second included
- * @param slashed of providers' stake
- * @param soldS device time that was paid for, seconds
+ * @param jobs the number of jobs that ended, with any outcome
+ * @param accepted the number of jobs that a device accepted
+ * @param paidJobs the number of jobs that were paid for and not slashed
+ * @param judged the number of accepted jobs whose evidence a quorum judged
+ * @param slashedJobs the number of jobs for which stake was slashed
+ * @param refundedJobs the number of jobs that were refunded in full
+ * @param paid the amount that consumers paid, including the market's fee
+ * @param refunded the amount refunded, including the unspent budgets of metered jobs
+ * @param slashed the amount slashed from providers' stakes
+ * @param soldS the device time that was paid for, in seconds
  */
 public record Sums(
     long jobs,
@@ -32,11 +32,10 @@ public record Sums(
     BigInteger slashed,
     long soldS) {
 
-  /** Nothing was settled. */
   static final Sums NOTHING =
       new Sums(0, 0, 0, 0, 0, 0, BigInteger.ZERO, BigInteger.ZERO, BigInteger.ZERO, 0);
 
-  /** Over rows of network_settled. */
+  /** The SQL select list that aggregates rows of network_settled into these totals. */
   static final String COLUMNS =
       " count(job_id) AS jobs, count(*) FILTER (WHERE is_accepted) AS accepted,"
           + " count(*) FILTER (WHERE is_paid) AS paid_jobs,"
@@ -74,12 +73,12 @@ public record Sums(
         soldS + other.soldS);
   }
 
-  /** The settled jobs that an account ordered in the span. */
+  /** Returns the totals of the jobs that a consumer ordered, settled since the span began. */
   public static Sums orderedBy(Transaction tx, Span span, Address consumer) {
     return where(tx, "consumer=? AND ended_s>=?", consumer, span.fromS());
   }
 
-  /** The settled jobs that a provider's devices took in the span. */
+  /** Returns the totals of the jobs of a provider's devices, settled since the span began. */
   public static Sums runBy(Transaction tx, Span span, Address provider) {
     return where(tx, "provider=? AND ended_s>=?", provider, span.fromS());
   }

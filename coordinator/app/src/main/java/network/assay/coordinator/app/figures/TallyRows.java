@@ -12,9 +12,9 @@ import network.assay.contracts.service.stats.JobTally;
 import network.assay.coordinator.app.store.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** The tallies in the database, and how they were before the newest blocks. */
+/** Stores the jobs' tallies, with an undo log for chain reorganisations. */
 final class TallyRows {
-  /** Followers survive reorganisations of 128 blocks, and of up to 5,120 on a fast chain. */
+  /** The undo log's depth. Followers roll back 128 blocks, or up to 5,120 on a fast chain. */
   private static final int UNDO_BLOCKS = 6_000;
 
   private static final String PUT =
@@ -33,7 +33,7 @@ final class TallyRows {
 
   private TallyRows() {}
 
-  /** Those of the jobs, new ones empty, and remembers how they are before the block. */
+  /** Loads or creates the jobs' tallies, and saves their state in the block's undo log. */
   static Map<Long, JobTally> load(Transaction tx, long block, Set<Long> jobs) {
     Long[] ids = jobs.toArray(Long[]::new);
     tx.sql(
@@ -111,7 +111,7 @@ final class TallyRows {
     };
   }
 
-  /** Effects: every tally is as it was after this block. */
+  /** Restores every tally to its state at the end of the given block. */
   static void undoAbove(Transaction tx, long block) {
     tx.sql(
             "DELETE FROM network_jobs WHERE job_id IN (SELECT job_id FROM network_undo WHERE block>?)",

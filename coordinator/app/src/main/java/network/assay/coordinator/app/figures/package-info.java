@@ -1,3 +1,3 @@
-/** What the network sold, paid, refunded and slashed: computed from settled jobs alone. */
+/** Statistics of the network's sales, payments, refunds and slashes, from settled jobs. */
 @org.jspecify.annotations.NullMarked
 package network.assay.coordinator.app.figures;

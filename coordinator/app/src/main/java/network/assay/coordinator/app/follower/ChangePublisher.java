@@ -7,7 +7,9 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.coordinator.app.store.ChangeNotifier;
 
-/** Gathers whose attempts blocks changed, and tells all coordinators once that is committed. */
+/**
+ * Collects the job attempts changed by new blocks and notifies all coordinators after the commit.
+ */
 public final class ChangePublisher implements JobProjection.Changed {
   private final ChangeNotifier notifier;
   private final Set<String> jobs = new HashSet<>();
@@ -23,7 +25,7 @@ public final class ChangePublisher implements JobProjection.Changed {
     changedDevices.forEach(device -> devices.add(device.hex()));
   }
 
-  /** What was gathered is durable now. */
+  /** Publishes the collected changes. Call it after their transaction has committed. */
   public synchronized void committed() {
     notifier.publish("device", List.copyOf(devices));
     notifier.publish("job", List.copyOf(jobs));

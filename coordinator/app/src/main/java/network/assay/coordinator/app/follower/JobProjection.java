@@ -15,11 +15,12 @@ import network.assay.coordinator.app.store.Results;
 import network.assay.coordinator.app.store.Transaction;
 
 /**
- * Brings attempts up to date with the chain, in the same transaction as the follower's checkpoint.
+ * Applies the chain's events to the attempts, in the same database transaction as the chain
+ * follower's checkpoint.
  */
 public final class JobProjection {
 
-  /** Whose attempts changed; told after the block, for those who wait. */
+  /** Receives the jobs and devices that a block or a rollback has changed. */
   @FunctionalInterface
   public interface Changed {
     void changed(Set<Long> jobs, Set<Address> devices);
@@ -35,7 +36,7 @@ public final class JobProjection {
   }
 
   /**
-   * @param rebuilder for a database that was lost
+   * @param rebuilder recovers orders from the chain after the database was lost
    */
   public JobProjection(Changed changed, Optional<OrderRecovery> rebuilder) {
     this.changed = changed;
@@ -43,8 +44,8 @@ public final class JobProjection {
   }
 
   /**
-   * Takes one block's events about jobs, in order. Of strangers' jobs only those are kept that may
-   * still be handed in here.
+   * Applies one block's job events in order. Events of unknown jobs are stored only if their order
+   * may still be submitted to this coordinator.
    */
   public void onBlock(List<JobEvent> events, long atS, Transaction tx) {
     if (events.isEmpty()) {
@@ -66,7 +67,7 @@ public final class JobProjection {
     tell(ours, tx);
   }
 
-  /** The market opens a later attempt of an order of ours under a new id; or we forgot it. */
+  /** Stores an unknown job if it is a retry of a known order, or a recoverable order. */
   private boolean adopt(JobEvent event, List<JobEvent> all, long atS, Transaction tx) {
     Bytes32 orderHash = Bytes32.fromHex(event.value("orderHash"));
     if (Jobs.find(tx, orderHash).isPresent()) {
@@ -78,7 +79,7 @@ public final class JobProjection {
     return rebuilder.isPresent() && rebuilder.get().adopt(event, all, atS, tx);
   }
 
-  /** The chain dropped the blocks above. */
+  /** Undoes the events above {@code toBlock} after a chain reorganisation. */
   public void onRollback(long toBlock, Transaction tx) {
     Set<Long> jobs = new HashSet<>(ChainEvents.dropAbove(tx, toBlock));
     for (long job : jobs) {

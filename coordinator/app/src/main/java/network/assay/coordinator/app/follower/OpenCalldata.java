@@ -13,12 +13,12 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.payment.AccountSignature;
 
 /**
- * What a transaction that opened an order says: the market's {@code open}, {@code openAccepted} and
- * {@code fund} begin with the Order, the payment and (but for fund) the Offer. Believed only as far
- * as its hashes are those of the events.
+ * The arguments decoded from a transaction that opened an order. The market's {@code open}, {@code
+ * openAccepted} and {@code fund} begin with the Order, the payment and (except for fund) the Offer.
+ * They are trusted only if their hashes match those in the events.
  *
- * @param offer with the given hash, where the calldata holds it
- * @param offerSignature where the calldata holds it: {@code open} does
+ * @param offer the offer, if the calldata contains one with the expected hash
+ * @param offerSignature the offer's signature, which only {@code open} contains
  */
 public record OpenCalldata(
     Order order, Payment payment, Optional<Offer> offer, Optional<Signature> offerSignature) {
@@ -26,9 +26,9 @@ public record OpenCalldata(
   private static final int SELECTOR = 4;
 
   /**
-   * Reads a transaction's input.
+   * Decodes a transaction's calldata.
    *
-   * @return empty where it does not open the order of this hash
+   * @return empty if it does not open the order with this hash
    */
   public static Optional<OpenCalldata> parse(
       byte[] input, Bytes32 orderHash, Optional<Bytes32> offerHash, Eip712Domain market) {
@@ -53,7 +53,7 @@ public record OpenCalldata(
       }
       return Optional.empty();
     } catch (ProtocolException | IllegalArgumentException | IndexOutOfBoundsException e) {
-      return Optional.empty(); // another call
+      return Optional.empty(); // This is not an openBatch call.
     }
   }
 
@@ -79,7 +79,7 @@ public record OpenCalldata(
               joined,
               joined.flatMap(o -> offerSignature(input, order + 1 + offer, o, market))));
     } catch (ProtocolException | IllegalArgumentException | IndexOutOfBoundsException e) {
-      return Optional.empty(); // some other contract's call, or made to be misread
+      return Optional.empty(); // The calldata belongs to another call, or is malformed.
     }
   }
 
@@ -92,7 +92,7 @@ public record OpenCalldata(
     return Arrays.copyOfRange(input, begin, end);
   }
 
-  /** A byte offset, relative to the arguments' begin or to a tuple's. */
+  /** Reads an ABI byte offset, which is relative to the start of the arguments or a tuple. */
   private static int offset(byte[] input, int word) {
     BigInteger value = new BigInteger(1, words(input, word, 1));
     if (value.bitLength() > 24 || value.intValue() % WORD != 0) {
@@ -101,7 +101,7 @@ public record OpenCalldata(
     return value.intValue();
   }
 
-  /** A time or a length. */
+  /** Reads a timestamp or a length of at most 40 bits. */
   private static long number(byte[] input, int word) {
     BigInteger value = new BigInteger(1, words(input, word, 1));
     if (value.bitLength() > 40) {
@@ -128,7 +128,7 @@ public record OpenCalldata(
     return found.digest(market).equals(hash.get()) ? Optional.of(found) : Optional.empty();
   }
 
-  /** openAccepted has an inputRoot here, and no signature of the offer. */
+  /** Reads the offer's signature. It is empty for openAccepted, which has an inputRoot here. */
   private static Optional<Signature> offerSignature(
       byte[] input, int word, Offer offer, Eip712Domain market) {
     try {

@@ -14,10 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes up orders of ours that a lost database knew: the chain has them, in the transactions that
- * opened them. With that the keeper ends every job, paid or refunded; the agents that work on them
- * hand their results in as ever. A specification comes back when its consumer sends the order
- * again.
+ * Recovers this coordinator's orders after a database loss, from the calldata of the transactions
+ * that opened them. That is enough for the keeper to see each job paid or refunded, and for agents
+ * to deliver results. A specification is restored when the consumer or the agent resends it.
  */
 public final class OrderRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(OrderRecovery.class);
@@ -29,10 +28,10 @@ public final class OrderRecovery {
   }
 
   /**
-   * Takes an unknown order up where it is ours and old enough.
+   * Stores an unknown order if it names this matcher and its block is in the recovery range.
    *
-   * @param all the block's events: the offer that it joined is named by another one
-   * @return whether it is known now
+   * @param all all events of the block, one of which names the job's offer
+   * @return whether the order was recovered
    */
   boolean adopt(JobEvent event, List<JobEvent> all, long atS, Transaction tx) {
     if (event.block() > Recovery.rebuildTo(tx)) {
@@ -41,7 +40,7 @@ public final class OrderRecovery {
     Bytes32 orderHash = Bytes32.fromHex(event.value("orderHash"));
     int unit = JobIds.unitOf(event.jobId());
     if (event.jobId() != JobIds.of(unit, orderHash, 1)) {
-      return false; // a later attempt of an order that we could not take up
+      return false; // This is a later attempt of an order that was not recovered.
     }
     Optional<Bytes32> offerHash =
         all.stream()

@@ -27,23 +27,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does what anyone may do and nobody else is sure to: defaults after deadlines, the next attempt
- * after a silent device, the slash after a fraud's window, the consumer's claim, the release of a
- * stake lock.
+ * Sends the due transactions that anyone may send, but nobody else is certain to: expiry after a
+ * deadline, a retry after a device's timeout, a slash after a FRAUD verdict's challenge window, the
+ * consumer's claim, and the release of a stake lock.
  */
 public final class JobKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(JobKeeper.class);
 
-  /** A look at each open attempt, a second apart; more than this waits for the next look. */
+  /** The most open attempts processed in one step, earliest deadline first. */
   private static final int OPEN_MAX = 2_000;
 
-  /** The chain refused it so often: somebody must look. */
+  /** After this many failures a transaction is not retried, and needs an operator. */
   private static final int FAILURES_MAX = 10;
 
-  /** After an unpaid order's deadline, for a transaction that is still under way. */
+  /** The grace period after an unpaid order's deadline, in case its transaction is pending. */
   private static final long GIVE_UP_AFTER_S = 120;
 
-  /** A provider's agent releases its own locks, and gets this many blocks to do so. */
+  /** A provider's agent gets this many blocks to release a lock before the keeper does. */
   private static final long RELEASE_AFTER_BLOCKS = 5;
 
   private static final int RELEASES_MAX = 50;
@@ -59,7 +59,7 @@ public final class JobKeeper {
   private final ResultCallbacks callbacks;
 
   /**
-   * @param callbackGasMax most gas of a callback that is delivered from here; 0 for none
+   * @param callbackGasMax the most gas for a callback that this keeper delivers; 0 for none
    */
   public JobKeeper(
       Database database,
@@ -80,7 +80,7 @@ public final class JobKeeper {
     this.replicas = new ReplicaAssigner(database, chain, placer);
   }
 
-  /** One round over everything that is open. */
+  /** Checks the open attempts once, and queues the transactions that are due. */
   public void step() {
     long nowS = chain.nowS();
     desk.dropExpired(nowS);
@@ -137,7 +137,7 @@ public final class JobKeeper {
     }
   }
 
-  /** For a while after a metered job's time there may still be a verdict. */
+  /** Returns false while a late metered job can still get a verdict. */
   private boolean isOver(Attempt attempt, long nowS) {
     return !JobIds.isMetered(attempt.jobId())
         || nowS > chain.metered().orElseThrow().job(attempt.jobId()).closesAt();
@@ -145,7 +145,7 @@ public final class JobKeeper {
 
   private void unpaid(Attempt attempt, long nowS) {
     Job job = job(attempt);
-    // Its consumer funded it on chain, and that event is on the way.
+    // If the consumer funded the order on chain directly, its event is still to be read.
     boolean isFunded =
         job.order().lane() == PaymentMethods.PRIOR_BALANCE
             && job.payment().signature().equals(Signature.NONE);
@@ -155,7 +155,7 @@ public final class JobKeeper {
           Jobs.giveUp(tx, attempt.jobId(), "the order's deadline passed before it was opened"));
       return;
     }
-    // Refused, and we died before another offer was chosen.
+    // Every OPEN transaction failed, and the coordinator crashed before choosing another offer.
     boolean refused =
         !isFunded
             && database.transaction(tx ->
@@ -167,7 +167,7 @@ public final class JobKeeper {
     }
   }
 
-  /** Whether it waits for a node. */
+  /** Expires a late funded attempt. Otherwise returns whether it still needs a node. */
   private boolean funded(Attempt attempt, boolean late) {
     if (late) {
       owe(attempt, Kind.EXPIRE, expire(attempt));
@@ -177,7 +177,7 @@ public final class JobKeeper {
         Outbox.owes(tx, attempt.jobId(), Kind.JOIN) || Outbox.owes(tx, attempt.jobId(), Kind.OPEN));
   }
 
-  /** Nobody accepted: the next attempt where there is one, otherwise the refund. */
+  /** Handles a device that did not accept in time: retries if allowed, otherwise refunds. */
   private void silent(Attempt attempt, long nowS) {
     Job job = job(attempt);
     boolean attemptsLeft = attempt.attempt() < job.order().attemptsMax();
@@ -222,9 +222,7 @@ public final class JobKeeper {
     }
   }
 
-  /**
-   * Nothing is left to do once the contract that ordered the job, where one did, has its result.
-   */
+  /** Settles the attempt, after delivering the result to the order's callback if it has one. */
   private void close(Attempt attempt, long nowS) {
     Job job = job(attempt);
     if (job.order().callback().isZero()
@@ -252,7 +250,7 @@ public final class JobKeeper {
 
   private void owe(Attempt attempt, Kind kind, Call call) {
     if (kind != Kind.CLAIM && movedOn(attempt)) {
-      return; // its event is on the way
+      return; // The state has changed on chain, and that event is still to be read.
     }
     boolean owed =
         database.transaction(tx -> {
@@ -282,7 +280,7 @@ public final class JobKeeper {
         && !(state == JobState.FINAL && attempt.state() == JobState.REPORTED);
   }
 
-  /** For health: what is still open. */
+  /** Returns the unsettled attempts, for the health check. */
   public List<Attempt> open() {
     return database.transaction(tx -> Jobs.open(tx, OPEN_MAX));
   }
