@@ -1,6 +1,6 @@
 package network.assay.contracts.protocol;
 
-/** The device took the job: it fetched the input and its content root is {@code inputRoot}. */
+/** A device's acceptance of a job, whose input has the content root {@code inputRoot}. */
 public record Accept(long jobId, Bytes32 orderHash, Bytes32 offerHash, Bytes32 inputRoot)
     implements TypedStruct {
   public static final StructType TYPE =
@@ -10,7 +10,7 @@ public record Accept(long jobId, Bytes32 orderHash, Bytes32 offerHash, Bytes32 i
     var _ = TYPE.encode(jobId, orderHash, offerHash, inputRoot);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct from its ABI words, and rejects a wrong length or out-of-range values. */
   public static Accept fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new Accept((long) v[0], (Bytes32) v[1], (Bytes32) v[2], (Bytes32) v[3]);

@@ -3,8 +3,8 @@ package network.assay.contracts.protocol;
 import java.util.Optional;
 
 /**
- * The consumer has the result and takes it: what a job of grade ACCEPTED is paid on. Signed by the
- * Order's consumer; {@code resultHash} is that of what he decrypted and checked.
+ * The consumer's approval of a result, on which a job of grade ACCEPTED is paid. The Order's
+ * consumer signs it, and {@code resultHash} identifies the result that it decrypted and checked.
  */
 public record Acceptance(long jobId, Bytes32 resultHash) implements TypedStruct {
   public static final StructType TYPE =
@@ -15,10 +15,11 @@ public record Acceptance(long jobId, Bytes32 resultHash) implements TypedStruct 
   }
 
   /**
-   * What the consumer must sign for a result to be paid. Of a metered job it also binds what came
-   * of the container, and so how long it ran: {@code resultHash = H(result hash ‖ workRoot)}.
+   * Creates the message that the consumer must sign for a result to be paid. For a metered job it
+   * also binds the container's evidence, and so its run time: {@code resultHash = H(result hash ‖
+   * workRoot)}.
    *
-   * @param resultHash as the verdict has it
+   * @param resultHash the result hash of the verdict
    */
   public static Acceptance of(long jobId, Bytes32 resultHash, Bytes32 workRoot) {
     return new Acceptance(
@@ -28,7 +29,7 @@ public record Acceptance(long jobId, Bytes32 resultHash) implements TypedStruct 
             : resultHash);
   }
 
-  /** What the consumer must sign for this work to be paid. */
+  /** Creates the message that the consumer must sign for this work to be paid. */
   public static Acceptance of(WorkCommit commit) {
     return of(
         commit.jobId(),
@@ -36,13 +37,13 @@ public record Acceptance(long jobId, Bytes32 resultHash) implements TypedStruct 
         commit.workRoot());
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct from its ABI words, and rejects a wrong length or out-of-range values. */
   public static Acceptance fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new Acceptance((long) v[0], (Bytes32) v[1]);
   }
 
-  /** An acceptance with its signature, as it travels. */
+  /** An acceptance with its signature, as it is sent over the network. */
   public record Signed(Acceptance message, Signature signature) {
     public static final int SIZE = TYPE.wordsLength() + Signature.SIZE;
 
@@ -50,7 +51,7 @@ public record Acceptance(long jobId, Bytes32 resultHash) implements TypedStruct 
       return Bytes.start().raw(message.words()).raw(signature.toArray()).toArray();
     }
 
-    /** Refuses any other length by name. */
+    /** Decodes a signed acceptance, and rejects a wrong length with WRONG_LENGTH. */
     public static Signed of(byte[] bytes) {
       if (bytes.length != SIZE) {
         throw new ProtocolException("WRONG_LENGTH", SIZE + " bytes", bytes.length);
@@ -65,7 +66,7 @@ public record Acceptance(long jobId, Bytes32 resultHash) implements TypedStruct 
       return Secp256k1.recover(message.digest(market), signature).equals(Optional.of(consumer));
     }
 
-    /** Whether these hostile bytes are {@code want}, signed by {@code consumer}. */
+    /** Whether these untrusted bytes encode {@code want}, signed by {@code consumer}. */
     public static boolean isFor(
         Acceptance want, byte[] bytes, Address consumer, Eip712Domain market) {
       try {

@@ -1,6 +1,9 @@
 package network.assay.contracts.protocol;
 
-/** An oracle stored this bundle durably; {@code drawCommit} fixes its draw. */
+/**
+ * An oracle's statement that it has stored a bundle durably. The field {@code drawCommit} commits
+ * the oracle to its random sample.
+ */
 public record Ack(long epoch, long jobId, Bytes32 bundleHash, Bytes32 drawCommit)
     implements TypedStruct {
   public static final StructType TYPE =
@@ -10,7 +13,7 @@ public record Ack(long epoch, long jobId, Bytes32 bundleHash, Bytes32 drawCommit
     var _ = TYPE.encode(epoch, jobId, bundleHash, drawCommit);
   }
 
-  /** Reads the struct's words; refuses a wrong length and values that do not fit. */
+  /** Decodes the struct from its ABI words, and rejects a wrong length or out-of-range values. */
   public static Ack fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new Ack((long) v[0], (long) v[1], (Bytes32) v[2], (Bytes32) v[3]);

@@ -3,7 +3,7 @@ package network.assay.contracts.protocol;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** A 20-byte Ethereum address. Text form is lower-case; no checksum is demanded of input. */
+/** A 20-byte Ethereum address. It is printed in lower case, and input checksums are not checked. */
 public final class Address implements Comparable<Address> {
   public static final int SIZE = 20;
   public static final Address ZERO = new Address(new byte[SIZE]);
@@ -28,7 +28,7 @@ public final class Address implements Comparable<Address> {
     return new Address(Arrays.copyOfRange(source, offset, offset + SIZE));
   }
 
-  /** Reads an address in any case, as wallets write it. */
+  /** Parses a hexadecimal address in upper, lower or mixed case. */
   public static Address fromHex(String hex) {
     return of(Hex.decode(hex.toLowerCase(Locale.ROOT), SIZE));
   }

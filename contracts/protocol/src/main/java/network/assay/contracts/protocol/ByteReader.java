@@ -3,7 +3,7 @@ package network.assay.contracts.protocol;
 import java.math.BigInteger;
 import java.util.Arrays;
 
-/** Reads what {@link Bytes} wrote; every read is bounded and a short input is refused by name. */
+/** Reads what {@link Bytes} wrote. Reads are bounds-checked, and short input gives TRUNCATED. */
 public final class ByteReader {
   private final byte[] bytes;
   private int at;
@@ -21,7 +21,7 @@ public final class ByteReader {
     return Arrays.copyOfRange(bytes, from, from + length);
   }
 
-  /** Passes over so many bytes, and says where they begin. */
+  /** Advances by this many bytes, and returns the offset at which they begin. */
   private int take(int length) {
     if (length < 0 || length > remaining()) {
       throw new ProtocolException("TRUNCATED", length + " bytes at offset " + at, remaining());
@@ -70,7 +70,7 @@ public final class ByteReader {
     return Float.intBitsToFloat((int) number(4));
   }
 
-  /** A length that must fit what is left and the bound given; refused before anything is copied. */
+  /** Reads a 32-bit length, and rejects one that exceeds the limit or the remaining input. */
   public int length32(int max) {
     long length = u32();
     if (length > max || length > remaining()) {

@@ -212,7 +212,7 @@ public final class ConsumerClient implements AutoCloseable {
     return submit(quote(request));
   }
 
-  /** Like {@link #order}, but submits one order for each replica of a replicated request. */
+  /** Uploads, quotes and submits a request, with one order for each replica if it has any. */
   public List<Submitted> orderAll(JobRequest request) {
     return request.replicas().isEmpty()
         ? List.of(order(request))
@@ -420,7 +420,7 @@ public final class ConsumerClient implements AutoCloseable {
     new LiveLines(api, store).live(id, follow, told);
   }
 
-  /** Like {@link #live}, but only the container's output, without terminal control codes. */
+  /** Streams only the lines that a container wrote, without terminal control codes. */
   public void output(String id, boolean follow, Consumer<LiveLine> told) {
     new LiveLines(api, store).output(id, follow, told);
   }

@@ -29,7 +29,7 @@ public record ExactResult(Workload kind, byte[] input, byte[] plaintext) {
     return MatrixResult.parse(plaintext, input.length);
   }
 
-  /** Returns the file name extension for {@link #toFile}. */
+  /** Returns the extension of the result's file name. */
   public String suffix() {
     if (kind == Workload.TRAINING) {
       return ".npz";

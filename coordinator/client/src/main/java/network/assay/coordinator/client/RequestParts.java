@@ -7,7 +7,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.Grade;
 
-/** A mutable copy of a {@link JobRequest}, used to build a modified request. */
+/** A mutable copy of a job request, used to build a modified request. */
 final class RequestParts {
   byte[] input;
   Bytes32 model;

@@ -1,6 +1,6 @@
 /**
- * What a consumer runs: quote, sign one payment, submit, follow, decrypt, keep the receipt. Trusts
- * the coordinator for nothing but answers.
+ * The consumer's client, which quotes, signs, submits and follows orders, decrypts results and
+ * stores receipts. It checks the coordinator's responses instead of trusting them.
  */
 @NullMarked
 package network.assay.coordinator.client;

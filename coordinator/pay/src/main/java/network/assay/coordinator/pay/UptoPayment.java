@@ -205,7 +205,7 @@ public record UptoPayment(
         .toArray();
   }
 
-  /** Returns the base units that {@link #settle} calldata transfers, or empty for other calls. */
+  /** Returns the base units that settlement calldata transfers, or empty for other calls. */
   public static Optional<BigInteger> moved(byte[] calldata) {
     boolean plain = begins(calldata, SETTLE);
     if (!plain && !begins(calldata, SETTLE_WITH_PERMIT)) {

@@ -22,7 +22,7 @@ import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.JobStatus;
 import network.assay.coordinator.client.OwnerWish;
 
-/** Implements {@link Market} with a {@link ConsumerClient}. */
+/** Implements the audit's market operations with a {@link ConsumerClient}. */
 final class ClientMarket implements Market {
   private final ConsumerClient client;
   private final long endNanos;

@@ -19,7 +19,7 @@ import network.assay.coordinator.client.NpyWriter;
  * Proposal 1; versions 1 to 3 of the format).
  */
 public final class Npy {
-  /** Eight times what the largest input holds: whoever saves small numbers as int64 is heard. */
+  /** Large enough for the biggest job matrix, even if its small entries are saved as int64. */
   private static final long BYTES_MAX = 4L << 20;
 
   private static final byte[] MAGIC = {(byte) 0x93, 'N', 'U', 'M', 'P', 'Y'};
@@ -42,7 +42,7 @@ public final class Npy {
     this.data = data;
   }
 
-  /** Reads a file; refused by its length before it is read. */
+  /** Reads a file, after checking its size against the limit. */
   public static Npy read(Path file) {
     byte[] bytes;
     try {
@@ -59,9 +59,9 @@ public final class Npy {
   }
 
   /**
-   * Parses hostile bytes.
+   * Parses untrusted bytes.
    *
-   * @param name for errors
+   * @param name the file's name, for error messages
    */
   static Npy parse(String name, byte[] bytes) {
     boolean known =
@@ -121,12 +121,12 @@ public final class Npy {
     return type.charAt(1) - '0';
   }
 
-  /** As a person writes it: 3×4. */
+  /** Returns the shape as text, such as 3×4. */
   public String shape() {
     return Arrays.stream(shape).mapToObj(String::valueOf).collect(Collectors.joining("×"));
   }
 
-  /** Rows; refused where it is no matrix. */
+  /** Returns the number of rows, and throws if the array is not a matrix. */
   public int rows() {
     return matrix()[0];
   }
@@ -144,7 +144,7 @@ public final class Npy {
     return shape;
   }
 
-  /** Its numbers, one after the other; refused where it has more than one dimension. */
+  /** Returns the elements of a one-dimensional integer array, and throws for any other array. */
   public long[] integers() {
     if (shape.length != 1) {
       throw new ConsumerException(
@@ -162,7 +162,7 @@ public final class Npy {
     return byColumns ? column * rows() + row : row * columns() + column;
   }
 
-  /** An entry of a matrix of integers; refused where they are floats. */
+  /** Returns an entry of an integer matrix, and throws if the matrix holds floats. */
   public long integer(int row, int column) {
     return integer(place(row, column));
   }
@@ -183,7 +183,7 @@ public final class Npy {
     };
   }
 
-  /** An entry of a matrix of any numbers, in single precision. */
+  /** Returns an entry of a matrix of any numeric type, converted to a float. */
   public float real(int row, int column) {
     int at = place(row, column);
     return switch (type) {

@@ -24,19 +24,19 @@ import network.assay.coordinator.client.ReplicaWish;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What a checked specification of version 2 (docs/reference/job-spec.md) asks of the network. What
- * the network cannot keep is refused by its field, never left out.
+ * The request described by a validated specification of version 2 (docs/reference/job-spec.md). A
+ * field that the network does not support is rejected by name, never ignored.
  *
  * @param container empty for embeddings
- * @param model and precision of embeddings
- * @param files by path below {@code /assay/in}; of embeddings the one text
+ * @param model the embedding model
+ * @param files by path below {@code /assay/in}; for embeddings, the one text
  * @param regions bit set, 0 for anywhere
- * @param priceMax of the job, or of a second, as {@code perSecond} says; token base units
+ * @param priceMax in token base units: per job, or per second if {@code perSecond} is set
  * @param sealInputs whether only a TEE may read the files
- * @param reputationMin of the device, 0 to 1,000
- * @param attemptsMax devices that may be tried; 0 where it does not say
- * @param hardware what the node must say that it has
- * @param replicas of grade replicated
+ * @param reputationMin the device's minimum reputation, 0 to 1,000
+ * @param attemptsMax the most devices to try; 0 if it is not specified
+ * @param hardware the hardware that the device must report
+ * @param replicas present only for the grade replicated
  */
 public record RunnableSpec(
     Optional<ContainerJob> container,
@@ -63,10 +63,10 @@ public record RunnableSpec(
   private static final String OUT = "/assay/out/";
 
   /**
-   * Reads a specification that {@link SpecValidator} found good. Its image must be pinned to a
+   * Reads a specification that {@link SpecValidator} has accepted. Its image must be pinned to a
    * digest.
    *
-   * @param content gives an input's file by its name
+   * @param content maps an input's name to its file
    */
   public static RunnableSpec of(JsonNode spec, Function<String, Path> content) {
     refuseUnkept(spec);
@@ -107,14 +107,14 @@ public record RunnableSpec(
     return spec.path("price").path("unit").asString("job").equals("gpu-second");
   }
 
-  /** By the second: what all the time that it may take costs at most. */
+  /** Returns the cost of the full time limit for a job paid by the second, otherwise empty. */
   public Optional<BigInteger> budget() {
     return container
         .filter(_ -> perSecond)
         .map(job -> priceMax.multiply(BigInteger.valueOf(job.limits().timeS())));
   }
 
-  /** Promises that nobody would keep yet. */
+  /** Rejects the valid fields that the network does not support yet. */
   private static void refuseUnkept(JsonNode spec) {
     List<String> unkept = new ArrayList<>();
     for (JsonNode served : spec.path("network").path("serve")) {
@@ -238,7 +238,7 @@ public record RunnableSpec(
     return out;
   }
 
-  /** The file's length and content root, which must be those that the input declares, if any. */
+  /** Hashes a file, and checks its length and root against any that the input declares. */
   public static ContentHasher content(JsonNode input, Path file) {
     ContentHasher got = hash(file);
     long bytes = input.path("bytes").asLong(got.length());

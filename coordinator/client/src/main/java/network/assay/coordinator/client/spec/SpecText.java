@@ -29,9 +29,9 @@ import tools.jackson.dataformat.yaml.YAMLParser;
 import tools.jackson.dataformat.yaml.YAMLReadFeature;
 
 /**
- * Hostile JSON or YAML, bounded before it is read, as a tree that remembers where each value stood.
- * Repeated keys, anchors and aliases, tags and second documents are refused: they are how texts
- * grow or mean two things.
+ * Parses untrusted JSON or YAML, within size limits, into a tree that records each value's
+ * position. Duplicate keys, anchors, aliases, tags and multiple documents are rejected, because
+ * they allow expansion attacks or make the text ambiguous.
  */
 public final class SpecText {
   public static final int BYTES_MAX = 64 * 1024;
@@ -59,7 +59,7 @@ public final class SpecText {
   private static final Pattern NULLABLE_FIELDS =
       Pattern.compile("/(services|volumes|networks|profiles|x-[^/]*)(/.*)?");
 
-  /** What copying from a web page leaves behind, and a parser reports obscurely. */
+  /** Matches artifacts of copying from a web page, for which parsers give obscure errors. */
   private static final Pattern PASTED = Pattern.compile("(?m)^```|^ *\u00a0|:\u00a0");
 
   private static final Pattern YAML_PLACE = Pattern.compile(", line ([0-9]+), column ([0-9]+)");
@@ -68,7 +68,7 @@ public final class SpecText {
   private final JsonNode tree;
   private int values;
 
-  /** A text that is no specification at all. */
+  /** Thrown if the text cannot be parsed, or exceeds a limit. */
   public static final class Unreadable extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final transient SpecProblem problem;
@@ -148,7 +148,7 @@ public final class SpecText {
     return plain.length() <= 240 ? plain : plain.substring(0, 240) + "…";
   }
 
-  /** Reads a file without reading more of it than may be. */
+  /** Parses a file, and never reads more than one byte beyond the size limit. */
   public static SpecText read(Path file) throws IOException {
     long size = Files.isRegularFile(file) ? Files.size(file) : 0;
     if (size > BYTES_MAX) {
@@ -159,7 +159,7 @@ public final class SpecText {
     }
   }
 
-  /** Parses JSON where the first letter is a brace, else YAML. */
+  /** Parses the text as JSON if it starts with a brace, and otherwise as YAML. */
   public static SpecText parse(byte[] bytes) {
     if (bytes.length > BYTES_MAX) {
       throw tooLong("more");
@@ -195,7 +195,7 @@ public final class SpecText {
     return tree;
   }
 
-  /** Where the value stood, or the nearest that holds it. */
+  /** Returns the source position of a value, or else of its nearest ancestor that has one. */
   TokenStreamLocation place(String pointer) {
     String at = pointer;
     while (!places.containsKey(at) && !at.isEmpty()) {

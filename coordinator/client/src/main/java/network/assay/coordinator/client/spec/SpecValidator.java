@@ -23,7 +23,7 @@ import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What is wrong with a specification: the schema's rules, and those that join several fields. */
+/** Validates a specification against the schema, and against the rules that span several fields. */
 public final class SpecValidator {
   /** The shipped JSON Schema, a resource beside this class. */
   public static final String SCHEMA = "job-spec-2.schema.json";
@@ -58,7 +58,7 @@ public final class SpecValidator {
     }
   }
 
-  /** Everything that is wrong, in the order of the text; empty for a good specification. */
+  /** Returns the errors in source order, or an empty list if the specification is valid. */
   public List<SpecProblem> problems(SpecText text) {
     List<SpecProblem> out = new ArrayList<>();
     for (Error error : schema.validate(text.tree())) {
@@ -151,7 +151,7 @@ public final class SpecValidator {
     }
   }
 
-  /** Names and paths are each one thing, and no path lies in another. */
+  /** Checks that names and paths are unique, and that no path is nested in another. */
   private static void unique(SpecText text, String list, List<SpecProblem> out) {
     Set<String> names = new HashSet<>();
     List<String> paths = new ArrayList<>();
@@ -187,7 +187,7 @@ public final class SpecValidator {
     }
   }
 
-  /** A checked size in bytes. */
+  /** Converts a validated size to bytes, or returns the default if it is absent. */
   static long bytes(JsonNode size, long otherwise) {
     if (size.isIntegralNumber()) {
       return size.longValue();

@@ -1,4 +1,4 @@
-/** Job specifications, version 2: text to a checked tree, with line and column of what is wrong. */
+/** Parses and validates job specifications of version 2. Errors have a line and a column. */
 @NullMarked
 package network.assay.coordinator.client.spec;
 

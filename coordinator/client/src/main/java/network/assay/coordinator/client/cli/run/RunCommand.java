@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code assay run}: order, wait, result, receipt. */
+/** {@code assay run}: orders a job, waits for it, and saves its result and receipt. */
 @Command(
     name = "run",
     mixinStandardHelpOptions = true,
@@ -49,7 +49,7 @@ public final class RunCommand implements Callable<Integer> {
     }
     work.text().map(request::describe).ifPresent(err::println);
     Optional<AuditedJobs> audited = audit.toAudit(options, errand.rpc(), err::println);
-    // An audit refuses embeddings by itself.
+    // With --audit, a split text takes the second branch, where the audit rejects embeddings.
     return work.jobs().size() > 1 && audited.isEmpty()
         ? errand.runSplit(spec, options, work, format)
         : errand.run(
