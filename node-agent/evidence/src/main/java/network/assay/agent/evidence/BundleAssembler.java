@@ -18,9 +18,8 @@ import network.assay.oracle.verify.attest.job.ContainerBinding;
 import network.assay.oracle.verify.attest.job.JobBinding;
 
 /**
- * Puts together what oracles judge. The bytes are canonical: assembled twice from one journal they
- * are the same, but for an attestation, which is why the result is journalled before it is
- * uploaded.
+ * Assembles the evidence bundle that the oracles verify. The encoding is deterministic except for
+ * the attestation, so the bundle must be journaled before it is uploaded.
  */
 public final class BundleAssembler {
   private final DeviceSigner signer;
@@ -32,10 +31,10 @@ public final class BundleAssembler {
   }
 
   /**
-   * The bundle's bytes.
+   * Returns the encoded bundle.
    *
-   * @param container section 13; empty where the job is none
-   * @throws IllegalStateException where it would be larger than an oracle takes
+   * @param container section 13 of the bundle; empty if the job is not a container
+   * @throws IllegalStateException if the bundle exceeds the oracles' size limit
    */
   public byte[] assemble(
       Ticket ticket,
@@ -77,7 +76,7 @@ public final class BundleAssembler {
     return bytes;
   }
 
-  /** Only where it was ordered: a quote tells who the machine is. */
+  /** Attests only if the order asks for it, because a quote identifies the machine. */
   private Tee.Attestation attestation(Ticket ticket, WorkCommit commit, List<SignedNonce> nonces)
       throws PortException {
     if (ticket.order().grade() != Grade.ATTESTED.code()) {
@@ -89,7 +88,7 @@ public final class BundleAssembler {
             EvidenceBundle.oracleNonce(nonces),
             commit.jobId(),
             commit.digest(signer.market()));
-    // Oracles issued these after Accept, in chain time.
+    // The oracles issued the nonces after the Accept. Their timestamps are in chain time.
     long notBeforeS = nonces.stream().mapToLong(SignedNonce::issuedAt).max().orElse(0);
     if (ticket.spec().isAttestedContainer()) {
       return tee.containers()

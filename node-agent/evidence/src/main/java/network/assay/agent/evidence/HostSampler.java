@@ -11,8 +11,8 @@ import oshi.software.os.OSProcess;
 import oshi.software.os.OperatingSystem;
 
 /**
- * Reads host and cards once per call. A reading that the system does not give is all ones, never 0.
- * Not thread-safe: the load is measured from one call to the next.
+ * Samples the host and its GPUs. An unavailable reading has all bits set, and is never 0. This
+ * class is not thread-safe, because CPU load is measured from one call to the next.
  */
 public final class HostSampler implements Sampler {
   private final Clock clock;

@@ -12,11 +12,11 @@ import network.assay.contracts.protocol.EvidenceBundle.SignedNonce;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TelemetryNonce;
 
-/** Section 11 of the bundle: what shows that the telemetry was not made before the job. */
+/** Encodes section 11 of the bundle: the nonces that prove that telemetry was not precomputed. */
 public final class Nonces {
   private Nonces() {}
 
-  /** The section's bytes, ascending by oracle. */
+  /** Encodes the nonces in ascending order of the oracles' addresses. */
   public static byte[] encode(SortedMap<Address, Signed<TelemetryNonce>> nonces) {
     List<SignedNonce> out = new ArrayList<>();
     for (Map.Entry<Address, Signed<TelemetryNonce>> entry : nonces.entrySet()) {
@@ -28,7 +28,7 @@ public final class Nonces {
     return EvidenceBundle.encodeNonces(out);
   }
 
-  /** Reads our own journal's bytes. */
+  /** Decodes a trusted section from the agent's own journal. */
   public static List<SignedNonce> decode(byte[] section) {
     ByteReader in = new ByteReader(section);
     int count = in.u8();

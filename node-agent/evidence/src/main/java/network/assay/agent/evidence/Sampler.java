@@ -2,7 +2,7 @@ package network.assay.agent.evidence;
 
 import network.assay.contracts.protocol.TelemetrySample;
 
-/** Takes one sample of the machine, now. */
+/** Takes one telemetry sample of the machine. */
 @FunctionalInterface
 public interface Sampler {
   TelemetrySample sample();

@@ -2,7 +2,7 @@ package network.assay.agent.evidence;
 
 import network.assay.agent.execute.Clock;
 
-/** The machine's own clocks, behind the port of the pure module. */
+/** Implements {@link Clock} with the system's monotonic and wall clocks. */
 public final class SystemClock implements Clock {
   private final long originNs = System.nanoTime();
 

@@ -12,10 +12,9 @@ import network.assay.contracts.protocol.TelemetryBatch;
 import network.assay.contracts.protocol.TelemetrySample;
 
 /**
- * The signed, hash-chained batches of one job (docs/PROTOCOL.md §5). It goes on where the journal
- * ends, under a new bootId, so that a restart leaves one chain. A batch is in the journal before it
- * is signed, and signatures are deterministic: whatever the moment of a crash, there is one batch a
- * sequence number.
+ * The signed, hash-chained telemetry batches of one job (docs/PROTOCOL.md §5). After a restart the
+ * chain continues from the journal with a new boot id. A batch is journaled before it is signed,
+ * and signing is deterministic, so no crash can produce two batches with one sequence number.
  */
 public final class TelemetryChain {
   private static final int SCHEMA_VERSION = 1;
@@ -49,8 +48,8 @@ public final class TelemetryChain {
   }
 
   /**
-   * A host clock set back would look like tampering; its last reading stands until it has caught
-   * up.
+   * Clamps a sample's timestamps so that they never decrease, because a clock that is set back
+   * would look like tampering.
    */
   public TelemetrySample forward(TelemetrySample sample) {
     wallMsLast = Math.max(wallMsLast, sample.wallMs());
@@ -64,7 +63,7 @@ public final class TelemetryChain {
         sample.gpus());
   }
 
-  /** Chains, journals and signs the samples, at least one, each passed through {@link #forward}. */
+  /** Journals and signs a batch of one or more samples that passed through {@link #forward}. */
   public SignedBatch close(List<TelemetrySample> samples) {
     List<TelemetrySample> kept = new ArrayList<>(samples);
     TelemetrySample last = kept.getLast();
@@ -88,7 +87,7 @@ public final class TelemetryChain {
     return signed(signer, new Journal.StoredBatch(batch, content));
   }
 
-  /** A journalled batch with its signature, which comes out the same each time. */
+  /** Signs a journaled batch. The signature is the same each time. */
   static SignedBatch signed(DeviceSigner signer, Journal.StoredBatch stored) {
     Signed<TelemetryBatch> signed = signer.telemetry(stored.batch());
     return new SignedBatch(stored.batch(), signed.signature(), stored.samples());

@@ -3,8 +3,8 @@ package network.assay.agent.evidence;
 import network.assay.contracts.protocol.EvidenceBundle;
 
 /**
- * How often to sample and to sign. A long job is sampled more thinly, so that its telemetry still
- * fits the bundle beside the largest input and result.
+ * The intervals for sampling and signing telemetry. A long job is sampled less often, so that its
+ * telemetry fits in the bundle with the largest input and result.
  *
  * @param sampleMs milliseconds between samples
  * @param batchMs milliseconds between batches
@@ -13,7 +13,7 @@ public record TelemetryPlan(long sampleMs, long batchMs) {
   /** Bundle 4 MiB − ciphertext 3 MiB − input 256 KiB − a margin for everything else. */
   static final long SAMPLE_BYTES_MAX = 384L * 1024;
 
-  /** Half of what a bundle may hold: restarts add batches. */
+  /** Half of a bundle's limit on batches, because restarts add more. */
   static final int BATCHES_MAX = EvidenceBundle.BATCHES_MAX / 2;
 
   private static final int HOST_BYTES = 37;
@@ -26,9 +26,7 @@ public record TelemetryPlan(long sampleMs, long batchMs) {
     }
   }
 
-  /**
-   * This plan, stretched as far as a job of {@code runWindowS} with {@code cards} cards demands.
-   */
+  /** Lengthens the intervals as needed for this run window and number of GPUs. */
   public TelemetryPlan fitted(long runWindowS, int cards) {
     long windowMs = Math.multiplyExact(runWindowS, 1000L);
     long samplesMax = SAMPLE_BYTES_MAX / (HOST_BYTES + (long) CARD_BYTES * cards);

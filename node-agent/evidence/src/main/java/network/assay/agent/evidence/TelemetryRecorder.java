@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Samples the machine while a job works: one sample at the start, one each {@code sampleMs}, one at
- * the end; a batch each {@code batchMs} and a last one when closed. A sampler that fails costs that
- * sample, not the job.
+ * Samples the machine during a job: at the start, every {@code sampleMs}, and at the end. It signs
+ * a batch every {@code batchMs} and when it is closed. A failed sample is skipped, and does not
+ * fail the job.
  */
 public final class TelemetryRecorder implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TelemetryRecorder.class);

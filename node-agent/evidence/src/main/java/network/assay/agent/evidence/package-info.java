@@ -1,6 +1,6 @@
 /**
- * Collects, chains and signs what a job leaves behind: host and device telemetry, and the bundle
- * that oracles judge.
+ * Collects and signs a job's evidence: hash-chained telemetry of the host and its GPUs, and the
+ * bundle that the oracles verify.
  */
 @NullMarked
 package network.assay.agent.evidence;

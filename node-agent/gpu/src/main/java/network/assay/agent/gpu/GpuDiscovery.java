@@ -8,13 +8,15 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.TelemetrySample;
 
 /**
- * Finds this machine's cards: NVIDIA's library, else NVIDIA's program, else AMD's, else OpenCL.
- * What a card says of itself is for people and for matching; what it can do, a challenge shows.
+ * Finds this machine's GPUs by trying NVML, nvidia-smi, AMD's tools and OpenCL, in that order. The
+ * self-reported data serves display and matching. Only a GPU challenge verifies performance.
  */
 public final class GpuDiscovery {
   private GpuDiscovery() {}
 
-  /** The cards, or a {@link NoGpu} with every reason. Never throws for what is missing. */
+  /**
+   * Returns the GPUs, or a {@link NoGpu} with each method's failure. A missing driver is no error.
+   */
   public static Gpu open() {
     DriverRoot.load(
         Path.of(System.getenv().getOrDefault("NVIDIA_DRIVER_ROOT", "/run/nvidia/driver")),
@@ -43,7 +45,7 @@ public final class GpuDiscovery {
         : new Named(cards);
   }
 
-  /** Cards that only OpenCL knows; without identifiers and readings. */
+  /** GPUs that only OpenCL lists, without identifiers or readings. */
   private record Named(List<Gpu.Card> cards) implements Gpu {
     @Override
     public List<TelemetrySample.Gpu> read() {
@@ -59,20 +61,20 @@ public final class GpuDiscovery {
   }
 
   /**
-   * What a vendor's program says of one card.
+   * One GPU as a vendor's tool reports it.
    *
-   * @param driver version; empty where it does not tell
+   * @param driver the driver's version; empty if unknown
    */
   record Said(Gpu.Card card, TelemetrySample.Gpu reading, String driver) {}
 
-  /** A vendor's program: how to ask it, and how to read it. */
+  /** A vendor's tool: its command line, and the parser for its output. */
   interface Vendor {
     List<String> command();
 
     /**
-     * Reads what it printed.
+     * Parses the tool's output.
      *
-     * @throws IllegalArgumentException where that is something else
+     * @throws IllegalArgumentException if the output is malformed
      */
     List<Said> read(String printed);
   }

@@ -5,9 +5,9 @@ import network.assay.agent.execute.Gpu;
 import network.assay.contracts.protocol.TelemetrySample;
 
 /**
- * A machine without a card that we can read.
+ * The implementation for a machine without a detectable GPU.
  *
- * @param reason why, for {@code status} and the log
+ * @param reason why none was found, for {@code status} and the log
  */
 public record NoGpu(String reason) implements Gpu {
 
@@ -16,7 +16,7 @@ public record NoGpu(String reason) implements Gpu {
     return List.of();
   }
 
-  /** After an update, the driver lists no GPU, while running containers keep theirs. */
+  /** Whether no GPU is listed because of a driver update. Running containers keep their GPUs. */
   public boolean isDriverUpdated() {
     return reason.contains(NvmlReturn.describe(NvmlReturn.VERSION_MISMATCH));
   }

@@ -9,7 +9,7 @@ import network.assay.agent.gpu.GpuDiscovery.Said;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.TelemetrySample;
 
-/** {@code nvidia-smi --query-gpu}, one line a card; its man page names the fields. */
+/** Parses {@code nvidia-smi --query-gpu}, one line per GPU. Its man page defines the fields. */
 final class NvidiaSmi implements GpuDiscovery.Vendor {
   private static final String FIELDS =
       "uuid,name,memory.total,compute_cap,driver_version,utilization.gpu,power.draw,memory.used,"

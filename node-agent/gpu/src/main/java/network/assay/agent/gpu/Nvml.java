@@ -24,16 +24,15 @@ import network.assay.contracts.protocol.Report;
 import network.assay.contracts.protocol.TelemetrySample;
 
 /**
- * NVIDIA cards through NVML.
+ * Reads NVIDIA GPUs through NVML.
  *
- * <p>The library belongs to the driver, so it is loaded by its soname and never shipped. No
- * library, no driver and no card are three ways of saying "no GPU here", with the reason kept for
- * {@code status}; none of them stops the agent. A query that a card does not answer becomes {@link
- * TelemetrySample#UNKNOWN_U32} or {@link TelemetrySample#UNKNOWN_U64}, never 0: a card that draws
- * no power and a card that does not say are different things.
+ * <p>The library belongs to the driver, so it is loaded by its soname and never shipped. A missing
+ * library, driver or GPU does not stop the agent, and {@code status} shows the reason. A failed
+ * query gives {@link TelemetrySample#UNKNOWN_U32} or {@link TelemetrySample#UNKNOWN_U64}, never 0,
+ * because 0 is a valid reading.
  *
- * <p>Assumptions on the library: it is thread-safe (NVML API Reference, "Known issues"/"thread
- * safe"); a hung driver may block a read: breaks liveness of telemetry only.
+ * <p>The library is assumed to be thread-safe (NVML API Reference, "Known issues"/"thread safe"). A
+ * hung driver may block a read, which affects the liveness of telemetry.
  */
 public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
 
@@ -43,7 +42,7 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
   private static final int TEXT_BYTES = 96;
   private static final int TEMPERATURE_GPU = 0;
 
-  /** Beyond any card to come: a driver that says more is not believed. */
+  /** The cap on a reported compute capability, far above that of any real GPU. */
   private static final int CAPABILITY_MAX = 999;
 
   private record Card(MemorySegment handle, String uuid, String name) {
@@ -70,8 +69,8 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
   }
 
   /**
-   * The cards of this machine, or a {@link NoGpu} that says why there are none. Never throws for a
-   * missing library.
+   * Returns this machine's GPUs, or a {@link NoGpu} with the reason. Does not throw if the library
+   * is missing.
    */
   public static Gpu open() {
     return open(LIBRARY);
@@ -178,7 +177,7 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
     }
   }
 
-  /** nvmlMemory_t begins with the total. */
+  /** Describes a GPU. Its total memory is the first field of {@code nvmlMemory_t}. */
   private Gpu.Card described(Card card, MemorySegment out) {
     if (card.isLost()) {
       return new Gpu.Card(card.uuid(), card.name(), UNKNOWN_U64);
@@ -276,10 +275,7 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
     return code == NvmlReturn.SUCCESS;
   }
 
-  /**
-   * An unsigned reading in finer units; one that would not fit, or is a driver's all-ones, stays
-   * unknown.
-   */
+  /** Multiplies an unsigned reading by a factor. An overflow or an all-ones value gives unknown. */
   private static long scaled(int reading, int factor) {
     long value = Integer.toUnsignedLong(reading) * factor;
     return Math.min(value, UNKNOWN_U32);

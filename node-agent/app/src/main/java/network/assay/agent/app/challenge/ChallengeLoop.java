@@ -190,7 +190,7 @@ public final class ChallengeLoop implements AutoCloseable {
     }
   }
 
-  /** Reports a confirmation to the coordinator. Runs apart, so that it delays no challenge. */
+  /** Reports a confirmation to the coordinator, in its own thread so that no challenge waits. */
   private void tell(ChallengeAnswer.Said said, long of) {
     for (int i = 0; i < TELLS_MAX && !closed && slot == of; i++) {
       try {

@@ -16,7 +16,7 @@ import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.job.ContainerBinding;
 import network.assay.oracle.verify.attest.job.EvidencePackage;
 
-/** Evidence with the collateral that goes with it, so that oracles need to fetch nothing. */
+/** A TEE that packs its evidence with the collateral, so that oracles need to fetch nothing. */
 public final class AttestingTee implements Tee {
   private final ReportSource source;
   private final CollateralSource collateral;
@@ -24,20 +24,18 @@ public final class AttestingTee implements Tee {
   private final List<Companion> companions;
   private final boolean forContainers;
 
-  /** What is delivered with evidence that was made at a time. */
+  /** Supplies the collateral for evidence that was created at a given time. */
   @FunctionalInterface
   public interface CollateralSource {
     /**
-     * What holds at the time; at most {@link EvidencePackage#COLLATERAL_MAX} items.
+     * Returns at most {@link EvidencePackage#COLLATERAL_MAX} items that are valid at that time.
      *
-     * @throws PortException where it cannot be read
+     * @throws PortException if the collateral cannot be read
      */
     List<Collateral.Item> at(Instant at) throws PortException;
   }
 
-  /**
-   * @param companions what is asked beside the host's quote, in this order
-   */
+  /** Creates a TEE whose evidence is the host's quote, followed by that of each companion. */
   public AttestingTee(
       ReportSource source, CollateralSource collateral, Clock clock, List<Companion> companions) {
     this(source, collateral, clock, companions, false);
@@ -56,7 +54,7 @@ public final class AttestingTee implements Tee {
     this.companions = List.copyOf(companions);
   }
 
-  /** The same hardware, making quotes by {@link ContainerBinding}. */
+  /** Returns a view of this TEE whose quotes follow {@link ContainerBinding}. */
   public Tee forContainers() {
     return new AttestingTee(source, collateral, clock, companions, true);
   }
@@ -90,12 +88,12 @@ public final class AttestingTee implements Tee {
   @Override
   public Attestation attest(Bytes32 reportData, long notBeforeS) throws PortException {
     List<Evidence> evidence = forContainers ? quoteRun(reportData) : quote(reportData, companions);
-    // After the report: what the hardware dates itself must not lie after what we say.
+    // Read the clock after the report, so that the hardware's timestamp is not later than ours.
     long madeAtS = Math.max(notBeforeS, clock.wallMs() / 1_000);
     return pack(madeAtS, evidence, collateral.at(Instant.ofEpochSecond(madeAtS)));
   }
 
-  /** Encodes evidence, of which the host's comes first. */
+  /** Encodes evidence and collateral. The host's evidence must be first in the list. */
   public static Attestation pack(
       long madeAtS, List<Evidence> evidence, List<Collateral.Item> collateral)
       throws PortException {

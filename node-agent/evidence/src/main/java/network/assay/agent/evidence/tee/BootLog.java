@@ -12,8 +12,8 @@ import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.eventlog.EventLog;
 
 /**
- * What the firmware says that it measured, out of the kernel's files: {@link #CCEL} for a TD, whose
- * RTMRs it explains; {@link #TPM} for a TPM. It is a story until an oracle replays it against the
+ * Reads the firmware's log of boot measurements from the kernel: {@link #CCEL} for a TDX guest's
+ * RTMRs, or {@link #TPM} for a TPM. The log is untrusted until an oracle replays it against the
  * registers that the hardware signed.
  */
 public final class BootLog implements Companion {
@@ -23,10 +23,10 @@ public final class BootLog implements Companion {
   /** The TPM's log in securityfs. */
   public static final Path TPM = Path.of("/sys/kernel/security/tpm0/binary_bios_measurements");
 
-  /** A bundle's whole attestation is 256 KiB; seen up to some 100 kB with a full DBX. */
+  /** Half of a bundle's 256 KiB for attestation. Logs with a full DBX reach about 100 kB. */
   public static final int LOG_BYTES_MAX = 128 * 1024;
 
-  /** Areas of 64 KiB to 1 MiB are usual; what is behind the last event is padding. */
+  /** The limit on the log area, usually 64 KiB to 1 MiB with padding after the last event. */
   private static final int AREA_BYTES_MAX = 4 << 20;
 
   private final Path file;
@@ -37,15 +37,15 @@ public final class BootLog implements Companion {
     this.files = files;
   }
 
-  /** The log of a file; read anew for each job. */
+  /** Returns a log that is reread from the file for each job. */
   public static BootLog of(Path file) {
     return new BootLog(file, TsmFiles.real());
   }
 
   /**
-   * The log without the padding behind it.
+   * Reads the log without its trailing padding.
    *
-   * @throws PortException where there is none, or one that fits no bundle
+   * @throws PortException if the log is missing, invalid or too large for a bundle
    */
   byte[] read() throws PortException {
     byte[] area;
@@ -63,7 +63,7 @@ public final class BootLog implements Companion {
     return log;
   }
 
-  /** Read whole here already: what does not hold together would only be refused by oracles. */
+  /** Parses the whole log and strips its padding. Oracles would reject a malformed log anyway. */
   private byte[] log(byte[] area) throws PortException {
     try {
       return Arrays.copyOf(area, EventLog.read(area).usedBytes());

@@ -10,16 +10,17 @@ import java.util.Set;
 import network.assay.agent.execute.PortException;
 
 /**
- * What the host hands along with an SNP report (AMD publication 56421, GHCB, extended guest
- * request): entries of {@code GUID 16 ‖ u32 offset ‖ u32 length}, little-endian, ended by a GUID of
- * zeros, then the certificates. The host is hostile: everything is bounded before it is used.
+ * Parses the certificate table that the host supplies with an SNP report (AMD publication 56421,
+ * GHCB, extended guest request): little-endian entries of {@code GUID 16 ‖ u32 offset ‖ u32
+ * length}, a GUID of zeros, then the certificates. The host is untrusted, so all bounds are
+ * checked.
  */
 final class CertificateTable {
   private static final int ENTRY = 24;
   private static final int ENTRIES_MAX = 16;
   private static final int CERTIFICATE_BYTES_MAX = 16 * 1024;
 
-  /** VCEK, VLEK, ASK and ARK. Hosts write GUIDs in either order of bytes. */
+  /** The GUIDs of VCEK, VLEK, ASK and ARK, each in both byte orders that hosts use. */
   private static final Set<String> WANTED =
       Set.of(
           "8d75da6364e66445adc5f4b93be8accd",
@@ -33,7 +34,7 @@ final class CertificateTable {
 
   private CertificateTable() {}
 
-  /** The certificates in the table's order; none where there is no table. */
+  /** Returns the certificates in the table's order, or none if the table is empty. */
   static List<byte[]> read(byte[] table) throws PortException {
     List<byte[]> found = new ArrayList<>();
     ByteBuffer in = ByteBuffer.wrap(table).order(ByteOrder.LITTLE_ENDIAN);

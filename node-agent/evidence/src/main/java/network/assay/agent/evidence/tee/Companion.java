@@ -9,19 +9,21 @@ import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.compose.GpuNonce;
 
-/** What stands in a bundle beside the host's own quote, and is bound to it. */
+/** A source of further evidence, such as GPU reports, that accompanies the host's quote. */
 @FunctionalInterface
 public interface Companion {
 
   /**
-   * Evidence that belongs to a host's quote.
+   * Returns the evidence that accompanies one quote of the host.
    *
    * @param binding the first 32 bytes of that quote's report data
-   * @throws PortException in one sentence; the machine is then not attested at all
+   * @throws PortException if the evidence is unavailable, which fails the whole attestation
    */
   List<Evidence> beside(Bytes32 binding) throws PortException;
 
-  /** The machine's GPUs, each asked with the nonce that follows from the binding. */
+  /**
+   * Returns the companion that requests each GPU's report with a nonce derived from the binding.
+   */
   static Companion gpus(DeviceReports cards) {
     return new Gpus(cards);
   }

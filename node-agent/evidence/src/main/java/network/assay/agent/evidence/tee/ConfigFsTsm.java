@@ -14,10 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports of Intel TDX and AMD SEV-SNP through Linux's configfs (kernel documentation,
- * ABI/testing/configfs-tsm-report). Every write to an entry raises its generation; a report counts
- * only if the generation after reading it is the one our own write led to, so that no other
- * writer's report data is taken for ours.
+ * Obtains Intel TDX and AMD SEV-SNP reports through Linux's configfs (kernel documentation,
+ * ABI/testing/configfs-tsm-report). Every write to an entry increments its generation. A report is
+ * used only if the generation shows that no other process wrote report data in the meantime.
  */
 public final class ConfigFsTsm implements ReportSource {
   public static final Path ROOT = Path.of("/sys/kernel/config/tsm/report");
@@ -25,7 +24,7 @@ public final class ConfigFsTsm implements ReportSource {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigFsTsm.class);
   private static final int TRIES_MAX = 3;
 
-  /** A quote with its chain is some 8 kB; certificates of SNP some 10 kB. */
+  /** The size limit of a blob. A quote with its chain has about 8 kB, SNP certificates 10 kB. */
   private static final int BLOB_BYTES_MAX = 128 * 1024;
 
   private static final int LINE_BYTES_MAX = 128;
@@ -44,9 +43,9 @@ public final class ConfigFsTsm implements ReportSource {
   }
 
   /**
-   * Finds out which hardware answers.
+   * Detects whether the machine is a TDX or an SEV-SNP guest.
    *
-   * @throws PortException in one sentence, where none does
+   * @throws PortException if it is neither, or configfs-tsm is unavailable
    */
   public static ConfigFsTsm open() throws PortException {
     return open(ROOT, TsmFiles.real());
@@ -140,7 +139,7 @@ public final class ConfigFsTsm implements ReportSource {
         last =
             "generation %s of %s instead of %s of %s".formatted(after, now, before + 1, provider);
       } catch (IOException busy) {
-        // EWOULDBLOCK: somebody wrote in between.
+        // EWOULDBLOCK means that another process wrote to the entry in the meantime.
         last = String.valueOf(busy.getMessage());
       }
     }

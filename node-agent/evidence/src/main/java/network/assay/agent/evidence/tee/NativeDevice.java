@@ -12,7 +12,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 
-/** open, ioctl and close of the C library, by the foreign-function interface. */
+/** A device file accessed with libc's open, ioctl and close, through the foreign function API. */
 @SuppressWarnings("restricted") // the only native calls of this module
 final class NativeDevice implements AutoCloseable {
   private static final int O_RDWR = 2;
@@ -23,7 +23,7 @@ final class NativeDevice implements AutoCloseable {
       STATE.varHandle(MemoryLayout.PathElement.groupElement("errno"));
   private static final Linker.Option CAPTURE = Linker.Option.captureCallState("errno");
 
-  // open and ioctl are variadic: what follows their fixed arguments is passed as such.
+  // open and ioctl are variadic, so the linker must know where their fixed arguments end.
   private static final MethodHandle OPEN =
       handle(
           "open",
@@ -77,7 +77,6 @@ final class NativeDevice implements AutoCloseable {
     }
   }
 
-  /** One request. */
   void ioctl(long request, MemorySegment argument) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(STATE);

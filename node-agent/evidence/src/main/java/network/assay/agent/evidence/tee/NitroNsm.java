@@ -16,9 +16,9 @@ import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.Family;
 
 /**
- * AWS Nitro: the enclave's security module behind {@code /dev/nsm} (aws-nitro-enclaves-nsm-api). A
- * request and its answer are CBOR in two buffers that one ioctl names; the report data goes in as
- * {@code user_data}.
+ * Obtains AWS Nitro attestation documents from the security module at {@code /dev/nsm}
+ * (aws-nitro-enclaves-nsm-api). One ioctl passes two buffers, for the CBOR request and response.
+ * The report data is sent as {@code user_data}.
  */
 public final class NitroNsm implements ReportSource {
   public static final Path DEVICE = Path.of("/dev/nsm");
@@ -28,7 +28,7 @@ public final class NitroNsm implements ReportSource {
 
   private static final int ANSWER_BYTES_MAX = 0x3000;
 
-  /** Sends a request to the module and gives its answer. */
+  /** Sends a request to the security module and returns its response. */
   @FunctionalInterface
   interface Module {
     byte[] ask(byte[] request) throws IOException;
@@ -41,9 +41,9 @@ public final class NitroNsm implements ReportSource {
   }
 
   /**
-   * The machine's module.
+   * Opens this machine's security module.
    *
-   * @throws PortException in one sentence, where there is none
+   * @throws PortException if the machine is not a Nitro enclave
    */
   public static NitroNsm open() throws PortException {
     if (!Files.exists(DEVICE)) {
@@ -91,7 +91,7 @@ public final class NitroNsm implements ReportSource {
     }
   }
 
-  /** {@code {"Attestation": {"user_data": …, "nonce": null, "public_key": null}}}. */
+  /** Encodes {@code {"Attestation": {"user_data": …, "nonce": null, "public_key": null}}}. */
   static byte[] request(byte[] reportData) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.write(0xa1);
@@ -125,7 +125,7 @@ public final class NitroNsm implements ReportSource {
     }
   }
 
-  /** The document in {@code {"Attestation": {"document": bytes}}}; {@code {"Error": …}} is said. */
+  /** Extracts the document from {@code {"Attestation": {"document": bytes}}}, or throws. */
   static byte[] document(byte[] answer) throws PortException {
     byte[] before = before();
     if (answer.length > before.length + 3

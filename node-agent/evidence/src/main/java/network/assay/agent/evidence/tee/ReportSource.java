@@ -4,21 +4,21 @@ import network.assay.agent.execute.PortException;
 import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.Family;
 
-/** Hardware that signs what it is told together with what it runs. */
+/** TEE hardware that signs the caller's report data together with its software's measurements. */
 public interface ReportSource {
-  /** Bytes of report data that every family here takes: shorter is filled up with zeros. */
+  /** The size of the report data for all supported TEEs. Shorter data is padded with zeros. */
   int REPORT_DATA_BYTES = 64;
 
   Family family();
 
   /**
-   * Evidence that carries the report data.
+   * Returns evidence that contains the report data.
    *
-   * @param reportData exactly {@link #REPORT_DATA_BYTES}
-   * @throws PortException in one sentence: absent, busy, or an answer that is none
+   * @param reportData exactly {@link #REPORT_DATA_BYTES} bytes
+   * @throws PortException if the hardware is missing or busy, or its response is invalid
    */
   Evidence report(byte[] reportData) throws PortException;
 
-  /** One line for people. */
+  /** Returns a one-line description for status output. */
   String describe();
 }

@@ -5,9 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import network.assay.agent.execute.PortException;
 
-/**
- * TPM2_ReadPublic and TPM2_PCR_Read as bytes (TPM 2.0 Library, part 3); neither needs a session.
- */
+/** Encodes the sessionless TPM2_ReadPublic and TPM2_PCR_Read (TPM 2.0 Library, part 3). */
 final class TpmCommands {
   private static final int NO_SESSIONS = 0x8001;
   private static final int READ_PUBLIC = 0x173;
@@ -21,7 +19,7 @@ final class TpmCommands {
     return header(HEADER + 4, READ_PUBLIC).putInt(key).array();
   }
 
-  /** The key's TPMT_PUBLIC. */
+  /** Extracts the key's TPMT_PUBLIC from a TPM2_ReadPublic response. */
   static byte[] publicArea(byte[] answer) throws PortException {
     try {
       ByteBuffer in = parameters(answer, "a public area");
@@ -31,9 +29,7 @@ final class TpmCommands {
     }
   }
 
-  /**
-   * @param pcrs bit i: PCR i of SHA-256, of 24
-   */
+  /** Encodes TPM2_PCR_Read for the SHA-256 bank. Bit i of {@code pcrs} selects PCR i, 0 to 23. */
   static byte[] readPcrs(int pcrs) {
     return header(HEADER + 10, PCR_READ)
         .putInt(1)
@@ -46,14 +42,14 @@ final class TpmCommands {
   }
 
   /**
-   * Puts what was read into a map; a TPM answers with at most eight registers at a time.
+   * Parses a TPM2_PCR_Read response into the map. A TPM returns at most eight registers a call.
    *
-   * @return the registers that came, as bits
+   * @return the bit set of the returned registers
    */
   static int pcrs(byte[] answer, int asked, Map<Integer, byte[]> into) throws PortException {
     try {
       ByteBuffer in = parameters(answer, "registers");
-      var _ = in.getInt(); // how often registers were extended
+      var _ = in.getInt(); // pcrUpdateCounter
       int selections = in.getInt();
       int bank = Short.toUnsignedInt(in.getShort());
       int bytes = in.get();

@@ -13,13 +13,13 @@ import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.compose.TpmNonce;
 
 /**
- * A TPM's quote beside the host's own: the attestation key's public area, a quote whose qualifying
- * data follows from the binding, the registers it is of, the event log that explains them, and the
- * key's certificates. Packed as go-tpm-tools' Attestation message (proto/attest.proto), which
- * oracles read.
+ * Adds a TPM quote to the host's evidence, with the attestation key's public area and certificates,
+ * the quoted registers and their event log. The quote's qualifying data is derived from the
+ * binding. The format is go-tpm-tools' Attestation message (proto/attest.proto), which oracles
+ * parse.
  */
 public final class TpmCompanion implements Companion {
-  /** Registers move while a machine runs; a quote and a reading that differ are made again. */
+  /** A quote is retried up to this limit if the registers change while it is taken. */
   private static final int TRIES_MAX = 3;
 
   private static final int CERTIFICATES_MAX = 7;
@@ -50,13 +50,13 @@ public final class TpmCompanion implements Companion {
   }
 
   /**
-   * This machine's TPM.
+   * Opens this machine's TPM.
    *
-   * @param key persistent handle of the attestation key
-   * @param pcrs bit i: PCR i, of 24
-   * @param certificates of the key and its issuers, PEM or DER; without them a policy must name the
-   *     key itself
-   * @throws PortException where there is no TPM
+   * @param key the persistent handle of the attestation key
+   * @param pcrs the registers to quote: bit i selects PCR i, from 0 to 23
+   * @param certificates the certificates of the key and its issuers, in PEM or DER; without them, a
+   *     policy must list the key itself
+   * @throws PortException if there is no TPM
    */
   public static TpmCompanion open(
       int key, int pcrs, List<byte[]> certificates, Optional<BootLog> log) throws PortException {

@@ -9,9 +9,9 @@ import java.util.Arrays;
 import network.assay.agent.execute.PortException;
 
 /**
- * A TPM 2.0's signed word on its PCRs (TPM 2.0 Library, part 3, TPM2_Quote), through the kernel's
- * resource manager. A TPM alone tells what booted; its bus is in the owner's hands, so no platform
- * grade above "boot" rests on it.
+ * Requests a signed quote of a TPM 2.0's PCRs through the kernel's resource manager (TPM 2.0
+ * Library, part 3, TPM2_Quote). A TPM alone proves only what booted, because the machine's owner
+ * controls its bus. It therefore supports no platform grade above "boot".
  */
 public final class TpmQuote {
   public static final Path DEVICE = Path.of("/dev/tpmrm0");
@@ -26,7 +26,7 @@ public final class TpmQuote {
   private static final int NULL = 0x0010;
   private static final int ANSWER_BYTES_MAX = 4096;
 
-  /** Sends a command to the TPM and gives its answer. */
+  /** Sends a command to the TPM and returns its response. */
   @FunctionalInterface
   interface Chip {
     byte[] ask(byte[] command) throws IOException;
@@ -41,24 +41,23 @@ public final class TpmQuote {
   }
 
   /**
-   * What was signed and how.
+   * The structure that the TPM signed, and its signature.
    *
    * @param attested TPMS_ATTEST
    * @param signature TPMT_SIGNATURE
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
+  @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
   public record Quote(byte[] attested, byte[] signature) {}
 
   /**
-   * The machine's TPM with a persistent attestation key.
+   * Opens this machine's TPM for quotes with the given persistent attestation key.
    *
-   * @throws PortException in one sentence, where there is none
+   * @throws PortException if there is no TPM
    */
   public static TpmQuote open(int key) throws PortException {
     return new TpmQuote(device(), key);
   }
 
-  /** The machine's TPM. */
   static Chip device() throws PortException {
     if (!Files.exists(DEVICE)) {
       throw new PortException("This machine has no TPM 2.0: " + DEVICE + " is missing.");
@@ -76,10 +75,10 @@ public final class TpmQuote {
   }
 
   /**
-   * A quote over SHA-256 PCRs.
+   * Requests a quote of SHA-256 PCRs.
    *
-   * @param qualifying at most 64 bytes, bound by the signature
-   * @param pcrs bit i: PCR i, of 24
+   * @param qualifying at most 64 bytes that the signature covers
+   * @param pcrs the registers to quote: bit i selects PCR i, from 0 to 23
    */
   public Quote quote(byte[] qualifying, int pcrs) throws PortException {
     try {
@@ -100,7 +99,7 @@ public final class TpmQuote {
         .putInt(length)
         .putInt(QUOTE)
         .putInt(key)
-        // One password session without a password.
+        // The authorization area: one password session with an empty password.
         .putInt(9)
         .putInt(PASSWORD)
         .putShort((short) 0)

@@ -6,21 +6,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** How the kernel's folder is touched; a test puts a kernel of its own behind it. */
+/** File operations on the kernel's configfs, as an interface so that tests can fake the kernel. */
 interface TsmFiles {
-  /** Makes an entry; the kernel fills the folder with its attributes. */
+  /** Creates an entry's folder, which the kernel fills with attribute files. */
   void make(Path entry) throws IOException;
 
   void write(Path attribute, byte[] bytes) throws IOException;
 
-  /** At most {@code bytesMax} bytes; more is an error. */
+  /** Reads an attribute, and throws if it has more than {@code bytesMax} bytes. */
   byte[] read(Path attribute, int bytesMax) throws IOException;
 
   boolean exists(Path path);
 
   void remove(Path entry) throws IOException;
 
-  /** The real ones. */
+  /** Returns the implementation that uses the real file system. */
   static TsmFiles real() {
     return new TsmFiles() {
       @Override
@@ -35,7 +35,7 @@ interface TsmFiles {
 
       @Override
       public byte[] read(Path attribute, int bytesMax) throws IOException {
-        // The size that stat tells of such a file means nothing: read until it ends.
+        // The size that stat reports for these files is meaningless, so read until the end.
         try (InputStream in = Files.newInputStream(attribute)) {
           byte[] bytes = in.readNBytes(bytesMax + 1);
           if (bytes.length > bytesMax) {

@@ -1,6 +1,6 @@
 /**
- * Evidence of the machine's trusted hardware: configfs-tsm (TDX, SEV-SNP), AWS Nitro, TPM, and for
- * development a simulator. A source either gives evidence or says in one sentence why not.
+ * Sources of TEE evidence: configfs-tsm (TDX, SEV-SNP), AWS Nitro, TPM, and a simulator for
+ * development. A source either returns evidence or throws with a one-sentence reason.
  */
 @NullMarked
 package network.assay.agent.evidence.tee;

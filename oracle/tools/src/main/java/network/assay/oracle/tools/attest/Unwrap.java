@@ -53,7 +53,7 @@ final class Unwrap {
         .orElse(List.of());
   }
 
-  /** Unwraps each value once. Unwrapped values stay, as attachments for deeper evidence. */
+  /** Unwraps each value once. Plain values are kept, as attachments for deeper evidence. */
   static List<byte[]> each(List<byte[]> layer) {
     List<byte[]> next = new ArrayList<>();
     long bytes = 0;

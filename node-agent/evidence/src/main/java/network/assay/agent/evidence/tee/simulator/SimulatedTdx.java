@@ -10,7 +10,7 @@ import network.assay.oracle.verify.attest.job.Simulator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The simulator as a source of reports, on the terms of {@link Simulator}. */
+/** A source of simulated TDX quotes, usable only under the conditions of {@link Simulator}. */
 public final class SimulatedTdx implements ReportSource {
   private static final Logger LOG = LoggerFactory.getLogger(SimulatedTdx.class);
 
@@ -21,10 +21,10 @@ public final class SimulatedTdx implements ReportSource {
   }
 
   /**
-   * Starts it, and says so in the log.
+   * Starts the simulator and logs a warning.
    *
    * @param sentence must be {@link Simulator#SENTENCE}
-   * @throws IllegalArgumentException in one sentence, on any other terms
+   * @throws IllegalArgumentException if the sentence is wrong or the chain allows no simulator
    */
   public static SimulatedTdx start(byte[] secret, String sentence, long chainId) {
     Simulator.require(sentence, chainId);
@@ -42,7 +42,7 @@ public final class SimulatedTdx implements ReportSource {
     return Evidence.of(Family.TDX, simulator.quote(reportData));
   }
 
-  /** What oracles need beside the quote. */
+  /** Returns the collateral that oracles need to verify the simulated quotes. */
   public List<Collateral.Item> collateral(Instant at) {
     return simulator.collateral(at);
   }

@@ -25,16 +25,15 @@ import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 
 /**
- * The simulator's certification authority, in the shape of Intel's (SGX PCK certificate profile):
- * root, platform CA, one platform's PCK, TCB signer, and their revocation lists. The organisation
- * says what it is.
+ * The simulator's certificate authority, modelled on Intel's SGX PCK certificate profile: a root, a
+ * platform CA, one PCK, a TCB signer and their CRLs. The organisation name marks them as simulated.
  */
 final class SimulatorCertificates {
   private static final String SGX = "1.2.840.113741.1.13.1";
   private static final Date FROM = Date.from(Instant.parse("2025-01-01T00:00:00Z"));
   private static final Date UNTIL = Date.from(Instant.parse("2049-12-31T00:00:00Z"));
 
-  /** What every simulated platform is. */
+  /** The platform identifier (FMSPC) of every simulated machine. */
   static final byte[] FMSPC = {0x00, (byte) 0xa5, (byte) 0x5a, 0x00, 0x00, 0x01};
 
   static final int PCE_SVN = 11;
@@ -64,12 +63,12 @@ final class SimulatorCertificates {
     return new X500Name("CN=" + commonName + ",O=Assay Simulator - proves nothing,C=ZZ");
   }
 
-  /** DER of the root: what a verifier must be given by hand to believe the simulator. */
+  /** Returns the root certificate in DER. A verifier must be configured to trust it. */
   byte[] root() {
     return root.clone();
   }
 
-  /** Leaf first, PEM. */
+  /** Returns the PCK certificate chain in PEM, leaf first. */
   String pckChain() {
     return pem(pck) + pem(platformCa) + pem(root);
   }
@@ -109,9 +108,9 @@ final class SimulatorCertificates {
   }
 
   /**
-   * One certificate.
+   * Issues one certificate.
    *
-   * @param path how many CAs may follow; -1 for an end entity
+   * @param path the CA's path length constraint, or -1 for an end entity
    */
   private byte[] issue(
       String subject,

@@ -24,8 +24,8 @@ import org.bouncycastle.math.ec.ECPoint;
 import org.bouncycastle.operator.ContentSigner;
 
 /**
- * A P-256 key that follows from the simulator's secret and a name, with deterministic signatures
- * (RFC 6979): the same secret always gives the same root.
+ * A P-256 key derived from the simulator's secret and a name. Its signatures are deterministic (RFC
+ * 6979), so the same secret always gives the same root certificate.
  */
 final class SimulatorKey {
   private static final X9ECParameters P256 = CustomNamedCurves.getByName("P-256");
@@ -46,7 +46,7 @@ final class SimulatorKey {
     this.point = DOMAIN.getG().multiply(secret).normalize();
   }
 
-  /** {@code x ‖ y}, 64 bytes. */
+  /** Returns the public key as {@code x ‖ y}, in 64 bytes. */
   byte[] publicBytes() {
     byte[] uncompressed = point.getEncoded(false);
     byte[] out = new byte[64];
@@ -60,7 +60,7 @@ final class SimulatorKey {
         point.getEncoded(false));
   }
 
-  /** {@code r ‖ s} over the SHA-256 of a message, 64 bytes. */
+  /** Signs the message's SHA-256, and returns {@code r ‖ s} in 64 bytes. */
   byte[] sign(byte[] message) {
     BigInteger[] pair = pair(message);
     byte[] out = new byte[64];
@@ -90,7 +90,7 @@ final class SimulatorKey {
     System.arraycopy(bytes, from, out, at + 32 - length, length);
   }
 
-  /** For certificates and revocation lists. */
+  /** Returns a Bouncy Castle signer for certificates and revocation lists. */
   ContentSigner contentSigner() {
     java.io.ByteArrayOutputStream written = new java.io.ByteArrayOutputStream();
     return new ContentSigner() {

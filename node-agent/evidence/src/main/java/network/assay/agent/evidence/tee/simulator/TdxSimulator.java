@@ -15,12 +15,12 @@ import network.assay.oracle.verify.attest.Collateral.Item;
 import network.assay.oracle.verify.attest.Collateral.Kind;
 
 /**
- * A TDX platform in software (Intel TDX DCAP Quoting Library API, quote format version 4): quotes
- * and all the collateral that a verifier asks for, under {@link #root}. What it attests is exactly
- * nothing; it is for development networks whose oracles were given that root by hand.
+ * Simulates a TDX platform (Intel TDX DCAP Quoting Library API, quote format version 4). It creates
+ * quotes and their collateral under {@link #root}. They prove nothing, and are meant for
+ * development networks whose oracles are configured to trust that root.
  */
 public final class TdxSimulator {
-  /** The measurement of everything simulated; a policy that accepts it accepts the simulator. */
+  /** The measurement in every simulated quote. A policy that accepts it accepts the simulator. */
   public static final String MRTD = "a55a".repeat(24);
 
   private static final HexFormat HEX = HexFormat.of();
@@ -40,9 +40,7 @@ public final class TdxSimulator {
     Arrays.fill(QE_MRSIGNER, (byte) 0xa5);
   }
 
-  /**
-   * @param secret of any length from 16 bytes: everything follows from it
-   */
+  /** Creates a simulator whose keys are all derived from a secret of at least 16 bytes. */
   public TdxSimulator(byte[] secret) {
     if (secret.length < 16) {
       throw new IllegalArgumentException(
@@ -64,9 +62,9 @@ public final class TdxSimulator {
   }
 
   /**
-   * A quote.
+   * Returns a simulated quote.
    *
-   * @param reportData at most 64 bytes; the rest of the field is zero
+   * @param reportData at most 64 bytes, which are padded with zeros
    */
   public byte[] quote(byte[] reportData) {
     return quote(reportData, new byte[0]);
@@ -113,7 +111,7 @@ public final class TdxSimulator {
     return ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /** Version 4, ECDSA over P-256, TDX, Intel's quoting enclave. */
+  /** Builds the quote's header: version 4, ECDSA over P-256, TDX, Intel's quoting enclave. */
   private static byte[] header() {
     return little(48)
         .putShort((short) 4)
@@ -124,7 +122,7 @@ public final class TdxSimulator {
         .array();
   }
 
-  /** A TD without debug, on TDX module 1.3. */
+  /** Builds the report of a non-debug TD on TDX module 1.3. */
   private static byte[] report(byte[] reportData, byte[] configId) {
     if (reportData.length > 64) {
       throw new IllegalArgumentException(
@@ -140,7 +138,7 @@ public final class TdxSimulator {
     return bytes(out);
   }
 
-  /** Vouches for the attestation key: its hash with the authentication data is its report data. */
+  /** Builds the quoting enclave's report, whose report data hashes the attestation key and auth. */
   private byte[] qeReport(byte[] auth) {
     ByteBuffer out = little(QE_REPORT_BYTES);
     out.put(0, SimulatorCertificates.CPU_SVN);
@@ -154,7 +152,7 @@ public final class TdxSimulator {
     return bytes(out);
   }
 
-  /** What a verifier needs beside the quote, issued an hour before {@code now}, for 30 days. */
+  /** Returns the quotes' collateral, valid for 30 days from an hour before {@code now}. */
   public List<Item> collateral(Instant now) {
     Instant from = now.truncatedTo(ChronoUnit.SECONDS).minus(Duration.ofHours(1));
     Instant until = from.plus(COLLATERAL_LIFE);
@@ -216,7 +214,7 @@ public final class TdxSimulator {
         + "},\"tcbDate\":\"2025-01-01T00:00:00Z\",\"tcbStatus\":\"UpToDate\"}]}";
   }
 
-  /** {@code [{"svn":0}, …]}: sixteen entries of ten characters with their commas. */
+  /** Builds {@code [{"svn":0}, …]}: sixteen entries, each ten characters with its comma. */
   private static String components(int svn) {
     return "[" + String.join(",", Collections.nCopies(16, "{\"svn\":" + svn + "}")) + "]";
   }

@@ -1,6 +1,6 @@
 /**
- * Quotes in the form of Intel TDX, signed under a root of the simulator's own, for development
- * networks and tests. No production anchor contains that root; it proves nothing about any machine.
+ * Simulated Intel TDX quotes for development networks and tests. They are signed under the
+ * simulator's own root, which no production verifier trusts, and prove nothing about a machine.
  */
 @NullMarked
 package network.assay.agent.evidence.tee.simulator;
