@@ -33,10 +33,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/**
- * The oracle operator's command line. The first argument is the word that the launcher was called
- * with: {@code oracle}.
- */
+/** The oracle operator's command line. The launcher passes {@code oracle} as the first argument. */
 @Command(
     name = "assay",
     mixinStandardHelpOptions = true,
@@ -85,8 +82,8 @@ public final class OracleCommand implements Runnable {
   }
 
   /**
-   * Runs with these arguments and returns the exit code: 0 done, 1 failed, 2 usage, 3 a
-   * configuration that will not do.
+   * Runs the command and returns the exit code: 0 for success, 1 for failure, 2 for a usage error
+   * and 3 for an invalid configuration.
    */
   public static int execute(PrintWriter out, PrintWriter err, String... args) {
     return CommandLines.of(new OracleCommand())
@@ -96,7 +93,7 @@ public final class OracleCommand implements Runnable {
         .execute(args);
   }
 
-  /** A sentence for what an operator can mend; anything else is a defect and shows itself. */
+  /** Prints a message for an error that the operator can fix, and rethrows any other as a bug. */
   private static int explain(Exception e, CommandLine command, CommandLine.ParseResult parsed)
       throws Exception {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
@@ -116,7 +113,7 @@ public final class OracleCommand implements Runnable {
   }
 
   public static void main(String[] args) {
-    // A command's answer is all that it prints; `up` has a log, and sets it up itself.
+    // Logging is off so that commands print only their output. `up` configures its own.
     LoggingSystem.get(OracleCommand.class.getClassLoader()).setLogLevel("ROOT", LogLevel.OFF);
     if (!List.of(args).contains("up")) {
       CacheFiles.resumeSearches();

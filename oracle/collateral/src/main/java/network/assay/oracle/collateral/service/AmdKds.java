@@ -13,8 +13,9 @@ import network.assay.oracle.collateral.Inspector;
 import network.assay.oracle.verify.attest.Collateral.Kind;
 
 /**
- * AMD's Key Distribution Service (publication 57230, "VCEK Certificate and KDS Interface
- * Specification"). It takes about one question in ten seconds of a caller; {@link Backoff} waits.
+ * A client for AMD's Key Distribution Service (publication 57230, "VCEK Certificate and KDS
+ * Interface Specification"). Its rate limit is about one request per ten seconds; see {@link
+ * Backoff}.
  */
 public final class AmdKds {
   private final ServiceHttp http;
@@ -27,7 +28,7 @@ public final class AmdKds {
     this.clock = clock;
   }
 
-  /** Product lines with a chain of their own; the names are the service's. */
+  /** The product lines that have their own certificate chain, spelled as in the service's URLs. */
   public enum Product {
     Milan,
     Genoa,
@@ -38,16 +39,16 @@ public final class AmdKds {
     }
   }
 
-  /** Whose key signed: the chip's own, or one that a cloud provider was lent. */
+  /** The signing key's type: a chip's own (VCEK) or one issued to a cloud provider (VLEK). */
   public enum Signer {
     vcek,
     vlek
   }
 
   /**
-   * A chip's firmware as its certificate is asked for.
+   * The TCB levels for which a chip's certificate is requested.
    *
-   * @param fmc only Turin has one; -1 for none
+   * @param fmc the FMC level, which only Turin has; -1 for none
    */
   public record Tcb(int bootLoader, int tee, int snp, int microcode, int fmc) {
     String query(Product product) {
@@ -72,9 +73,9 @@ public final class AmdKds {
   }
 
   /**
-   * The certificate of one chip at one TCB.
+   * Fetches the VCEK certificate of a chip at a TCB version.
    *
-   * @param chipId 64 bytes; of Turin the first 8
+   * @param chipId the 64-byte chip id, or its first 8 bytes for Turin
    */
   public CollateralItem chip(Product product, byte[] chipId, Tcb tcb) {
     int want = product == Product.Turin ? 8 : 64;
@@ -87,19 +88,19 @@ public final class AmdKds {
     return item(Kind.AMD_VCEK, HexFormat.of().formatHex(chipId), uri);
   }
 
-  /** Intermediate and root of a product's signers. */
+  /** Fetches a product's intermediate and root certificates. */
   public CollateralItem chain(Signer signer, Product product) {
     URI uri = at.amd().resolve("/" + signer + "/v1/" + product + "/cert_chain");
     return item(Kind.AMD_CERT_CHAIN, product.key(), uri);
   }
 
-  /** What a product's root revoked. */
+  /** Fetches the revocation list of a product's root. */
   public CollateralItem crl(Signer signer, Product product) {
     URI uri = at.amd().resolve("/" + signer + "/v1/" + product + "/crl");
     return item(Kind.AMD_CRL, product.key(), uri);
   }
 
-  /** What a verifier without a network needs of a product, beside chips' certificates. */
+  /** Fetches a product's chain and CRL, which offline verification needs besides the VCEKs. */
   public List<CollateralItem> product(Signer signer, Product product) {
     return List.of(chain(signer, product), crl(signer, product));
   }

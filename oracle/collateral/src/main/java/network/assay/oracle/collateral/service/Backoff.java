@@ -3,14 +3,14 @@ package network.assay.oracle.collateral.service;
 import java.time.Duration;
 
 /**
- * How patiently a service is asked.
+ * The retry policy for requests to a vendor's service.
  *
- * @param triesMax of one question, the first included
- * @param first wait after a failure; doubled each time
- * @param waitMax longest wait, also where the service itself asks for a longer one: then we give up
+ * @param triesMax the maximum number of attempts per request, including the first
+ * @param first the delay after the first failure, doubled after each further one
+ * @param waitMax the longest delay; the request fails if Retry-After asks for more
  */
 public record Backoff(int triesMax, Duration first, Duration waitMax) {
-  /** AMD's KDS takes one question in ten seconds. */
+  /** Returns the defaults, chosen for AMD's rate limit of one request per ten seconds. */
   public static Backoff standard() {
     return new Backoff(4, Duration.ofSeconds(2), Duration.ofSeconds(30));
   }
@@ -27,7 +27,7 @@ public record Backoff(int triesMax, Duration first, Duration waitMax) {
     }
   }
 
-  /** The wait after a failed try, counted from 1. */
+  /** Returns the delay after the given number of failed attempts, which is at least 1. */
   Duration after(int tries) {
     Duration wait = first.multipliedBy(1L << Math.min(tries - 1, 20));
     return wait.compareTo(waitMax) > 0 ? waitMax : wait;

@@ -15,7 +15,7 @@ import network.assay.oracle.verify.attest.snp.SnpProduct;
 import network.assay.oracle.verify.attest.snp.TcbVersion;
 import org.jspecify.annotations.Nullable;
 
-/** What services are asked so that evidence can be verified without a network. */
+/** Builds the requests that fetch the collateral needed to verify evidence offline. */
 public final class EvidenceQuestions {
   private static final int NONCE_BYTES = 32;
 
@@ -24,7 +24,7 @@ public final class EvidenceQuestions {
   private final NvidiaServices nvidia;
   private final SecureRandom random = new SecureRandom();
 
-  /** A certificate that stands in several chains is asked for once. */
+  /** The OCSP requests already made, so that a certificate in several chains is queried once. */
   private final Set<Need> asked = new HashSet<>();
 
   public EvidenceQuestions(ServiceHttp http, ServiceEndpoints at, InstantSource clock) {
@@ -33,7 +33,7 @@ public final class EvidenceQuestions {
     this.nvidia = new NvidiaServices(http, at, clock);
   }
 
-  /** Adds the questions for these needs. Notes call their evidence by this name. */
+  /** Adds the requests for these needs to the list. {@code name} labels the evidence in notes. */
   public void of(Set<Need> needs, String name, List<Question> into) {
     if (needs.isEmpty()) {
       into.add(notes -> {
@@ -83,7 +83,7 @@ public final class EvidenceQuestions {
 
   private void amd(Need.Amd need, List<Question> into) {
     AmdKds.Signer signer = need.vlek() ? AmdKds.Signer.vlek : AmdKds.Signer.vcek;
-    // Reports of version 2 do not say which; Turin has none of that version.
+    // A version 2 report does not name its product. Turin never produces that version.
     List<SnpProduct> products =
         need.product().map(List::of).orElse(List.of(SnpProduct.MILAN, SnpProduct.GENOA));
     if (need.vlek()) {
@@ -115,7 +115,7 @@ public final class EvidenceQuestions {
     throw last == null ? new CollateralException("WRONG_CHIP", "no product", "one") : last;
   }
 
-  /** A manifest under the first id that the service knows, and its signers' status. */
+  /** Fetches a manifest by the first id that the service knows, and its signers' OCSP status. */
   private List<CollateralItem> manifest(Need.Manifest need, List<String> notes) {
     CollateralItem found = first(need.ids());
     List<CollateralItem> all = new ArrayList<>(List.of(found));

@@ -13,9 +13,9 @@ import network.assay.oracle.collateral.Inspector;
 import network.assay.oracle.verify.attest.Collateral.Kind;
 
 /**
- * Intel's Provisioning Certification Service, version 4 of its API (Intel SGX PCS API
- * documentation). Each answer's signers come in a response header, percent-encoded PEM: they are
- * kept with the item, and those of TCB info and identities as an item of their own, too.
+ * A client for version 4 of Intel's Provisioning Certification Service (Intel SGX PCS API
+ * documentation). A response header holds the issuer chain as percent-encoded PEM, which is stored
+ * with the item. For TCB info and enclave identities the chain is also returned as a separate item.
  */
 public final class IntelPcs {
   private final ServiceHttp http;
@@ -28,7 +28,6 @@ public final class IntelPcs {
     this.clock = clock;
   }
 
-  /** Which kind of enclave. */
   public enum Tee {
     SGX,
     TDX;
@@ -49,7 +48,7 @@ public final class IntelPcs {
   }
 
   /**
-   * TCB info and its signers.
+   * Fetches a platform's TCB info and its signing chain.
    *
    * @param fmspc 12 hex digits
    */
@@ -65,7 +64,7 @@ public final class IntelPcs {
         platform);
   }
 
-  /** The quoting enclave's identity and its signers. */
+  /** Fetches the quoting enclave's identity and its signing chain. */
   public List<CollateralItem> qeIdentity(Tee tee) {
     return withChain(
         "/" + tee.path() + "/certification/v4/qe/identity",
@@ -74,7 +73,7 @@ public final class IntelPcs {
         tee == Tee.SGX ? "QE" : "TD_QE");
   }
 
-  /** What the CA of a platform's PCK revoked, with the CA's certificates. */
+  /** Fetches the revocation list of a PCK CA, with the CA's certificates. */
   public List<CollateralItem> pckCrl(Ca ca) {
     URI uri = at.intel().resolve("/sgx/certification/v4/pckcrl?encoding=der&ca=" + ca.query());
     ServiceHttp.Answer answer = http.get(uri);
@@ -83,7 +82,7 @@ public final class IntelPcs {
     return List.of(crl.with(chain));
   }
 
-  /** What the root revoked. */
+  /** Fetches the revocation list of Intel's root CA. */
   public List<CollateralItem> rootCrl() {
     ServiceHttp.Answer answer = http.get(at.intelRootCrl());
     return List.of(of(Kind.INTEL_ROOT_CRL, "root", answer.body(), at.intelRootCrl()));

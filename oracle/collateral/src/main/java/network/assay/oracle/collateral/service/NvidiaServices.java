@@ -33,7 +33,7 @@ public final class NvidiaServices {
   }
 
   /**
-   * A manifest.
+   * Fetches a reference integrity manifest.
    *
    * @param id such as {@code NV_GPU_DRIVER_GH100_535.104.05}
    */
@@ -87,11 +87,11 @@ public final class NvidiaServices {
   }
 
   /**
-   * A certificate's status, whatever it is: a revocation is kept like any other answer.
+   * Fetches a certificate's OCSP response, and returns it even if the certificate is revoked.
    *
-   * @param nonce must stand in the answer, so that no old one can be played again
-   * @throws CollateralException also where the answer is not signed for the issuer, speaks of
-   *     another certificate, or has not our nonce
+   * @param nonce a value that the response must echo, to prevent replay
+   * @throws CollateralException if the request fails, or the response has an untrusted signer,
+   *     covers another certificate or lacks the nonce
    */
   public CollateralItem ocsp(Cert cert, Cert issuer, byte[] nonce) {
     ServiceHttp.Answer answer =

@@ -17,9 +17,9 @@ import org.bouncycastle.asn1.x509.Certificate;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.Extensions;
 
-/** RFC 6960 requests, without a signature: nobody asks for one. */
+/** Encodes OCSP requests (RFC 6960). They are unsigned, as the responder needs no signature. */
 final class OcspRequests {
-  /** NVIDIA's responder identifies certificates by SHA-384, as its own tools ask. */
+  /** The CertID hash algorithm. NVIDIA's own tools use SHA-384 with its responder. */
   private static final ASN1ObjectIdentifier HASH = NISTObjectIdentifiers.id_sha384;
 
   private static final int NONCE_BYTES_MIN = 8;

@@ -3,13 +3,13 @@ package network.assay.oracle.collateral.service;
 import java.util.List;
 import network.assay.oracle.collateral.CollateralItem;
 
-/** One thing to ask a service. */
+/** A deferred request for collateral from a vendor's service. */
 public interface Question {
   /**
-   * Asks.
+   * Sends the request and returns the fetched items.
    *
-   * @param notes for what is not fetched though the rest of the answer came
-   * @throws network.assay.oracle.collateral.CollateralException where nothing came
+   * @param notes receives a message for each part that could not be fetched
+   * @throws network.assay.oracle.collateral.CollateralException if the request fails entirely
    */
   List<CollateralItem> ask(List<String> notes);
 }

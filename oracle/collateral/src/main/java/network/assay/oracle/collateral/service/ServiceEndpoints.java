@@ -3,7 +3,7 @@ package network.assay.oracle.collateral.service;
 import java.net.URI;
 
 /**
- * Where the services are; a caching service of one's own that answers alike may stand in for each.
+ * The URLs of the vendors' services. Each may be replaced by a compatible caching service.
  *
  * @param intel PCS or PCCS, without {@code /sgx/certification/v4}
  * @param intelRootCrl the root CA's CRL, DER
@@ -14,9 +14,7 @@ import java.net.URI;
 public record ServiceEndpoints(
     URI intel, URI intelRootCrl, URI amd, URI nvidiaRim, URI nvidiaOcsp) {
 
-  /**
-   * The vendors' own: Intel SGX PCS API v4, AMD publication 57230, NVIDIA's attestation services.
-   */
+  /** Returns the official URLs of Intel's PCS, AMD's KDS and NVIDIA's attestation services. */
   public static ServiceEndpoints vendors() {
     return new ServiceEndpoints(
         URI.create("https://api.trustedservices.intel.com"),

@@ -19,12 +19,12 @@ import network.assay.oracle.collateral.CollateralException;
 import network.assay.oracle.collateral.CollateralItem;
 
 /**
- * HTTP to a service that may be slow, busy or hostile: every answer bounded in size and time, no
- * redirects, "too busy" heeded for the whole host, failures tried again ever more slowly, refusals
- * not.
+ * An HTTP client for services that may be slow, overloaded or malicious. Responses have size and
+ * time limits, and redirects are not followed. Connection errors and the statuses 429 and 5xx are
+ * retried with a per-host exponential backoff. Other statuses fail at once.
  *
- * <p>Assumptions. Breaks safety: none, everything that comes is verified by whoever uses it. Breaks
- * liveness: the service answers within {@link Backoff}.
+ * <p>Safety does not depend on the service, because callers verify what it returns. Liveness
+ * requires a response within the limits of {@link Backoff}.
  */
 public final class ServiceHttp implements AutoCloseable {
   private static final Duration EXCHANGE_MAX = Duration.ofSeconds(20);
@@ -35,20 +35,20 @@ public final class ServiceHttp implements AutoCloseable {
   private final Sleeper sleeper;
   private final Map<String, Long> quietUntilNs = new HashMap<>();
 
-  /** Waiting, so that tests need not. */
+  /** Sleeps between retries. Tests replace it to avoid real delays. */
   @FunctionalInterface
   public interface Sleeper {
     void sleep(Duration time) throws InterruptedException;
   }
 
   /**
-   * A whole answer.
+   * A fully read HTTP response.
    *
-   * @param headers as sent; each is read by {@link #header}
+   * @param headers the headers as received; read them with {@link #header}
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed to an inspector, never compared
+  @SuppressWarnings("ArrayRecordComponent") // only parsed, never compared
   public record Answer(int status, HttpHeaders headers, byte[] body) {
-    /** A header of bounded length. */
+    /** Returns a header's first value, unless it is missing, empty or too long. */
     public Optional<String> header(String name) {
       return headers
           .firstValue(name)
@@ -82,7 +82,7 @@ public final class ServiceHttp implements AutoCloseable {
   }
 
   /**
-   * Asks until there is an answer, a refusal, or no try left.
+   * Sends a request, and retries until it succeeds, is refused or runs out of attempts.
    *
    * @throws CollateralException SERVICE_REFUSED, SERVICE_BUSY or SERVICE_UNREACHABLE
    */
@@ -121,9 +121,7 @@ public final class ServiceHttp implements AutoCloseable {
         "an answer within " + backoff.triesMax() + " tries");
   }
 
-  /**
-   * What {@code Retry-After} asks for, in seconds; its form with a date is left to our own wait.
-   */
+  /** Returns the delay in {@code Retry-After}. Only seconds are supported; a date is ignored. */
   private static Optional<Duration> asked(Answer answer) {
     return answer
         .header("Retry-After")

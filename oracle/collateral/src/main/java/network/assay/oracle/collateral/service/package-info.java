@@ -1,6 +1,6 @@
 /**
- * Asks the vendors' services for collateral: Intel's PCS, AMD's KDS, NVIDIA's RIM service and OCSP.
- * Everything that comes is hostile until a verifier checked its signature.
+ * Fetches collateral from Intel's PCS, AMD's KDS, and NVIDIA's RIM and OCSP services. Responses are
+ * untrusted until a verifier has checked their signatures.
  */
 @NullMarked
 package network.assay.oracle.collateral.service;

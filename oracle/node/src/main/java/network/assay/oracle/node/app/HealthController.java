@@ -20,7 +20,7 @@ class HealthController {
     this.engine = engine;
   }
 
-  /** What {@code /health} and {@code assay oracle status --json} show. */
+  /** The body of {@code /health} and the output of {@code assay oracle status --json}. */
   record View(
       String health,
       List<String> reasons,
@@ -43,7 +43,7 @@ class HealthController {
     }
   }
 
-  /** 200 only when UP. */
+  /** Responds with 200 if the health is UP, and with 503 otherwise. */
   @GetMapping(path = "/health", produces = MediaType.APPLICATION_JSON_VALUE)
   ResponseEntity<View> health() {
     View view = View.of(engine.status());

@@ -11,9 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the models that an oracle judges with the network's list. It only says what differs:
- * jobs in flight must be judged all the same, and by the rules of the policy that their leaves
- * name.
+ * Compares this oracle's built-in models with the network's registry. Differences are only logged,
+ * because running jobs must still be verified under the policy named in their evidence leaves.
  */
 final class ListedModels {
   private static final Logger LOG = LoggerFactory.getLogger(ListedModels.class);
@@ -35,7 +34,7 @@ final class ListedModels {
             ModelCalls.ppb(band.accepted()),
             (int) Band.MARGIN);
     switch (found) {
-      // No operator chose these built-in models, so only a problem is worth a line.
+      // The operator did not choose these built-in models, so success is logged at debug level.
       case CheckResult.Accepted good -> LOG.debug("{}: {}", good.check(), good.got());
       case CheckResult.Noted noted -> LOG.debug("{}: {}", noted.check(), noted.note());
       case CheckResult.Inconclusive open ->

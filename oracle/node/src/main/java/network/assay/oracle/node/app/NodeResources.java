@@ -74,12 +74,12 @@ public record NodeResources(
     Optional<TelemetryParts> telemetry,
     Optional<Keeper> keeper)
     implements AutoCloseable {
-  /** Opens it all; throws {@link ConfigProblem} with a sentence where something is not as named. */
+  /** Opens all resources. Throws {@link ConfigProblem} if the configuration is invalid. */
   public static NodeResources open(OracleConfig config) {
     return open(config, UnaryOperator.identity(), AuditorFactory::open);
   }
 
-  /** The same with a wrapper around the verifier, and other auditors. */
+  /** Opens all resources with a wrapper around the verifier and custom inference auditors. */
   public static NodeResources open(
       OracleConfig config, UnaryOperator<Judge> judge, ModelLoader.Opener auditors) {
     RetryingSigner key = new RetryingSigner(ConfiguredFiles.key(config), RetryingSigner.TIMEOUT);
@@ -209,12 +209,12 @@ public record NodeResources(
     }
   }
 
-  /** Holds only a copy of old events, so it may be deleted. */
+  /** Returns the folder that caches old chain events. It can be deleted safely. */
   public static Path archiveFolder(OracleConfig config) {
     return config.dataFolder().resolve("events");
   }
 
-  /** The node's own file, or what it shares with another node: then this waits for its turn. */
+  /** Opens the SQLite store or, in a failover pair, waits for the shared store's lease. */
   private static Store store(OracleConfig config) {
     return config
         .pair()
@@ -222,7 +222,7 @@ public record NodeResources(
         .orElseGet(() -> SqliteStore.open(config.dataFolder().resolve("oracle.db")));
   }
 
-  /** Anybody may send a report: its signatures count, not its sender. */
+  /** Returns the account that pays for gas. Any account may submit a signed report. */
   private static TxSigner payer(OracleConfig config, EcdsaSigner key) {
     return config
         .payer()
@@ -248,7 +248,7 @@ public record NodeResources(
         standard.tipFollowsChain());
   }
 
-  /** Whether another node of this oracle may take over. */
+  /** Returns whether this node is one of a failover pair. */
   public boolean isOneOfTwo() {
     return parts.store() instanceof SharedStore;
   }
@@ -257,7 +257,7 @@ public record NodeResources(
     return parts.store() instanceof SharedStore shared && shared.isLost();
   }
 
-  /** Closes everything, where no engine came to own chain and file. */
+  /** Closes everything after a failed start, including the chain client and the store. */
   public void abandon() {
     parts.chain().close();
     parts.store().close();

@@ -24,7 +24,7 @@ import network.assay.oracle.node.telemetry.TelemetryConfiguration;
 import network.assay.oracle.node.telemetry.TelemetryParts;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** A running node, started by a program. Several live in one process: nothing of it is static. */
+/** A running oracle node. It has no static state, so one process can host several. */
 public final class OracleNode implements AutoCloseable {
   private final ConfigurableApplicationContext context;
   private final OracleEngine engine;
@@ -34,19 +34,17 @@ public final class OracleNode implements AutoCloseable {
     this.engine = context.getBean(OracleEngine.class);
   }
 
-  /**
-   * Starts a node; throws with a sentence where the configuration, a file or a port will not do.
-   */
+  /** Starts a node. Throws if the configuration is invalid, or a file or port is unusable. */
   public static OracleNode start(OracleConfig config) {
     return start(config, UnaryOperator.identity());
   }
 
-  /** The same with a wrapper around its verifier, as a test network's dishonest oracles need. */
+  /** Starts a node with a wrapper around its verifier, to simulate a dishonest oracle. */
   public static OracleNode start(OracleConfig config, UnaryOperator<Judge> judge) {
     return start(config, judge, AuditorFactory::open);
   }
 
-  /** The same with other auditors for inference. */
+  /** Starts a node with a wrapper around its verifier and custom inference auditors. */
   public static OracleNode start(
       OracleConfig config, UnaryOperator<Judge> judge, ModelLoader.Opener auditors) {
     // Opened before the context, so that the standby of a pair waits here for its turn.
@@ -89,7 +87,7 @@ public final class OracleNode implements AutoCloseable {
         .singleton(config);
   }
 
-  /** Shows on chain that the key has run, because the chain outlasts the node's folder. */
+  /** Records on chain that this key has run a node, in case the node's data is later lost. */
   public void markKeyUsed() {
     NodeResources resources = bean(NodeResources.class);
     if (resources.sender().address().equals(address())) {
@@ -116,27 +114,27 @@ public final class OracleNode implements AutoCloseable {
     return bean(NodeResources.class).pin();
   }
 
-  /** For agents and readers. */
+  /** Returns the port that agents and clients connect to. */
   public int ingressPort() {
     return engine.ingressPort();
   }
 
-  /** For other oracles. */
+  /** Returns the port that other oracles connect to. */
   public int peerPort() {
     return engine.peerPort();
   }
 
-  /** For health and metrics, on loopback. */
+  /** Returns the loopback port for health and metrics. */
   public int healthPort() {
     return ServiceApplication.port(context);
   }
 
-  /** For the probes and Prometheus; the health port unless {@code managementListen} is set. */
+  /** Returns the port for probes and Prometheus: {@code managementListen}, or the health port. */
   public int managementPort() {
     return ServiceApplication.managementPort(context);
   }
 
-  /** Of the read interface; empty where it is not served. */
+  /** Returns the port of the public read API, or empty if that API is disabled. */
   public Optional<Integer> apiPort() {
     return Optional.ofNullable(context.getBeanProvider(PublicApiFilter.class).getIfAvailable())
         .map(PublicApiFilter::port);
@@ -146,7 +144,7 @@ public final class OracleNode implements AutoCloseable {
     return engine.status();
   }
 
-  /** What this node knows of a job. */
+  /** Returns this node's view of a job. */
   public JobView job(long jobId) {
     return engine.job(jobId);
   }

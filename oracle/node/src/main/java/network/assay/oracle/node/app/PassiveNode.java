@@ -56,7 +56,7 @@ final class PassiveNode {
         .run();
   }
 
-  /** The shared store, as soon as it is this node's to write; until then its page says PASSIVE. */
+  /** Blocks until this node holds the shared store's lease, reporting PASSIVE meanwhile. */
   static SharedStore awaitTurn(OracleConfig config, OracleConfig.Pair pair) {
     try {
       return connectAndWait(config, pair);

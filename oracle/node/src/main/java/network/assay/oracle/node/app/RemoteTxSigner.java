@@ -7,8 +7,8 @@ import network.assay.contracts.service.Web3SignerTx;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An account at a Web3Signer that may be away: the node judges and votes without it, and its sender
- * tries again until it is back.
+ * Signs transactions through a Web3Signer, connecting on first use. If the signer is down, the node
+ * still verifies and votes, and the transaction sender retries until it is available.
  */
 final class RemoteTxSigner implements TxSigner {
   private final URI url;

@@ -21,12 +21,11 @@ import network.assay.contracts.protocol.OracleRegistration;
 import network.assay.oracle.node.error.OracleProblem;
 
 /**
- * Moves the stake to a target, one transaction at a time. The chain's state after each decides the
- * next.
+ * Moves the stake to a target, one transaction at a time, choosing each from the chain's state.
  *
- * <p>A step's name in the sender's journal holds the operator's transaction count, read before the
- * state: after a crash the same step has the same name unless it was mined, and then the state says
- * so. Nothing is paid twice.
+ * <p>Steps are idempotent. A step's id in the sender's journal includes the operator's nonce, read
+ * before the state. After a crash, a step that was not mined gets the same id again, and a step
+ * that was mined shows in the state, so nothing is paid twice.
  */
 public final class BondService {
   private static final long CONSENT_S = 3_600;
@@ -39,8 +38,10 @@ public final class BondService {
   private final Address recipient;
 
   /**
-   * @param key the oracle's, which consents to its operator
-   * @param recipient of withdrawals
+   * Creates a service for one oracle key.
+   *
+   * @param key the oracle's key, which signs its consent to the operator
+   * @param recipient the address that receives withdrawals
    */
   public BondService(
       RpcEndpoints rpc,
@@ -70,7 +71,7 @@ public final class BondService {
         rpc.read("the head", node -> node.head()).timestampS());
   }
 
-  /** A key that was removed keeps its place in the list, and does not count. */
+  /** Whether the key is in the current committee. A removed key stays listed but is excluded. */
   private boolean sits(Address who) {
     return contracts
             .committee()
@@ -93,8 +94,8 @@ public final class BondService {
   /**
    * Sends the transactions that reach the target, and returns the final state.
    *
-   * @param progress gets a line for each step
-   * @param timeout for each transaction
+   * @param progress receives a line of text for each step
+   * @param timeout the time limit for each transaction
    */
   public BondState carryOut(
       BondTarget target, TransactionSender sender, Consumer<String> progress, Duration timeout) {
@@ -114,7 +115,7 @@ public final class BondService {
             .formatted(STEPS_MAX));
   }
 
-  /** What the chain refused before it may take now: that is another transaction. */
+  /** Builds a step's transaction, with a new id if earlier tries were refused, so it is retried. */
   private TxIntent fresh(TransactionSender sender, BondStep step, long count, long nowS) {
     String id = "bond " + key.address() + " " + step.getClass().getSimpleName() + " " + count;
     TxIntent intent = intent(step, id, nowS);
@@ -152,14 +153,14 @@ public final class BondService {
 
   private TxIntent register(String id, BigInteger amount, long nowS) {
     OracleStakeCalls stake = contracts.oracleStake();
-    // By the hour: the same command again within it signs, and so sends, the same once more.
+    // Rounded to the hour, so that a retry within that hour builds the same transaction.
     long until = (nowS / CONSENT_S + 2) * CONSENT_S;
     OracleRegistration agreed = new OracleRegistration(operator, key.address(), until);
     return stake.register(
         id + " until " + until, agreed, amount, key.sign(agreed.digest(stake.domain())));
   }
 
-  /** Sends a command's transaction and waits for it; says in a sentence why there is none. */
+  /** Sends a transaction and waits until it is mined. Throws {@link OracleProblem} on failure. */
   public static void await(TransactionSender sender, TxIntent intent, Duration timeout) {
     try {
       TxOutcome outcome = sender.submit(intent).get(timeout.toSeconds(), TimeUnit.SECONDS);

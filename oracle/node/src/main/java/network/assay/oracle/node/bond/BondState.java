@@ -6,14 +6,13 @@ import network.assay.contracts.client.assay.OracleStakeCalls;
 import network.assay.contracts.protocol.Address;
 
 /**
- * What the chain says of one key's stake and of the money that its operator has for it. Amounts are
- * token base units.
+ * The on-chain state of an oracle key's stake and of its operator's funds, in token base units.
  *
- * @param operator whose command this is; {@code bond.operator()} may be somebody else
- * @param key the oracle's
- * @param tokens in the operator's wallet
- * @param allowance of them that the vault may take
- * @param credit of the operator in the vault
+ * @param operator the account that runs the command; {@code bond.operator()} may differ
+ * @param key the oracle's address
+ * @param tokens the operator's token balance
+ * @param allowance the operator's token allowance for the vault
+ * @param credit the operator's credit in the vault
  * @param nowS chain time of the newest block
  */
 public record BondState(

@@ -5,10 +5,10 @@ import network.assay.contracts.service.Amounts;
 
 /** One transaction towards a {@link BondTarget}. Amounts are token base units. */
 public sealed interface BondStep {
-  /** Lets the vault take from the operator's wallet. */
+  /** Approves the vault to transfer tokens from the operator's wallet. */
   record Approve(BigInteger amount) implements BondStep {}
 
-  /** From the wallet to the vault's credit. */
+  /** Deposits tokens from the operator's wallet as vault credit. */
   record Deposit(BigInteger amount) implements BondStep {}
 
   record Register(BigInteger amount) implements BondStep {}
@@ -19,15 +19,15 @@ public sealed interface BondStep {
 
   record CancelUnbonding() implements BondStep {}
 
-  /** From unbonding to the vault's credit. */
+  /** Moves stake that has finished unbonding to the operator's vault credit. */
   record Withdraw() implements BondStep {}
 
-  /** From the vault's credit to the wallet. */
+  /** Withdraws vault credit to the wallet. */
   record Collect(BigInteger amount) implements BondStep {}
 
   record Resign() implements BondStep {}
 
-  /** For an operator who watches. */
+  /** Describes the step for the command's progress output. */
   default String text() {
     return switch (this) {
       case Approve(var amount) -> "let the vault take " + Amounts.dollars(amount);

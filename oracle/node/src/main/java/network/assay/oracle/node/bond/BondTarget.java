@@ -52,7 +52,7 @@ public sealed interface BondTarget {
     }
   }
 
-  /** That only `keep` goes on answering: the rest is asked back, and may leave after the delay. */
+  /** An active stake of at most {@code keep}. The rest starts unbonding. */
   record Unbond(BigInteger keep) implements BondTarget {
     @Override
     public Optional<BondStep> next(BondState now) {
@@ -77,7 +77,7 @@ public sealed interface BondTarget {
     }
   }
 
-  /** That nothing is unbonding. */
+  /** No stake is unbonding: a pending request is cancelled. */
   record Rebond() implements BondTarget {
     @Override
     public Optional<BondStep> next(BondState now) {
@@ -88,7 +88,7 @@ public sealed interface BondTarget {
     }
   }
 
-  /** That what was unbonding is in the operator's wallet. */
+  /** The unbonded stake and all vault credit are withdrawn to the wallet. */
   record Withdraw() implements BondTarget {
     @Override
     public Optional<BondStep> next(BondState now) {
@@ -115,7 +115,7 @@ public sealed interface BondTarget {
     }
   }
 
-  /** That the key sits in no committee any more, for ever. */
+  /** The key has permanently left the committee. */
   record Resign() implements BondTarget {
     @Override
     public Optional<BondStep> next(BondState now) {
@@ -125,8 +125,8 @@ public sealed interface BondTarget {
   }
 
   /**
-   * That nothing is left: no seat, no stake, no credit. What is unbonding is waited for by nobody:
-   * the same wish goes on when its time has come.
+   * The key has no seat and no stake, and the operator has no credit. The command does not wait for
+   * unbonding; running it again afterwards completes the exit.
    */
   record Exit() implements BondTarget {
     @Override

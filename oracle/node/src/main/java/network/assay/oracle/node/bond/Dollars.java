@@ -4,11 +4,11 @@ import java.math.BigInteger;
 import network.assay.contracts.support.DollarText;
 import network.assay.oracle.node.error.OracleProblem;
 
-/** Amounts of the token as people write them. */
+/** Parses dollar amounts given on the command line. */
 public final class Dollars {
   private Dollars() {}
 
-  /** Whole tokens to base units; refuses what is negative or does not come out even. */
+  /** Converts dollars to base units. Refuses negative amounts and fractions of a base unit. */
   public static BigInteger parse(String text) {
     try {
       return DollarText.parse(text, DollarText.Bare.DOLLARS, DollarText.Notation.SCIENTIFIC);

@@ -7,11 +7,11 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.VerdictCode;
 
 /**
- * What became of one canary.
+ * The outcome of one canary, a job with a known verdict that tests whether oracles verify.
  *
- * @param right the only right verdict
- * @param decided the committee's on chain; empty while there is none
- * @param members of the committee that answered for the job, in its order
+ * @param right the correct verdict
+ * @param decided the committee's verdict on chain, or empty if there is none yet
+ * @param members the members of the job's committee, in committee order
  */
 public record Canary(
     String jobId,
@@ -23,28 +23,28 @@ public record Canary(
     members = List.copyOf(members);
   }
 
-  /** What a member's signature shows of it. */
+  /** The assessment of a committee member, based on what it signed. */
   public enum Standing {
     RIGHT,
-    /** Signed OK over a wrong result: it cannot have verified. */
+    /** Signed OK for a wrong result, which proves that it did not verify. */
     UNVERIFIED,
-    /** Signed another verdict than the right one: a reason to look, and no proof. */
+    /** Signed another incorrect verdict. This is suspicious but proves nothing. */
     WRONG,
-    /** Says that it judged, after the others had decided. */
+    /** Reports that it verified the job, but only after the others had decided. */
     LATE,
-    /** Signed nothing that another member heard before the decision. */
+    /** No member received a signed verdict from it before the decision. */
     SILENT
   }
 
   /**
-   * One member.
+   * The assessment of one committee member.
    *
-   * @param said what it signed; empty where that was nothing, or no verdict that could be right
+   * @param said the verdict that it signed; empty if there is none or its hash is not recognised
    */
   public record Member(Address oracle, Standing standing, Optional<VerdictCode> said) {}
 
   /**
-   * All that it takes to look again, as 0x hex.
+   * The data needed to repeat the assessment, as 0x-prefixed hex.
    *
    * @param bundle the evidence that the device signed
    * @param result the result's one leaf, which the bundle commits to

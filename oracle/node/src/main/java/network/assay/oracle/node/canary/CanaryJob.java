@@ -36,11 +36,11 @@ import network.assay.oracle.replay.ModelRegistry;
 import network.assay.oracle.verify.work.ModelRunner;
 
 /**
- * One job as its consumer orders it and its device does it: both are ours. Everything is as it
- * should be, but perhaps the weights: only a re-run can tell.
+ * Builds a canary job, acting as both its consumer and its device. All evidence is well-formed, but
+ * the device may use the wrong weights, which only a re-run can detect.
  */
 final class CanaryJob {
-  /** What is ordered; {@link ModelRegistry#MINI_LM_INT8} in its place is the fraud. */
+  /** The ordered model. The fraudulent job runs {@link ModelRegistry#MINI_LM_INT8} instead. */
   static final ModelId ORDERED = ModelRegistry.MINI_LM_FP32;
 
   private static final Bytes32 ANY_CLASS = Bytes32.ZERO;
@@ -50,14 +50,14 @@ final class CanaryJob {
   private static final List<String> SYLLABLES =
       List.of("ba", "den", "fi", "gor", "lu", "mas", "ne", "pil", "ro", "sun", "ta", "ver");
 
-  /** Keys of one run. */
+  /** The temporary device and consumer keys of one canary run. */
   record Parties(Secp256k1.PrivateKey device, Secp256k1.PrivateKey consumer) {}
 
   /**
-   * What both sign.
+   * The terms of the Offer and the Order.
    *
-   * @param market whose domain it is signed in
-   * @param windowS for each step of the job
+   * @param market the EIP-712 domain in which they are signed
+   * @param windowS the time allowed for each step of the job
    */
   record Terms(
       Eip712Domain market,
@@ -79,9 +79,9 @@ final class CanaryJob {
   private final byte[] bundle;
 
   /**
-   * Does the work.
+   * Runs the job on a random passage and builds its evidence.
    *
-   * @param weights that the device runs, whatever was ordered
+   * @param weights the model that the device actually runs, which may not be the ordered one
    */
   CanaryJob(Parties parties, Terms terms, ModelRunner.Model weights, SecureRandom random) {
     this.parties = parties;
@@ -131,7 +131,7 @@ final class CanaryJob {
     this.bundle = bundle(spec, input, sealed);
   }
 
-  /** New each time, so that no oracle has the answer already; short enough for one passage. */
+  /** Generates one short random passage, so that no oracle can know its embedding already. */
   private static String passage(SecureRandom random) {
     return IntStream.range(0, WORDS)
         .mapToObj(_ -> word(random))
@@ -231,12 +231,12 @@ final class CanaryJob {
     return bundle.clone();
   }
 
-  /** The one leaf of its result. */
+  /** Returns the result, which is a single leaf. */
   byte[] result() {
     return result.clone();
   }
 
-  /** What a device answers to draws. */
+  /** Encodes the opening of the sampled rows. */
   byte[] opened(SortedSet<Integer> drawn) {
     return OpenedRow.encode(
         drawn.stream()

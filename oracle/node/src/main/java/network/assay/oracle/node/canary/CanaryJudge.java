@@ -31,13 +31,13 @@ import network.assay.oracle.verify.canary.KnownJob;
 import network.assay.oracle.verify.work.ModelRunner;
 
 /**
- * Says who was right. Asks the chain who the committee was and what it decided, runs the model
- * again, and believes nobody else: so it judges a stranger's evidence as well as our own.
+ * Assesses each oracle's verdict on a canary. It reads the committee and its decision from the
+ * chain and re-runs the model, so it can also check untrusted evidence from a third party.
  */
 public final class CanaryJudge {
   private static final int RESULT_BYTES_MAX = 4 + Float.BYTES * EmbeddingLeaves.DIMENSIONS_MAX;
 
-  /** 64 attempts of the largest committee, half a kilobyte each. */
+  /** Enough for 64 attempts by the largest committee, at half a kilobyte per observation. */
   private static final int OBSERVATIONS_BYTES_MAX = 1 << 20;
 
   private final AssayContracts contracts;
@@ -54,10 +54,10 @@ public final class CanaryJudge {
   }
 
   /**
-   * Judges one canary.
+   * Assesses one canary.
    *
-   * @param evidence hostile
-   * @param late members that say of themselves that they judged too late
+   * @param evidence the canary's untrusted evidence
+   * @param late the members that report having verified the job; LATE if no signature is found
    */
   public Canary judge(Evidence evidence, Set<Address> late) {
     KnownJob job =
@@ -86,7 +86,7 @@ public final class CanaryJudge {
     return VerdictCode.of(outcome.code());
   }
 
-  /** Of several attempts the worst counts: whoever verifies needs no second one to see it. */
+  /** Assesses a member by its worst verdict, since an honest one is right on every attempt. */
   private static Member member(KnownJob job, Address key, List<Seen> seen, Set<Address> late) {
     List<Bytes32> said =
         seen.stream()
@@ -117,7 +117,7 @@ public final class CanaryJudge {
     }
   }
 
-  /** What members of the committee signed, out of what any oracle passed on; each once. */
+  /** Merges the oracles' views into the distinct observations signed by members, as hex. */
   String observations(long jobId, Committee committee, Collection<JobView> views) {
     List<ObservationListPart> parts =
         views.stream()
@@ -134,7 +134,7 @@ public final class CanaryJudge {
       return Observers.read(alone, jobId, signing).stream()
           .anyMatch(one -> one.signer().filter(committee.keys()::contains).isPresent());
     } catch (ProtocolException malformed) {
-      return false; // one liar must not hide what the others heard
+      return false; // one oracle's malformed data must not hide the others' observations
     }
   }
 }

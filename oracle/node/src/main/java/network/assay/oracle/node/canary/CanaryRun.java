@@ -29,9 +29,9 @@ import network.assay.oracle.replay.ModelId;
 import network.assay.oracle.replay.ModelRegistry;
 import network.assay.oracle.verify.work.ModelRunner;
 
-/** Orders one right and one wrong job, brings their evidence, and reads who signed what. */
+/** Submits one honest and one fraudulent canary job, and assesses each oracle's verdicts. */
 public final class CanaryRun {
-  /** For each step of a job: uploads, openings, verdict. */
+  /** The time allowed for each step of a job: upload, openings and verdict. */
   private static final long WINDOW_S = 600;
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -48,8 +48,10 @@ public final class CanaryRun {
       new CanaryJob.Parties(KeyFiles.random(), KeyFiles.random());
 
   /**
-   * @param oracles where members of the committee listen for agents
-   * @param progress gets a sentence for each step
+   * Creates a run with fresh device and consumer keys.
+   *
+   * @param oracles the ingress address of each committee member
+   * @param progress receives a line of text for each step
    */
   public CanaryRun(
       RpcEndpoints rpc,
@@ -67,9 +69,9 @@ public final class CanaryRun {
   }
 
   /**
-   * Runs both.
+   * Runs both jobs in random order.
    *
-   * @param found gets each as soon as it is judged: it counts, whatever becomes of the next
+   * @param found receives each outcome at once, so that it is kept even if the next job fails
    */
   public void run(Consumer<Canary> found) {
     MarketParams params = contracts.market().params();

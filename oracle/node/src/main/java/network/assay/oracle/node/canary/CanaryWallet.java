@@ -20,14 +20,14 @@ import network.assay.oracle.node.bond.BondService;
 import network.assay.oracle.node.error.OracleProblem;
 
 /**
- * The wallet's part of a run: it is the device's provider, and gives the consumer what he pays
- * with. What a run moves is bounded by its budget, whatever becomes of the jobs.
+ * Funds a canary run. The wallet acts as the device's provider and also funds the consumer. The
+ * budget limits the funds at risk, whatever the jobs' verdicts are.
  */
 public final class CanaryWallet {
   private static final int JOBS = 2;
   private static final BigInteger BPS = BigInteger.valueOf(10_000);
 
-  /** Each job's lock is rounded up. */
+  /** The base units set aside because each job's lock is rounded up. */
   private static final BigInteger ROUNDED = BigInteger.valueOf(JOBS);
 
   private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -45,7 +45,7 @@ public final class CanaryWallet {
     this.stake = budget.subtract(price.multiply(BigInteger.valueOf(JOBS)));
   }
 
-  /** Both prices, one job's lock, and of the wrong one the lock or the slash, whichever is more. */
+  /** Finds the highest price at which the budget covers both jobs, their locks and one slash. */
   static BigInteger price(BigInteger budget, MarketParams params) {
     long parts =
         JOBS * BPS.longValue() + params.lockBps() + Math.max(params.lockBps(), params.slashBps());
@@ -61,7 +61,7 @@ public final class CanaryWallet {
     return price;
   }
 
-  /** Effects: the device is registered with enough stake behind it, and the consumer can pay. */
+  /** Stakes for the device, registers it, and sends the consumer the price of both jobs. */
   void prepare(CanaryJob.Parties parties, Bytes32 deviceClass, long untilS) {
     MoneyCalls money = contracts.money();
     Deployment at = contracts.deployment();
@@ -108,7 +108,7 @@ public final class CanaryWallet {
     send(money.deposit(id(), amount));
   }
 
-  /** Effects: the job is paid for and accepted; from now on the device answers for it. */
+  /** Pays for the job and records the device's acceptance on chain, in one transaction. */
   void open(CanaryJob job, Secp256k1.PrivateKey consumer) {
     Deployment at = contracts.deployment();
     long until = job.order().orderDeadline();
@@ -131,7 +131,7 @@ public final class CanaryWallet {
                 job.acceptSignature()));
   }
 
-  /** The journal is this run's alone. */
+  /** Returns the next transaction id. A counter suffices, as each run has its own journal. */
   private String id() {
     return "canary " + steps++;
   }

@@ -43,16 +43,16 @@ import network.assay.oracle.node.evidence.SignedWords;
 import network.assay.oracle.node.evidence.Wire;
 import network.assay.oracle.node.peer.PinnedTls;
 
-/** Brings a device's evidence to a committee, as every agent does, and asks what became of it. */
+/** Submits a canary's evidence to a committee as an agent would, and queries the outcome. */
 final class EvidenceSubmitter implements AutoCloseable {
   private static final int CALL_S = 20;
 
-  /** An oracle takes no evidence before it has seen the Accept some blocks deep. */
+  /** How long to retry an upload. An oracle refuses evidence until the Accept is confirmed. */
   private static final Duration UNTIL_SEEN = Duration.ofSeconds(60);
 
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /** A question to one oracle. */
+  /** A gRPC call to one oracle. */
   @FunctionalInterface
   private interface Call<T> {
     T ask(Address oracle, OracleIngressBlockingV2Stub stub)
@@ -65,8 +65,10 @@ final class EvidenceSubmitter implements AutoCloseable {
   private final Map<Address, ManagedChannel> channels = new LinkedHashMap<>();
 
   /**
-   * @param domain that the committee signs in
-   * @param at where its members listen for agents
+   * Opens channels to the committee's members.
+   *
+   * @param domain the EIP-712 domain in which the committee signs
+   * @param at the ingress address of each member
    */
   EvidenceSubmitter(Committee committee, Eip712Domain domain, Map<Address, Listen> at) {
     this.committee = committee;
@@ -88,7 +90,7 @@ final class EvidenceSubmitter implements AutoCloseable {
     }
   }
 
-  /** The whole way of honest evidence: bundle, certificate, opening of what was drawn. */
+  /** Uploads the bundle, then its certificate, then the opening of the sampled rows. */
   void deliver(CanaryJob job) {
     Bytes32 bundleHash = EvidenceBundle.hash(job.bundle());
     Map<Address, SignedStruct> acks =
@@ -142,7 +144,7 @@ final class EvidenceSubmitter implements AutoCloseable {
         .build();
   }
 
-  /** What each knows of a job; without those that do not answer. */
+  /** Returns each oracle's view of a job, omitting oracles that do not respond. */
   Map<Address, JobView> views(long jobId) {
     JobQuery query = JobQuery.newBuilder().setJobId(jobId).build();
     return fromEach((_, stub) -> stub.getJob(query));
@@ -169,7 +171,7 @@ final class EvidenceSubmitter implements AutoCloseable {
   private static SignedStruct upload(OracleIngressBlockingV2Stub stub, CanaryJob job)
       throws StatusException, InterruptedException {
     BlockingClientCall<BundleChunk, SignedStruct> call = stub.putBundle();
-    byte[] bundle = job.bundle(); // some kilobytes: one chunk
+    byte[] bundle = job.bundle(); // a few kilobytes, so one chunk
     boolean taken =
         call.write(
             BundleChunk.newBuilder()
@@ -178,7 +180,7 @@ final class EvidenceSubmitter implements AutoCloseable {
                 .setData(ByteString.copyFrom(bundle))
                 .build());
     if (taken) {
-      call.halfClose(); // else it has answered already
+      call.halfClose(); // otherwise the oracle has already responded
     }
     SignedStruct ack = call.read();
     if (ack == null) {
@@ -187,7 +189,7 @@ final class EvidenceSubmitter implements AutoCloseable {
     return ack;
   }
 
-  /** One bad Ack would spoil the certificate for all. */
+  /** Verifies an Ack, because one invalid Ack would invalidate the whole certificate. */
   private void requireAck(Address oracle, SignedStruct ack, Bytes32 bundleHash) {
     SignedWords signed = Wire.words(ack);
     Ack body = Ack.fromWords(signed.words());
@@ -204,7 +206,7 @@ final class EvidenceSubmitter implements AutoCloseable {
         words.drawSeed(), job.id(), job.commit().workRoot(), Math.toIntExact(job.commit().rows()));
   }
 
-  /** Asks all at once; whoever fails is left out, for f of them may. */
+  /** Calls all oracles in parallel and omits failures, since up to f oracles may be faulty. */
   private <T> Map<Address, T> fromEach(Call<T> call) {
     Map<Address, T> answers = new ConcurrentHashMap<>();
     try {
@@ -231,7 +233,7 @@ final class EvidenceSubmitter implements AutoCloseable {
               OracleIngressGrpc.newBlockingV2Stub(channel)
                   .withDeadlineAfter(CALL_S, TimeUnit.SECONDS)));
     } catch (StatusException | StatusRuntimeException | ProtocolException absent) {
-      // It says nothing that counts; what the others saw of it will tell.
+      // This oracle is left out. Its verdict can still appear in the other oracles' views.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -1,6 +1,6 @@
 /**
- * Finds oracles that do not verify: orders jobs whose right verdict is known, and reads what each
- * member of the committee signed about them. Whoever runs it needs a wallet, and no node.
+ * Detects oracles that do not verify, by ordering jobs whose correct verdict is known and checking
+ * what each committee member signed. Running it needs a wallet but no oracle node.
  */
 @NullMarked
 package network.assay.oracle.node.canary;

@@ -13,21 +13,21 @@ import network.assay.oracle.report.QuorumReport;
 import network.assay.oracle.verify.replica.SeatOnChain;
 
 /**
- * The chain as this node needs it.
+ * The oracle node's interface to the blockchain.
  *
- * <p>Assumptions. Breaks safety: none — what a lying endpoint can bring about is that this node
- * acknowledges or judges a job that does not exist, which then settles nothing. Breaks liveness: an
- * endpoint that is silent, behind, or disagrees with the other one.
+ * <p>Safety does not depend on the RPC endpoints: a lying one can only make this node acknowledge
+ * or verify a job that does not exist, which settles nothing. Liveness requires that the endpoints
+ * respond, are up to date and agree with each other.
  */
 public interface Chain extends ChainRecord, AutoCloseable {
   /**
    * The newest block seen.
    *
-   * @param timestampS its own time, the only clock for deadlines
-   * @param hash zero where it is not known any more
+   * @param timestampS the block's timestamp, the only clock for deadlines
+   * @param hash the block's hash, or zero if it is unknown
    */
   record Head(long block, long timestampS, Bytes32 hash) {
-    /** A block whose hash nobody needs. */
+    /** Creates a head without a block hash. */
     public Head(long block, long timestampS) {
       this(block, timestampS, Bytes32.ZERO);
     }
@@ -38,53 +38,44 @@ public interface Chain extends ChainRecord, AutoCloseable {
   /** How long the market accepts FRAUD after a job has failed or missed its deadline, or 0. */
   long liabilityWindowS();
 
-  /** Throws {@link ChainException} until a block was seen. */
+  /** Returns the newest block. Throws {@link ChainException} if none has been seen yet. */
   Head head();
 
-  /**
-   * Blocks for a round trip; empty for a job the chain does not know. Throws {@link
-   * ChainException}.
-   */
+  /** Returns a job, or empty if it is unknown. May block, or throw {@link ChainException}. */
   Optional<JobOnChain> job(long jobId);
 
-  /**
-   * A replica's job, whatever its state; NONE for one that the chain does not know. Throws {@link
-   * ChainException}.
-   */
+  /** Returns a replica's job in any state, or NONE if unknown. Throws {@link ChainException}. */
   SeatOnChain seat(long jobId);
 
-  /**
-   * Hash of a block; empty where it is not there yet. Blocks for a round trip. Throws {@link
-   * ChainException}.
-   */
+  /** Fetches a block's hash, or empty if it is not mined yet. Throws {@link ChainException}. */
   Optional<Bytes32> blockHash(long block);
 
-  /** Cached after the first read; a committee never changes. Throws {@link ChainException}. */
+  /** Returns an epoch's committee, which never changes. Throws {@link ChainException}. */
   Committee committee(long epoch);
 
   /** The epoch that new jobs get. Throws {@link ChainException}. */
   long currentEpoch();
 
   /**
-   * The last moment, chain time in seconds, at which a report of this epoch's committee counts;
-   * {@code Long.MAX_VALUE} for the current one.
+   * Returns the last chain time, in seconds, at which a report of this epoch's committee is
+   * accepted, or {@code Long.MAX_VALUE} for the current epoch.
    */
   long answersUntilS(long epoch);
 
-  /** Keys that no committee counts any more, whichever they were of. */
+  /** Returns the oracle keys that have been removed from all committees. */
   Set<Address> removedKeys();
 
   /** The class that an active device registered with. Throws {@link ChainException}. */
   Optional<Bytes32> deviceClass(Address device);
 
   /**
-   * Whether the report of this height is on chain already, followed or not; may wait for an
-   * endpoint. Throws {@link ChainException}.
+   * Returns whether the report of this height is on chain, even in a block that this node has not
+   * processed yet. May block, or throw {@link ChainException}.
    */
   boolean reported(long epoch, long seq);
 
   /**
-   * Whether {@link ChainListener#onReportAccepted} tells or has told of this height.
+   * Whether this height's report is confirmed, as for {@link ChainListener#onReportAccepted}.
    *
    * @param tx the running transaction of this node's store
    */
@@ -95,7 +86,7 @@ public interface Chain extends ChainRecord, AutoCloseable {
    */
   void transmit(QuorumReport report);
 
-  /** A quorum signed this report. If the chain takes another one for its height, that is proof. */
+  /** Records a quorum's report. Another report on chain for its height proves equivocation. */
   default void signed(QuorumReport report) {}
 
   /** The blocks that a fast chain makes in this time, and at least {@code minimum}. */
@@ -103,9 +94,7 @@ public interface Chain extends ChainRecord, AutoCloseable {
     return minimum;
   }
 
-  /**
-   * The blocks that confirm an event: these, or more if they take less than the configured time.
-   */
+  /** Returns the confirmation depth: {@code blocks}, or more to span the configured time. */
   default long confirmationsAtLeast(long blocks) {
     return blocks;
   }
@@ -118,28 +107,28 @@ public interface Chain extends ChainRecord, AutoCloseable {
     return List.of();
   }
 
-  /** Ends the idle pace for a caller. Blocks briefly, until {@link #head} is fresh. */
+  /** Ends slow idle polling, and blocks briefly until {@link #head} is fresh. */
   default void wake() {}
 
-  /** Keeps the idle pace from passing this chain time. It holds until the next head. */
+  /** Requests a poll by this chain time, even when idle. The request lasts until the next head. */
   default void lookAt(long timeS) {}
 
-  /** From now on, {@link #lookAt} each multiple of this time. */
+  /** Requests a poll, as {@link #lookAt} does, at every multiple of this period. */
   default void lookEvery(long periodS) {}
 
-  /** Asks for the next head at the normal pace, because work is in progress. */
+  /** Requests the next head at the normal polling rate, because work is in progress. */
   default void lookSoon() {
     lookAt(0);
   }
 
-  /** How much later an idle role may see a block. It is zero unless the chain is fast. */
+  /** Returns the longest delay that idle polling adds. It is zero unless the chain is fast. */
   default Duration idleStep() {
     return Duration.ZERO;
   }
 
   HealthReading health();
 
-  /** Begins to follow; before it nothing is delivered. */
+  /** Starts following the chain and delivering its events to the listener. */
   void start(ChainListener listener);
 
   @Override

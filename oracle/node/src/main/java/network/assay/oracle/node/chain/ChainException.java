@@ -1,6 +1,6 @@
 package network.assay.oracle.node.chain;
 
-/** The chain could not be asked, or its endpoints disagree. Try again later. */
+/** The chain could not be queried, or its endpoints disagree. The call can be retried later. */
 public final class ChainException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

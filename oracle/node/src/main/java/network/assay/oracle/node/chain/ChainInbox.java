@@ -8,13 +8,13 @@ import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.node.loop.Turn;
 
 /**
- * From the follower's thread to the event loop. The follower tells while it holds the store, so it
- * must never wait for the loop; and what it tells must not be lost to a full queue. So news wait
- * here and are taken at the next chance; at most one event is queued for them. They are bounded by
- * what one range of blocks holds.
+ * Passes chain events from the follower's thread to the event loop. The follower calls it while
+ * holding the store, so it must neither block nor lose events when the loop's queue is full. Events
+ * are therefore buffered here, and at most one task is queued to drain them. The buffer is bounded
+ * by the events of one range of blocks.
  */
 public final class ChainInbox implements ChainListener {
-  /** Takes the news, on the event loop. */
+  /** Handles the chain events on the event loop. */
   public interface Reader {
     void onHead(Turn turn, Chain.Head head);
 
@@ -71,7 +71,7 @@ public final class ChainInbox implements ChainListener {
 
   private void wake() {
     if (queued.compareAndSet(false, true) && !loop.offer(this::drain)) {
-      queued.set(false); // full: the next block tries again
+      queued.set(false); // the queue is full; the next block retries
     }
   }
 

@@ -1,19 +1,16 @@
 package network.assay.oracle.node.chain;
 
-/**
- * What happens on chain, as the follower sees it; called from its thread, possibly more than once
- * for one thing.
- */
+/** Receives chain events on the follower's thread. An event may be delivered more than once. */
 public interface ChainListener {
-  /** A newer block. */
+  /** Called when a newer block is seen. */
   void onHead(Chain.Head head);
 
   /** The report of (epoch, seq) is on chain. */
   void onReportAccepted(long epoch, long seq);
 
-  /** A verdict settled this job, or something else ended it or moved it; re-read it. */
+  /** Called when a job's on-chain state has changed. The listener should read the job again. */
   void onJobMoved(long jobId, String event);
 
-  /** A new committee takes new jobs. */
+  /** Called when a new epoch's committee starts to take jobs. */
   void onEpoch(long epoch);
 }

@@ -4,25 +4,25 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.client.assay.AssayEvent;
 
-/** What the chain said, with its place: for people who ask afterwards. */
+/** Looks up past chain events with their block and transaction, for later inspection. */
 public interface ChainRecord {
   /**
-   * Where something was said.
+   * The location of an event on chain.
    *
    * @param atS the block's time
-   * @param transaction hash, 0x; empty where this node followed the block before it kept hashes
+   * @param transaction the 0x-prefixed transaction hash, or empty if it was not stored
    */
   record Place(long block, long atS, String transaction) {}
 
-  /** An event and its place. */
+  /** An event with its location on chain. */
   record Said(AssayEvent event, Place place) {}
 
-  /** Of one job, oldest first. */
+  /** Returns a job's events, oldest first. */
   default List<Said> said(long jobId) {
     return List.of();
   }
 
-  /** Where the report of this height is; empty where the chain has none. */
+  /** Returns the location of this height's report, or empty if it is not on chain. */
   default Optional<Place> placeOf(long epoch, long seq) {
     return Optional.empty();
   }

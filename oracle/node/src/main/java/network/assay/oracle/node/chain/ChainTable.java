@@ -21,8 +21,8 @@ import network.assay.oracle.verify.replica.SeatOnChain;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
- * The logs themselves, and what is folded from them: what a reorganisation takes back is deleted,
- * and every answer is right again.
+ * Stores raw chain events, and derives job state from them on each read. A chain reorganisation
+ * therefore only needs to delete the reverted events.
  */
 final class ChainTable {
   static final String COMPONENT = "oracle-chain";
@@ -55,13 +55,13 @@ final class ChainTable {
   private static final String REMOVED = "REMOVED";
   private static final String CHALLENGE = "CHALLENGE";
 
-  /** A report that the chain has taken, and where. */
+  /** A report that the chain has accepted, with its block number. */
   record Accepted(long block, long epoch, long seq) {}
 
   /**
-   * A committee, and since when it takes jobs.
+   * A committee and the start of its epoch.
    *
-   * @param atS chain time; 0 in rows of before this was kept
+   * @param atS the start in chain time, or 0 if it was not stored
    */
   record Seated(Committee committee, long atS) {}
 
@@ -69,16 +69,14 @@ final class ChainTable {
   private final long closeWindowS;
   private final long liabilityWindowS;
 
-  /**
-   * @param closeWindowS after a metered job's time, in which a verdict is still taken
-   */
+  /** {@code closeWindowS} is how long after a metered job's end a verdict is still accepted. */
   ChainTable(AssayEvents events, long closeWindowS, long liabilityWindowS) {
     this.liabilityWindowS = liabilityWindowS;
     this.events = events;
     this.closeWindowS = closeWindowS;
   }
 
-  /** Keeps the log where it is one of a job's or a report's, removes a key or calls a panel. */
+  /** Stores job, report, key removal and challenge events, and ignores all others. */
   void put(Connection tx, ChainLog log, AssayEvent event, long atS) {
     switch (event) {
       case AssayEvent.OfJob job -> put(tx, log, atS, JOB, JobNumbers.of(tx, job.jobId()), 0);
@@ -110,7 +108,7 @@ final class ChainTable {
     return fold(tx, jobId).seat();
   }
 
-  /** What the market wants to be shown of those of the jobs that were seen funded. */
+  /** Returns the JobCards that market calls need, for those jobs whose funding was seen. */
   Map<Long, JobCard> cards(Connection tx, List<Long> jobIds) {
     Map<Long, JobCard> cards = new HashMap<>();
     folds(sql(tx, ofJobs(" IN " + JobNumbers.ofIds(jobIds))))
@@ -135,7 +133,7 @@ final class ChainTable {
     return folds;
   }
 
-  /** Ordered by key first, so that no database is tempted to walk all blocks. */
+  /** Builds the query for jobs' events. Ordering by key first avoids a scan of all blocks. */
   private static String ofJobs(String numbers) {
     return "SELECT block, log_index, at_s, address, topics, data, tx FROM chain_event WHERE kind='JOB' AND key_a"
         + numbers
@@ -157,7 +155,7 @@ final class ChainTable {
         .list();
   }
 
-  /** Events of one job with their places, oldest first. */
+  /** Returns a job's events with their locations, oldest first. */
   List<ChainRecord.Said> said(Connection tx, long jobId) {
     return sql(tx, OF_JOB, jobId)
         .query((row, _) -> new ChainRecord.Said(event(row), place(row)))
@@ -182,7 +180,7 @@ final class ChainTable {
     return events.decode(log).orElseThrow();
   }
 
-  /** In the order of the chain; found by their blocks, not by the index of all reports. */
+  /** Returns later reports in chain order. {@code kind||''} forces use of the block index. */
   static List<Accepted> reportsAfter(Connection tx, long block) {
     String query =
         "SELECT block, key_a, key_b FROM chain_event WHERE kind||''=? AND block>? ORDER BY block, log_index";
