@@ -144,7 +144,7 @@ public final class RimCheck {
    * published several for the version, a validly signed one that matches the report is preferred.
    *
    * @param claim "rim.driver" or "rim.vbios"
-   * @param ids the manifest's official ids, used to look it up in the store
+   * @param ids the manifest's official ids, for the lookup in the store
    * @return the manifest, or empty if none has a valid signature and chain
    */
   Optional<Rim> find(
