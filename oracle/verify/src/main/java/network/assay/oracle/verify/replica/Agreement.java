@@ -27,8 +27,8 @@ public final class Agreement {
   /**
    * One group's result is accepted.
    *
-   * @param group the devices that returned the accepted result
-   * @param others the devices that returned a different result
+   * @param group the providers that returned the accepted result
+   * @param others the providers that returned a different result
    */
   public record Agreed(Set<Address> group, Set<Address> others, double probability)
       implements Decision {}
@@ -39,9 +39,9 @@ public final class Agreement {
   /**
    * Selects the most probable group, and accepts it if it reaches the threshold.
    *
-   * @param answers the results by device
+   * @param answers the results by provider
    * @param alike equality, or the tolerance that the job declares
-   * @param credibility the credibility of each device's provider
+   * @param credibility the credibility of each provider
    * @param wanted the minimum probability at which a group is accepted
    */
   public static <T> Decision judge(
@@ -78,7 +78,7 @@ public final class Agreement {
   }
 
   /**
-   * Returns a group of at least {@code least} devices with matching results. It only counts and
+   * Returns a group of at least {@code least} providers with matching results. It only counts and
    * ignores credibility, so that every oracle reaches the same decision.
    *
    * @param least more than half of the replicas, so that at most one group qualifies
