@@ -22,8 +22,8 @@ import org.bouncycastle.util.BigIntegers;
 import tools.jackson.databind.JsonNode;
 
 /**
- * An EAR as a compact JWS (RFC 7515): ES256 by a P-256 key, ES384 by a P-384 key, and nothing else.
- * The signature is checked over the characters as they came.
+ * Signs and verifies an EAR as a compact JWS (RFC 7515). It signs with ES256 or ES384, and also
+ * verifies ES512 and EdDSA. The signature is checked over the exact received characters.
  */
 public final class EarJwt {
   private static final String REASON = Ear.REASON;
@@ -46,9 +46,9 @@ public final class EarJwt {
   }
 
   /**
-   * Signs an EAR; deterministic (RFC 6979), so it needs no randomness.
+   * Signs an EAR deterministically (RFC 6979), so it needs no randomness.
    *
-   * @param key on the curve that is named
+   * @param key a private key on the given curve
    */
   public static String sign(Ear ear, ECPrivateKeyParameters key, Curve curve) {
     String algorithm = algorithm(curve);
@@ -69,10 +69,10 @@ public final class EarJwt {
   }
 
   /**
-   * Checks the signature and reads the EAR.
+   * Verifies the signature and parses the EAR.
    *
-   * @throws AttestException MALFORMED_EAR where it is none, EAR_SIGNATURE where this key did not
-   *     sign it
+   * @throws AttestException with reason MALFORMED_EAR if it is malformed, or EAR_SIGNATURE if this
+   *     key did not sign it
    */
   public static Ear verify(byte[] jwt, VerifyKey key) {
     Parts parts = parts(jwt);
@@ -102,7 +102,7 @@ public final class EarJwt {
     };
   }
 
-  /** Reads the EAR without its signature; nothing in it may be believed. */
+  /** Parses the EAR without verifying its signature, so the result is untrusted. */
   public static Ear unverified(byte[] jwt) {
     return Ear.parse(parts(jwt).payload);
   }
@@ -135,7 +135,7 @@ public final class EarJwt {
         return bytes;
       }
     } catch (IllegalArgumentException e) {
-      // Falls through to the one refusal.
+      // Fall through to the exception below.
     }
     throw Ear.refused("a part that is no base64url", "base64url without padding");
   }
@@ -157,17 +157,13 @@ public final class EarJwt {
     };
   }
 
-  /**
-   * A key that signs EARs.
-   *
-   * @param secret on the curve
-   */
+  /** A private key that signs EARs, with its curve. */
   public record SigningKey(ECPrivateKeyParameters secret, Curve curve) {}
 
   /**
-   * Reads a private key from a JWK (kty EC, with d), whose public part must be its own.
+   * Reads a private key from a JWK (kty EC, with d), and checks that x and y match d.
    *
-   * @throws AttestException MALFORMED_JWK
+   * @throws AttestException with reason MALFORMED_JWK if the key is invalid
    */
   public static SigningKey signingKey(byte[] jwk) {
     Curve curve =
@@ -198,9 +194,9 @@ public final class EarJwt {
   }
 
   /**
-   * Reads a public key from a JWK (kty EC, or OKP with Ed25519). A private part is ignored here.
+   * Reads a public key from a JWK (kty EC, or OKP with Ed25519), ignoring any private part.
    *
-   * @throws AttestException MALFORMED_JWK
+   * @throws AttestException with reason MALFORMED_JWK if the key is invalid
    */
   public static VerifyKey publicKey(byte[] jwk) {
     JsonNode node = StrictJson.parse(jwk, 16 << 10, "MALFORMED_JWK");

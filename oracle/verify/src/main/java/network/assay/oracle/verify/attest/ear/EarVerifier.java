@@ -18,12 +18,11 @@ import network.assay.oracle.verify.attest.TrustAnchors;
 import network.assay.oracle.verify.attest.x509.VerifyKey;
 
 /**
- * Another verifier's result. It is worth what that verifier's key is worth, and no vendor pins one:
- * the keys that are trusted are handed in. A claims set without a signature is read, and never
- * accepted.
+ * Verifies an EAR that another verifier issued. No vendor pins such keys, so the caller supplies
+ * the trusted ones. An unsigned claims set is parsed, but never accepted.
  */
 public final class EarVerifier implements FamilyVerifier {
-  /** Clocks of two machines. */
+  /** The allowed clock skew between the issuer and this machine. */
   private static final long SKEW_SECONDS = 60;
 
   private final List<VerifyKey> trusted;

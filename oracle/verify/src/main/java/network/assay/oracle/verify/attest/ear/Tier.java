@@ -5,15 +5,15 @@ import network.assay.oracle.verify.attest.AttestException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A trustworthiness tier of AR4SI, from best to worst but for NONE, which says that nothing is said
- * and counts as worse than affirming.
+ * A trustworthiness tier of AR4SI (Attestation Results for Secure Interactions), ordered from best
+ * to worst. NONE makes no assertion, and ranks below AFFIRMING.
  */
 public enum Tier {
-  /** What was expected (2 to 31, or -32 to -2). */
+  /** The verifier affirms trust (2 to 31, or -32 to -2). */
   AFFIRMING(2),
   /** Nothing is claimed (-1 to 1). */
   NONE(0),
-  /** Acceptable only to those who know why (32 to 95, or -96 to -33). */
+  /** Trusted only with reservations (32 to 95, or -96 to -33). */
   WARNING(32),
   /** Not to be trusted (96 to 127, or -128 to -97). */
   CONTRAINDICATED(96);
@@ -24,7 +24,7 @@ public enum Tier {
     this.number = number;
   }
 
-  /** The word in JSON. */
+  /** The tier's name in JSON. */
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }
@@ -40,7 +40,7 @@ public enum Tier {
     return value >= -96 && value <= 95 ? WARNING : CONTRAINDICATED;
   }
 
-  /** Reads the word, or the number that stands for it. */
+  /** Parses a tier from its name or its number. */
   static Tier parse(JsonNode node) {
     for (Tier tier : values()) {
       boolean word = node.isString() && node.stringValue().equals(tier.label());

@@ -1,7 +1,4 @@
-/**
- * EAT Attestation Results (draft-ietf-rats-ear): our findings for others, and others' findings for
- * us, as JWT signed with ES256 or ES384.
- */
+/** Issues and verifies EAT Attestation Results (EARs, draft-ietf-rats-ear) as signed JWTs. */
 @NullMarked
 package network.assay.oracle.verify.attest.ear;
 

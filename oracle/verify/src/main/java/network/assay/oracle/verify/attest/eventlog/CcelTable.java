@@ -4,28 +4,28 @@ import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.wire.ByteReader;
 
 /**
- * ACPI's CCEL table, {@value #BYTES} bytes: where the guest's memory holds the log.
+ * ACPI's {@value #BYTES}-byte CCEL table, which locates the event log in a guest's memory.
  *
- * @param ccType 1 SEV, 2 TDX
- * @param ccSubtype 0 where there is none
- * @param logBytesMin least length of the log's area
- * @param logAddress where it begins
+ * @param ccType 1 for SEV, 2 for TDX
+ * @param ccSubtype 0 if there is no subtype
+ * @param logBytesMin the minimum length of the log area
+ * @param logAddress the start address of the log area
  */
 public record CcelTable(int ccType, int ccSubtype, long logBytesMin, long logAddress) {
-  /** Header of 36, type, subtype, two reserved, length, address. */
+  /** The size of a 36-byte header, type, subtype, two reserved bytes, length and address. */
   public static final int BYTES = 56;
 
   private static final long SIGNATURE = 0x4343454cL;
 
-  /** Whether bytes begin like one. */
+  /** Whether the bytes have a CCEL table's size and signature. */
   public static boolean looksLike(byte[] raw) {
     return raw.length == BYTES && raw[0] == 'C' && raw[1] == 'C' && raw[2] == 'E' && raw[3] == 'L';
   }
 
   /**
-   * Reads a table.
+   * Parses a table.
    *
-   * @throws AttestException if it is none or its checksum is wrong
+   * @throws AttestException if it is malformed or its checksum is wrong
    */
   public static CcelTable read(byte[] raw) {
     ByteReader in = new ByteReader(raw, "CCEL table");

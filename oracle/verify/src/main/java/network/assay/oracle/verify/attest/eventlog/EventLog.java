@@ -13,14 +13,14 @@ import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.wire.ByteReader;
 
 /**
- * A log as it was handed in. Nothing in it is believed: the digests are replayed and compared with
- * registers that hardware signed.
+ * A parsed TCG event log. It is untrusted until its digests have been replayed and compared with
+ * the registers that the hardware signed.
  *
- * @param algorithms digests that every event carries
- * @param events in their order
- * @param startupLocality what PCR0 began with, from a StartupLocality event
- * @param legacy the older format: SHA-1 alone, without a header
- * @param usedBytes length without padding
+ * @param algorithms the hash algorithms for which every event has a digest
+ * @param events the events in log order
+ * @param startupLocality the locality from a StartupLocality event, which sets PCR0's initial value
+ * @param legacy whether the log has the older format, with only SHA-1 and no header
+ * @param usedBytes the log's length without padding
  */
 public record EventLog(
     Set<HashAlgorithm> algorithms,
@@ -28,7 +28,7 @@ public record EventLog(
     Optional<Integer> startupLocality,
     boolean legacy,
     int usedBytes) {
-  /** Real logs have up to 120 events; IMA-like extensions some more. */
+  /** Real boot logs have up to 120 events, and extensions such as IMA add more. */
   static final int EVENTS_MAX = 16_384;
 
   private static final int ALGORITHMS_MAX = 5;
@@ -45,14 +45,14 @@ public record EventLog(
     return agile || looksLegacy(raw);
   }
 
-  /** "Spec ID Event00" of conventional and "Spec ID Event02" of EFI firmware with a TPM 1.2. */
+  /** Matches "Spec ID Event00" (BIOS) and "Spec ID Event02" (EFI), which TPM 1.2 logs use. */
   private static boolean startsOldSpecification(byte[] raw) {
     int digit = 14;
     boolean same = Arrays.equals(raw, 32, 32 + digit, HEADER, 0, digit) && raw[32 + digit + 1] == 0;
     return same && (raw[32 + digit] == '0' || raw[32 + digit] == '2');
   }
 
-  /** EV_S_CRTM_VERSION, EV_S_CRTM_CONTENTS or EV_POST_CODE into PCR0 is how a SHA-1 log begins. */
+  /** A SHA-1 log begins with EV_S_CRTM_VERSION, EV_S_CRTM_CONTENTS or EV_POST_CODE for PCR0. */
   private static boolean looksLegacy(byte[] raw) {
     ByteReader in = new ByteReader(raw, "event");
     long index = in.u32le();
@@ -65,10 +65,10 @@ public record EventLog(
   }
 
   /**
-   * Reads a log, padded or not.
+   * Parses a log, which may be padded.
    *
-   * @throws AttestException if an entry does not fit, has a list of digests that is not the
-   *     header's, or something follows that is neither an entry nor padding
+   * @throws AttestException if an entry is truncated, its digests differ from the header's
+   *     algorithms, or the trailing bytes are not padding
    */
   public static EventLog read(byte[] raw) {
     if (!looksLike(raw)) {
@@ -90,7 +90,7 @@ public record EventLog(
     return new EventLog(named, List.copyOf(events), locality(events), legacy, in.position());
   }
 
-  /** The Spec ID event: SHA-1 shaped, and lists the algorithms of all that follow. */
+  /** Reads the Spec ID event, which has the SHA-1 layout and lists the log's algorithms. */
   private static Map<Integer, HashAlgorithm> header(ByteReader in) {
     long index = in.u32le();
     long type = in.u32le();
@@ -152,15 +152,15 @@ public record EventLog(
   }
 
   private static void bound(long index, long type) {
-    // TD shims and Linux write EV_NO_ACTION with any index; nothing is extended by it.
+    // TD shims and Linux write EV_NO_ACTION with arbitrary indexes. It extends no register.
     if (index > INDEX_MAX && type != LogEvent.NO_ACTION) {
       throw new AttestException("EVENTLOG_INDEX", "register " + index, "0 to " + INDEX_MAX);
     }
   }
 
   /**
-   * Where the memory behind the last entry begins: only zeros, or only ones, are left from there.
-   * Worked out once, from the end: asked anew at every entry, a log of zeros would cost its square.
+   * Returns the offset at which the trailing padding of 0x00 or 0xff bytes begins. It is computed
+   * once, because testing for padding at every entry would take quadratic time.
    */
   private static int paddingFrom(byte[] raw) {
     byte fill = raw[raw.length - 1];

@@ -23,19 +23,15 @@ import network.assay.oracle.verify.attest.Policy;
 import network.assay.oracle.verify.attest.TrustAnchors;
 
 /**
- * Verifies a log against a quote that lies beside it. A log alone is a story: it is read and
- * replayed, and the finding says that a quote of its registers is missing.
+ * Verifies an event log against an attached quote. A log alone proves nothing: it is parsed and
+ * replayed, but the finding reports that a quote of its registers is missing.
  */
 public final class EventLogVerifier implements FamilyVerifier {
   private static final int REGISTERS_MAX = 24;
 
   private final List<FamilyVerifier> quotes;
 
-  /**
-   * A verifier.
-   *
-   * @param quotes verifiers of what may sign registers: TDX and TPM
-   */
+  /** Uses these verifiers for the TDX and TPM quotes that sign the registers. */
   public EventLogVerifier(List<FamilyVerifier> quotes) {
     this.quotes = List.copyOf(quotes);
   }
@@ -94,8 +90,8 @@ public final class EventLogVerifier implements FamilyVerifier {
   }
 
   /**
-   * CC logs number their registers 1 to 4 and have one strong bank; a TPM's begins with PCR0. What
-   * lies beside it settles it where there is anything.
+   * Whether this is a confidential-computing (CC) log rather than a TPM's. An attached TD quote or
+   * CCEL table proves it. Otherwise it must use only registers 1 to 4 and a single hash algorithm.
    */
   private static boolean confidential(EventLog log, List<byte[]> attachments) {
     if (attachments.stream().anyMatch(TdxRegisters::looksLike)
@@ -128,7 +124,7 @@ public final class EventLogVerifier implements FamilyVerifier {
         .identity("kind", cc ? "cc" : log.legacy() ? "tpm-sha1" : "tpm");
   }
 
-  /** Each of PCR0 to PCR7 is closed once: a second separator would pass for a reboot. */
+  /** Allows one separator in each of PCR0 to PCR7, because a second could fake a reboot. */
   private static void separators(Claims claims, EventLog log) {
     int[] counts = new int[8];
     for (LogEvent event : log.events()) {

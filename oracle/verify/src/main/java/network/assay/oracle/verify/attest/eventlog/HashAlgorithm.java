@@ -4,7 +4,7 @@ import java.util.Optional;
 import network.assay.oracle.verify.attest.Hashes;
 import org.bouncycastle.crypto.digests.SM3Digest;
 
-/** Digests that logs and quotes name by their TPM_ALG_ID. */
+/** A hash algorithm that logs and quotes identify by its TPM_ALG_ID. */
 public enum HashAlgorithm {
   SHA1(0x0004, 20, "SHA-1"),
   SHA256(0x000b, 32, "SHA-256"),
@@ -27,17 +27,17 @@ public enum HashAlgorithm {
     return id;
   }
 
-  /** Length of a digest. */
+  /** The length of a digest in bytes. */
   public int bytes() {
     return bytes;
   }
 
-  /** As people write it. */
+  /** The algorithm's standard name, such as "SHA-256". */
   public String title() {
     return title;
   }
 
-  /** By TPM_ALG_ID. */
+  /** Returns the algorithm with this TPM_ALG_ID, or empty if it is unknown. */
   public static Optional<HashAlgorithm> of(int id) {
     for (HashAlgorithm algorithm : values()) {
       if (algorithm.id == id) {
@@ -47,7 +47,7 @@ public enum HashAlgorithm {
     return Optional.empty();
   }
 
-  /** The digest of the parts, one after the other. */
+  /** Hashes the concatenated parts. */
   public byte[] digest(byte[]... parts) {
     if (this == SM3) {
       return sm3(parts);

@@ -3,33 +3,30 @@ package network.assay.oracle.verify.attest.eventlog;
 import java.util.Map;
 
 /**
- * One entry of a log.
+ * One entry of an event log.
  *
- * @param index the register: PCR, or for a CC log 0 MRTD and 1 to 4 RTMR0 to RTMR3
- * @param type EV_… number
- * @param digests what was extended, by algorithm
- * @param data what the log says was measured; the digest alone is what counts
+ * @param index the PCR's number; in a confidential-computing log, 0 is MRTD and 1 to 4 are RTMR0 to
+ *     RTMR3
+ * @param type the EV_… event type
+ * @param digests the digests with which the register was extended, by algorithm
+ * @param data the description of what was measured; only the digests are authenticated
  */
 public record LogEvent(long index, long type, Map<HashAlgorithm, byte[]> digests, byte[] data) {
-  /** EV_NO_ACTION: extended nowhere. */
+  /** EV_NO_ACTION, which extends no register. */
   public static final long NO_ACTION = 0x3;
 
-  /** EV_SEPARATOR: the line between what the firmware did and what it started. */
+  /** EV_SEPARATOR, which marks the handover from the firmware to the boot loader. */
   public static final long SEPARATOR = 0x4;
 
-  /** EV_EVENT_TAG. */
   public static final long EVENT_TAG = 0x6;
 
-  /** EV_IPL: boot loaders write strings. */
+  /** EV_IPL, in which boot loaders log strings. */
   public static final long IPL = 0xd;
 
-  /** EV_EFI_VARIABLE_BOOT. */
   public static final long VARIABLE_BOOT = 0x80000002L;
 
-  /** EV_EFI_VARIABLE_BOOT2. */
   public static final long VARIABLE_BOOT2 = 0x8000000cL;
 
-  /** EV_EFI_VARIABLE_AUTHORITY. */
   public static final long VARIABLE_AUTHORITY = 0x800000e0L;
 
   private static final Map<Long, String> NAMES =
@@ -70,12 +67,12 @@ public record LogEvent(long index, long type, Map<HashAlgorithm, byte[]> digests
           Map.entry(0x800000e1L, "EV_EFI_SPDM_FIRMWARE_BLOB"),
           Map.entry(0x800000e2L, "EV_EFI_SPDM_FIRMWARE_CONFIG"));
 
-  /** The type's name, or its number where it has none. */
+  /** The event type's name, or its number in hex if it is unknown. */
   public String typeName() {
     return NAMES.getOrDefault(type, "0x" + Long.toHexString(type));
   }
 
-  /** Whether it changes its register. */
+  /** Whether this event extends its register. */
   public boolean extended() {
     return type != NO_ACTION;
   }

@@ -7,9 +7,8 @@ import java.util.Set;
 import org.bouncycastle.util.Pack;
 
 /**
- * Whether an event's digest is that of the data written beside it. Where the log holds only a
- * description (an image's path, a blob's address) nothing can be recomputed, and the data must not
- * be believed.
+ * Checks whether an event's digest is the hash of its logged data. If the log holds only a
+ * description, such as an image's path, the digest cannot be recomputed and the data is untrusted.
  */
 public final class MeasuredData {
   /** GUID, two lengths of eight bytes: UEFI_VARIABLE_DATA before the name. */
@@ -34,7 +33,7 @@ public final class MeasuredData {
 
   private MeasuredData() {}
 
-  /** Whether a mismatch proves an edit. A log may leave out an event's data. */
+  /** Whether a digest mismatch proves tampering. It does not if the log omits the data. */
   static boolean mustMatch(LogEvent event) {
     if (event.type() == LogEvent.IPL) {
       String text = new String(event.data(), StandardCharsets.ISO_8859_1);
@@ -44,7 +43,7 @@ public final class MeasuredData {
         && (event.type() == RuntimeEvents.TYPE || RECOMPUTABLE.contains(event.typeName()));
   }
 
-  /** Whether some reading of the data that the event's type knows gives the digest. */
+  /** Whether the digest matches the data in any encoding that is known for the event's type. */
   public static boolean matches(LogEvent event, HashAlgorithm algorithm) {
     byte[] digest = event.digests().get(algorithm);
     if (digest == null) {

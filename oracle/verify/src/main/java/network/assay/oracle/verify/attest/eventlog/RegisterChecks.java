@@ -5,11 +5,11 @@ import java.util.Map;
 import network.assay.oracle.verify.attest.Claims;
 import network.assay.oracle.verify.attest.Hashes;
 
-/** Whether a log explains registers: every one that it touches, and one bank that both have. */
+/** Checks that replaying a log gives the quoted value of every register that the log extends. */
 public final class RegisterChecks {
   private RegisterChecks() {}
 
-  /** Against PCRs of a quote; a register that the log touches and the quote lacks is wrong. */
+  /** Compares the log with a quote's PCRs. A PCR that the log extends must have been quoted. */
   public static void pcrs(
       Claims claims, EventLog log, HashAlgorithm bank, Map<Integer, byte[]> quoted) {
     if (!log.algorithms().contains(bank)) {
@@ -29,7 +29,7 @@ public final class RegisterChecks {
                 && Arrays.equals(register.getValue(), quoted.get(register.getKey())));
   }
 
-  /** Against RTMRs: register 1 of the log is RTMR0, and register 0 is not extended but built. */
+  /** Compares the log with RTMRs. Index 1 is RTMR0, and index 0 (MRTD) must not be extended. */
   public static void rtmrs(Claims claims, EventLog log, Map<Integer, byte[]> rtmrs) {
     if (!log.algorithms().contains(HashAlgorithm.SHA384)) {
       claims.fails("eventlog.bank", log.algorithms().toString(), "digests of SHA-384");

@@ -4,13 +4,13 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What the registers must hold if exactly this log was extended into them. */
+/** Replays an event log to compute the register values that it implies. */
 public final class Replay {
 
   private Replay() {}
 
   /**
-   * Registers after the whole log, for those that an event touches.
+   * Returns the final value of each register that the log extends.
    *
    * @param cc whether it is a confidential-computing log, whose registers all begin with zeros
    */
@@ -28,7 +28,7 @@ public final class Replay {
     return registers;
   }
 
-  /** Zeros; PCR0 with the locality of a started TPM; PCR17 to 22 ones until a dynamic launch. */
+  /** Registers start as zeros, but PCR0 ends in the startup locality, and PCR17 to 22 are ones. */
   private static byte[] initial(EventLog log, int index, HashAlgorithm algorithm, boolean cc) {
     byte[] initial = new byte[algorithm.bytes()];
     if (cc) {

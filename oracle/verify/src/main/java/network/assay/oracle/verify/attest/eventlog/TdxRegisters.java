@@ -6,10 +6,10 @@ import java.util.List;
 import network.assay.oracle.verify.attest.AttestException;
 
 /**
- * Only what a log or a paravisor is compared with, out of a TD quote (version 4 or 5). Nothing here
- * is verified: that is the quote's own verifier's work, on the same bytes.
+ * The fields of a TD quote (version 4 or 5) against which an event log or a paravisor's data is
+ * compared. They are not verified here: the quote's own verifier checks the same bytes.
  *
- * @param mrtd the measurement of the TD's first memory
+ * @param mrtd the measurement of the TD's initial memory
  * @param rtmrs four registers of 48 bytes
  * @param reportData 64 bytes
  */
@@ -34,13 +34,13 @@ public record TdxRegisters(byte[] mrtd, List<byte[]> rtmrs, byte[] reportData) {
   /**
    * Reads the registers.
    *
-   * @throws AttestException if the bytes are no TD quote
+   * @throws AttestException if the bytes are not a TD quote
    */
   public static TdxRegisters of(byte[] quote) {
     if (!looksLike(quote)) {
       throw new AttestException("TD_QUOTE", quote.length + " bytes", "a TD quote, version 4 or 5");
     }
-    // Version 5 has the body's type and size before it.
+    // In version 5, the body's type and size precede the body.
     int body = HEADER + (quote[0] == 5 ? 6 : 0);
     List<byte[]> rtmrs = new ArrayList<>();
     for (int i = 0; i < 4; i++) {

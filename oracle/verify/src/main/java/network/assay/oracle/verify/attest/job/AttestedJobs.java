@@ -14,9 +14,9 @@ import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.telemetry.TelemetryCheck;
 
 /**
- * Judges section 12 for an order of grade ATTESTED. Everything it looks at is in the bundle, on
- * chain, or in the rules; so it is asked before a bundle is acknowledged, and what it refuses binds
- * nobody: a wrong quote earns nothing, and costs no stake, since the device did not sign it.
+ * Verifies the TEE evidence (bundle section 12) of an ATTESTED Order. It needs only the bundle, the
+ * chain and the policy, so it runs at intake. A bundle with a wrong quote is refused and earns
+ * nothing, but costs no stake, because the device did not sign the quote.
  */
 public final class AttestedJobs {
   private final HardwareRules rules;
@@ -29,17 +29,17 @@ public final class AttestedJobs {
     this.domains = domains;
   }
 
-  /** The leaf's policy for jobs judged here. */
+  /** The policy hash that the evidence leaf records for these jobs. */
   public Bytes32 policy() {
     return rules.policy();
   }
 
-  /** Whether these rules can judge such a job. Containers need rules of their own. */
+  /** Whether a policy exists for this job. Attested containers need their own. */
   public boolean judges(JobSpec spec) {
     return !spec.isAttestedContainer() || rules.containers().isPresent();
   }
 
-  /** Judges the slot of a bundle whose signatures have been checked. */
+  /** Verifies the TEE evidence of a bundle whose signatures have been checked. */
   public AttestationSlot judge(EvidenceBundle bundle, ChainJob job) {
     if (bundle.attestationFamily() == AttestationSlot.NONE) {
       return AttestationSlot.without(Finding.inconclusive("hardware evidence, which was ordered"));
@@ -84,7 +84,7 @@ public final class AttestedJobs {
         : rules.appraise(evidence, bound);
   }
 
-  /** The appraisal rejects a card that appears twice, so counting the reports is enough. */
+  /** The appraisal rejects a GPU that appears twice, so counting the reports is enough. */
   private Finding container(EvidencePackage evidence, JobSpec spec, Bytes32 run) {
     int ordered = spec.container().orElseThrow().gpus();
     long reports =

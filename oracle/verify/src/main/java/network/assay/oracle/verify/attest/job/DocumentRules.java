@@ -17,7 +17,7 @@ import network.assay.oracle.verify.attest.policy.PolicyDocument;
 import network.assay.oracle.verify.attest.policy.PolicyJudge;
 import network.assay.oracle.verify.attest.x509.Cert;
 
-/** A policy document and the roots that are believed, as an oracle's configuration names them. */
+/** Hardware rules from the policy document and trusted roots in an oracle's configuration. */
 public final class DocumentRules implements HardwareRules {
   private final Composition composition;
   private final Bytes32 policy;
@@ -25,14 +25,16 @@ public final class DocumentRules implements HardwareRules {
   private final Optional<HardwareRules> containers;
 
   /**
-   * @throws AttestException where the document compares a family's measurements with nothing: it
-   *     would pay for any machine of the vendor's
+   * Creates the rules without a policy for containers.
+   *
+   * @throws AttestException if a family has no required measurements, because any of that vendor's
+   *     machines would then be paid
    */
   public DocumentRules(Attestation verifiers, TrustAnchors anchors, PolicyDocument document) {
     this(verifiers, anchors, document, Optional.empty());
   }
 
-  /** With a second document, which lists the machines that may run attested containers. */
+  /** Also takes a policy that lists the machines that may run attested containers. */
   public DocumentRules(
       Attestation verifiers,
       TrustAnchors anchors,
@@ -67,7 +69,7 @@ public final class DocumentRules implements HardwareRules {
     return new Composition(verifiers, anchors, document);
   }
 
-  /** Two oracles with the same document and roots have the same; any difference shows. */
+  /** Hashes the document and the roots, so that any difference between two oracles is visible. */
   private static Bytes32 identity(TrustAnchors anchors, PolicyDocument document) {
     Set<String> roots = new TreeSet<>();
     for (Anchor anchor : Anchor.values()) {

@@ -14,21 +14,20 @@ import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.Family;
 
 /**
- * Section 12 of a bundle, after its family byte: {@code u40 madeAt ‖ u8 n ‖ n × evidence ‖ u8 c ‖ c
- * × collateral}.
+ * The TEE evidence in section 12 of a bundle, after its family byte: {@code u40 madeAt ‖ u8 n ‖ n ×
+ * evidence ‖ u8 c ‖ c × collateral}.
  *
- * <p>Evidence: {@code u8 family ‖ u32 length ‖ bytes ‖ u8 a ‖ a × (u32 length ‖ attachment)}; the
- * first is the host's and has the section's family, those after it are of devices bound to it.
- * Collateral: {@code u8 length ‖ kind ‖ u8 length ‖ key ‖ u32 length ‖ bytes ‖ u8 i ‖ i × (u32
- * length ‖ issuers)}. Everything that a verdict rests on travels here, so that all oracles judge
- * the same bytes.
+ * <p>Evidence: {@code u8 family ‖ u32 length ‖ bytes ‖ u8 a ‖ a × (u32 length ‖ attachment)}. The
+ * first is the host's and has the section's family. The rest belong to its devices. Collateral:
+ * {@code u8 length ‖ kind ‖ u8 length ‖ key ‖ u32 length ‖ bytes ‖ u8 i ‖ i × (u32 length ‖
+ * issuers)}. The package is self-contained, so that all oracles verify the same bytes.
  *
- * @param madeAt Unix seconds; the time at which everything must be valid. The provider picks it
- *     within the job's run window, nobody without
+ * @param madeAt the time in Unix seconds at which everything must be valid. The provider chooses
+ *     it, but it must be within the job's run window.
  */
 public record EvidencePackage(
     long madeAt, List<Evidence> evidence, List<Collateral.Item> collateral) {
-  /** A host with eight GPUs and four switches, and room. */
+  /** Enough for a host with eight GPUs and four switches, with room to spare. */
   public static final int EVIDENCE_MAX = 16;
 
   public static final int COLLATERAL_MAX = 64;
@@ -62,7 +61,7 @@ public record EvidencePackage(
     return Instant.ofEpochSecond(madeAt);
   }
 
-  /** For verifiers. */
+  /** Returns the package's collateral as a lookup source for verifiers. */
   public Collateral lookups() {
     return Collateral.of(collateral);
   }
@@ -100,9 +99,9 @@ public record EvidencePackage(
   }
 
   /**
-   * Parses hostile bytes.
+   * Parses untrusted bytes.
    *
-   * @throws ProtocolException by name, where they are no package
+   * @throws ProtocolException if they are malformed
    */
   public static EvidencePackage parse(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);

@@ -5,19 +5,19 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.verify.Finding;
 
 /**
- * What an oracle asks of hardware before it calls a job attested. All oracles of a committee must
- * ask the same: what they asked is named in the leaf, so a different rule never agrees unnoticed.
+ * The policy by which an oracle accepts a job's TEE evidence. All oracles of a committee must use
+ * the same one. Its hash is in the evidence leaf, so oracles with different policies cannot agree.
  */
 public interface HardwareRules {
 
-  /** The leaf's policy: binds the rules and the roots that are believed. */
+  /** The policy hash for the evidence leaf, which covers the rules and the trusted roots. */
   Bytes32 policy();
 
   /**
-   * Judges evidence and what was delivered with it; nothing else is looked at, so two oracles with
-   * the same rules find the same.
+   * Verifies evidence using only the package's own collateral, so that two oracles with the same
+   * rules reach the same finding.
    *
-   * @param binding what the host's report data must begin with; devices carry what follows from it
+   * @param binding the start of the host's report data, from which the devices' nonces are derived
    */
   Finding appraise(EvidencePackage evidence, Bytes32 binding);
 
@@ -29,7 +29,7 @@ public interface HardwareRules {
     return Optional.empty();
   }
 
-  /** Empty unless {@link #appraise} accepts the evidence. */
+  /** Describes the attested machine, or returns empty if {@link #appraise} does not accept it. */
   default Optional<TeeMachine> describe(EvidencePackage evidence, Bytes32 binding) {
     return Optional.empty();
   }

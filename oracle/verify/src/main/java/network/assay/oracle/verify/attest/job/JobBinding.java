@@ -5,21 +5,19 @@ import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 
-/**
- * What the host's quote must carry: evidence of another device, job, result or time carries another
- * one.
- */
+/** Computes the hash that binds a host's quote to one device, job, result and set of nonces. */
 public final class JobBinding {
   private static final String TAG = "assay/attestation/job/v1";
 
   private JobBinding() {}
 
   /**
-   * The first 32 bytes of the report data; the rest of the field is zero.
+   * Returns the first 32 bytes of the report data. The rest of that field must be zero.
    *
-   * @param device the key that accepted and committed
-   * @param oracleNonce hash of the bundle's section 11: nonces that oracles signed after Accept
-   * @param workCommit digest of the WorkCommit, which names the job and the result's roots
+   * @param device the device that accepted the job and signed the WorkCommit
+   * @param oracleNonce the hash of bundle section 11, the nonces that oracles signed after the
+   *     Accept
+   * @param workCommit the digest of the WorkCommit, which names the job and the result's roots
    */
   public static Bytes32 reportData(
       Address device, Bytes32 oracleNonce, long jobId, Bytes32 workCommit) {

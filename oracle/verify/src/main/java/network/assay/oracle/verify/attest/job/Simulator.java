@@ -6,15 +6,15 @@ import network.assay.oracle.verify.attest.TrustAnchors;
 import network.assay.oracle.verify.attest.x509.Cert;
 
 /**
- * The terms on which a simulated device may be used or believed. Its root is in no production
- * anchor; and whoever wants it must say so, whole, on a chain that holds no money.
+ * Restricts the use of simulated TEEs. No production configuration trusts the simulator's root. An
+ * operator must opt in with an exact sentence, and only on a development chain.
  */
 public final class Simulator {
-  /** The only value that switches it on: nobody types it by accident. */
+  /** The opt-in value, which is long so that it cannot be set by accident. */
   public static final String SENTENCE =
       "I run a development network and accept evidence that proves nothing";
 
-  /** Development chains of this project and of Anvil and Hardhat. */
+  /** The chain id of Assay's devnet, Anvil and Hardhat. */
   private static final long DEVELOPMENT_CHAIN = 31_337;
 
   /** The order of the certificates in a simulator's root file. Only the first is required. */
@@ -42,10 +42,10 @@ public final class Simulator {
   }
 
   /**
-   * Refuses everything but the whole sentence on a development chain.
+   * Requires the exact opt-in sentence and a development chain.
    *
-   * @param given what the configuration says
-   * @throws IllegalArgumentException in one sentence, with got and want
+   * @param given the configured value
+   * @throws IllegalArgumentException if either requirement is not met
    */
   public static void require(String given, long chainId) {
     if (!given.equals(SENTENCE)) {

@@ -14,8 +14,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * One JSON value out of hostile bytes: no repeated keys, nothing after it, bounded depth, sizes and
- * numbers. The accessors refuse a value of another type instead of converting it.
+ * Parses untrusted JSON. It rejects duplicate keys and trailing content, and limits depth and
+ * sizes. The accessors reject a value of the wrong type instead of converting it.
  */
 public final class StrictJson {
   private static final int DEPTH_MAX = 24;
@@ -38,9 +38,9 @@ public final class StrictJson {
   private StrictJson() {}
 
   /**
-   * Parses one value.
+   * Parses one JSON value.
    *
-   * @param reason name of the refusal, UPPER_CASE
+   * @param reason the upper-case error code to use if the bytes are rejected
    */
   public static JsonNode parse(byte[] bytes, int bytesMax, String reason) {
     if (bytes.length == 0 || bytes.length > bytesMax) {
@@ -50,7 +50,7 @@ public final class StrictJson {
     try {
       node = MAPPER.readTree(bytes);
     } catch (JacksonException e) {
-      // Jackson advises settings of its own, which no user can change.
+      // Remove Jackson's advice about its own settings, which users cannot change.
       String cause =
           String.valueOf(e.getOriginalMessage())
               .replaceFirst("( \\(not recognized as one since|: enable `).*", "");
@@ -62,7 +62,7 @@ public final class StrictJson {
     return node;
   }
 
-  /** Refuses a value that is no object, or has a key that is not among these. */
+  /** Throws unless the value is an object that has only known keys. */
   public static void onlyKeys(JsonNode node, Set<String> known, String where, String reason) {
     if (!node.isObject()) {
       throw new AttestException(reason, where + " is no object", "an object");
@@ -75,7 +75,7 @@ public final class StrictJson {
     }
   }
 
-  /** A string member, or nothing where there is no such member. */
+  /** Returns a string field, or empty if it is absent. */
   public static Optional<String> text(JsonNode node, String key, String reason) {
     JsonNode member = node.get(key);
     if (member == null) {
@@ -87,13 +87,13 @@ public final class StrictJson {
     return Optional.of(member.stringValue());
   }
 
-  /** A string member that must be there. */
+  /** Returns a required string field. */
   public static String needText(JsonNode node, String key, String reason) {
     return text(node, key, reason)
         .orElseThrow(() -> new AttestException(reason, "no " + key, "a string " + key));
   }
 
-  /** An integer member of at least 0, or nothing where there is no such member. */
+  /** Returns a non-negative integer field, or empty if it is absent. */
   public static Optional<Long> whole(JsonNode node, String key, String reason) {
     JsonNode member = node.get(key);
     if (member == null) {
@@ -105,7 +105,7 @@ public final class StrictJson {
     return Optional.of(member.longValue());
   }
 
-  /** A member true or false, or nothing where there is no such member. */
+  /** Returns a boolean field, or empty if it is absent. */
   public static Optional<Boolean> flag(JsonNode node, String key, String reason) {
     JsonNode member = node.get(key);
     if (member == null) {
@@ -117,7 +117,7 @@ public final class StrictJson {
     return Optional.of(member.booleanValue());
   }
 
-  /** A member that is a list of strings, or nothing where there is no such member. */
+  /** Returns a field that is an array of strings, or empty if it is absent. */
   public static Optional<List<String>> texts(
       JsonNode node, String key, int countMax, String reason) {
     JsonNode member = node.get(key);

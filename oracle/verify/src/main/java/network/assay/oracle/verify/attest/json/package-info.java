@@ -1,4 +1,4 @@
-/** JSON from strangers: bounded, strict, and refused with a name. */
+/** Strict, size-limited parsing of untrusted JSON. */
 @NullMarked
 package network.assay.oracle.verify.attest.json;
 

@@ -10,16 +10,16 @@ import network.assay.oracle.verify.attest.cbor.CborReader;
 import network.assay.oracle.verify.attest.cbor.CborValue;
 
 /**
- * What an attestation document says, within the bounds that AWS gives for each field.
+ * The payload of a Nitro attestation document, within AWS's limits for each field.
  *
- * @param moduleId the module that issued it
- * @param timestampMillis milliseconds since 1970, as the module's clock has it
- * @param pcrs index (0 to 31) → 48 bytes
- * @param certificate DER of the key that signed it, issued for this enclave
- * @param bundle DER of its issuers, the root first
- * @param publicKey what the enclave chose to send, up to 1,024 bytes
- * @param userData likewise, up to 1,024 bytes
- * @param nonce likewise, up to 1,024 bytes
+ * @param moduleId the id of the Nitro module that issued it
+ * @param timestampMillis the module's clock, in Unix milliseconds
+ * @param pcrs the 48-byte PCR values by index (0 to 31)
+ * @param certificate the DER certificate of the signing key, issued for this enclave
+ * @param bundle the DER certificates of its issuers, the root first
+ * @param publicKey an optional key that the enclave supplied, up to 1,024 bytes
+ * @param userData optional data that the enclave supplied, up to 1,024 bytes
+ * @param nonce an optional nonce that the enclave supplied, up to 1,024 bytes
  */
 record NitroDocument(
     String moduleId,
@@ -32,7 +32,7 @@ record NitroDocument(
     Optional<byte[]> nonce) {
   private static final int CERTIFICATE_BYTES_MAX = 1024;
 
-  /** AWS gives no number; its own bundles have four. */
+  /** AWS specifies no limit. Its own CA bundles have four certificates. */
   private static final int BUNDLE_MAX = 8;
 
   private static final int PCR_MAX = 31;
@@ -40,13 +40,13 @@ record NitroDocument(
   private static final int KEY_BYTES_MAX = 1024;
   private static final int USER_BYTES_MAX = 1024;
 
-  /** 2^53 ms is the year 287396: beyond what any clock says, and still exact as an instant. */
+  /** 2^53 ms is the year 287396, which is beyond any real clock and still fits an Instant. */
   private static final long MILLIS_MAX = 1L << 53;
 
   /**
-   * Reads a payload.
+   * Parses a payload.
    *
-   * @throws AttestException if a field is absent, of another type or out of its bounds
+   * @throws AttestException if a field is missing, mistyped or out of range
    */
   static NitroDocument read(byte[] payload) {
     CborValue.Dictionary map = CborReader.read(payload, false, "document").map("document");

@@ -28,27 +28,27 @@ import network.assay.oracle.verify.attest.x509.EcKey;
 import network.assay.oracle.verify.attest.x509.LinkCache;
 
 /**
- * Verifies Nitro attestation documents. The bundle must stand in AWS's order, the root first and
- * pinned; the document must carry PCR0 to PCR2, and PCR0 of zeros is debug mode.
+ * Verifies AWS Nitro attestation documents. The CA bundle must be in AWS's order, starting with the
+ * pinned root. The document must contain PCR0 to PCR2, and an all-zero PCR0 means debug mode.
  */
 public final class NitroVerifier implements FamilyVerifier {
-  /** Clocks of module and verifier need not agree to the second. */
+  /** The allowed clock skew between the Nitro module and the verifier. */
   private static final long SKEW_SECONDS = 300;
 
-  /** The key's certificate lives three hours; a document is never older than that. */
+  /** The default age limit. The signing key's certificate is valid for three hours. */
   private static final long AGE_SECONDS_MAX = 3 * 3600 + SKEW_SECONDS;
 
-  /** Image, kernel and application: a document without them says nothing about what runs. */
+  /** The PCRs of the image, kernel and application, which identify the running software. */
   private static final List<Integer> PCRS_NEEDED = List.of(0, 1, 2);
 
   private final LinkCache links;
 
-  /** A verifier that remembers the signatures of AWS's long-lived certificates. */
+  /** Creates a verifier that caches the signature checks of AWS's long-lived certificates. */
   public NitroVerifier() {
     this(new LinkCache(256));
   }
 
-  /** A verifier that shares what it knows of certificates' signatures. */
+  /** Creates a verifier that uses a shared cache of verified certificate signatures. */
   public NitroVerifier(LinkCache links) {
     this.links = links;
   }
@@ -123,7 +123,7 @@ public final class NitroVerifier implements FamilyVerifier {
     }
   }
 
-  /** AWS: the root first, then each issuer before what it issued, and nothing beside them. */
+  /** Checks that the CA bundle is exactly the chain of issuers, ordered from the root down. */
   private static void order(Claims claims, Chains.Valid good, List<Cert> bundle) {
     List<Cert> expected = new ArrayList<>(good.path().subList(1, good.path().size()));
     Collections.reverse(expected);
@@ -173,7 +173,7 @@ public final class NitroVerifier implements FamilyVerifier {
         .forEach(rule -> measured(claims, document, rule.getKey(), rule.getValue()));
   }
 
-  /** A PCR that is asked for and is not there is wrong, never "nothing to compare". */
+  /** Checks a PCR against its allow-list. A PCR that is absent fails the check. */
   private static void measured(
       Claims claims, NitroDocument document, String name, Set<String> allowed) {
     String got =

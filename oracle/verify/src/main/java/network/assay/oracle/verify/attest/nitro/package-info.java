@@ -1,6 +1,4 @@
-/**
- * Attestation documents of AWS Nitro enclaves, by AWS's description of the Nitro Security Module.
- */
+/** Verifies AWS Nitro enclave attestation documents, following AWS's specification. */
 @NullMarked
 package network.assay.oracle.verify.attest.nitro;
 

@@ -24,15 +24,15 @@ import network.assay.oracle.verify.attest.x509.EcKey;
 import network.assay.oracle.verify.attest.x509.LinkCache;
 import org.jspecify.annotations.Nullable;
 
-/** Checks one device's report, in the order in which a failure is named. */
+/** Checks one NVIDIA device's report. The first check that fails gives the rejection's reason. */
 final class DeviceCheck {
-  /** OID of the subject alternative name; DMTF's device information stands in it. */
+  /** The OID of the subject alternative name, which contains the DMTF device information. */
   private static final String SUBJECT_ALTERNATIVE_NAME = "2.5.29.17";
 
   private static final int NVDEC0_ON = 0xAA;
   private static final int NVDEC0_OFF = 0x55;
 
-  /** The signature of a report is tried with at most so many leaves. */
+  /** The most leaf certificates against which a report's signature is tried. */
   private static final int LEAVES_MAX = 24;
 
   private final LinkCache links;
@@ -45,17 +45,17 @@ final class DeviceCheck {
     this.rims = new RimCheck(links);
   }
 
-  /** Refuses a chain of its own that does not parse; one that does is remembered. */
+  /** Parses and caches the device's own certificate chain, and throws if it is malformed. */
   void readable(DeviceEvidence device) {
     if (device.chain().isPresent()) {
       for (Cert cert : own(device.chain().get())) {
-        // Read when it is asked for, and by then signatures would have been checked.
+        // The name is parsed lazily. Force that now, before any signature is checked.
         var _ = cert.commonName();
       }
     }
   }
 
-  /** A GPU's report names the driver's version; a switch has no driver of its own. */
+  /** Tells a GPU from a switch: only a GPU's report contains a driver version. */
   static Family family(SpdmReport report) {
     return report.opaque().field(OpaqueData.DRIVER_VERSION).isPresent()
         ? Family.NVIDIA_GPU
@@ -123,10 +123,10 @@ final class DeviceCheck {
         facts.signedBy(good.root().sha256());
         facts.valid(good.from(), good.until());
         facts.identity("gpu-certificate", good.leaf().sha256());
-        // Anyone can turn an ECDSA signature into another, so a certificate's hash is not unique.
+        // ECDSA signatures are malleable, so identify the chip by its key, not its certificate.
         Cert chip = good.path().get(Math.min(1, good.path().size() - 1));
         facts.identity(BoardRule.CHIP_KEY, Hashes.sha256Hex(chip.spki()));
-        // The device derives its leaf from its firmware, so NVIDIA has no status for the leaf.
+        // The leaf is derived from the firmware, so NVIDIA has no revocation status for it.
         List<Cert> revocable = good.path().subList(1, good.path().size());
         Revocation.check("device.revocation", revocable, materials, at, claims, facts);
         return Optional.of(signer);
@@ -148,7 +148,7 @@ final class DeviceCheck {
   private static void nonces(
       DeviceEvidence device, SpdmReport report, Expectations expectations, Claims claims) {
     byte[] nonce = report.requestNonce();
-    // A GPU has one field for both: who asks for report data asks for the nonce.
+    // A GPU has only a nonce field, so expected report data is compared with the nonce.
     Optional<byte[]> wanted =
         expectations.nonce().isPresent() ? expectations.nonce() : expectations.reportData();
     if (wanted.isPresent()) {
@@ -165,7 +165,7 @@ final class DeviceCheck {
     }
   }
 
-  /** FWID and chip: that the key that signed belongs to this firmware on this kind of chip. */
+  /** Checks that the leaf certificate matches the reported firmware id (FWID) and architecture. */
   private static void identity(
       DeviceEvidence device, SpdmReport report, Cert leaf, Claims claims, Facts.Builder facts) {
     Optional<byte[]> reported = report.opaque().field(OpaqueData.FWID);
@@ -198,7 +198,7 @@ final class DeviceCheck {
         device.arch().orElse("HOPPER, BLACKWELL or LS10"));
   }
 
-  /** Chip of a certificate's name, "GH100 A01 GSP FMC LF" → "GH100", "LS_10 A01 …" → "LS10". */
+  /** The chip in a certificate's name: "GH100 A01 GSP FMC LF" → "GH100", "LS_10 A01 …" → "LS10". */
   static String chip(Cert leaf) {
     String name = leaf.commonName();
     int end = name.indexOf(' ');
@@ -216,9 +216,7 @@ final class DeviceCheck {
     return chip.equals("LS10") ? "LS10" : "";
   }
 
-  /**
-   * "NVIDIA:GH100:48B0…": manufacturer, product and serial number of SPDM's device certificates.
-   */
+  /** Extracts the serial number from the certificate's "NVIDIA:product:serial" device name. */
   private static Optional<String> deviceInformation(Cert leaf) {
     byte[] names = leaf.extension(SUBJECT_ALTERNATIVE_NAME).orElse(new byte[0]);
     String text = new String(names, java.nio.charset.StandardCharsets.ISO_8859_1);
@@ -316,7 +314,7 @@ final class DeviceCheck {
     compare(driver, vbios, report, nvdec0, claims);
     boolean complete = all.size() == (gpu ? 2 : 1);
     if (complete && claims.noneFails()) {
-      // Release firmware does not run with debugging on: NVIDIA derives the same from a full match.
+      // A full match implies release firmware, which disables debugging. NVIDIA infers the same.
       facts.debug(false);
     }
   }

@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One device's report with what its host says beside it. Read from the report's bytes or from the
- * JSON that NVIDIA's tools write: a list of devices, an object with such a list, or one device; the
- * report in base64 or hex, the chain as PEM in base64 or plain.
+ * One device's report, with the unverified metadata that its host sent. It is parsed from a raw
+ * report, or from the JSON of NVIDIA's tools: a list of devices, an object with such a list, or one
+ * device. In JSON, the report is base64 or hex, and the chain is plain or base64-encoded PEM.
  *
  * @param report the SPDM report
- * @param chain PEM or DER; empty where it came another way
- * @param arch as the host says, upper-case
- * @param nonce as the host says
- * @param driver version as the host says
- * @param vbios version as the host says
+ * @param chain the certificate chain in PEM or DER, or empty if it was supplied separately
+ * @param arch the architecture that the host claims, in upper case
+ * @param nonce the nonce that the host claims
+ * @param driver the driver version that the host claims
+ * @param vbios the VBIOS version that the host claims
  */
 record DeviceEvidence(
     byte[] report,
@@ -33,7 +33,7 @@ record DeviceEvidence(
     Optional<String> driver,
     Optional<String> vbios) {
 
-  /** A host has at most 16 GPUs, and as many claims must fit together. */
+  /** Above a host's maximum of 16 GPUs, and low enough for all their claims to fit in one list. */
   static final int DEVICES_MAX = 24;
 
   private static final int JSON_BYTES_MAX = 4 << 20;
@@ -61,7 +61,7 @@ record DeviceEvidence(
           "attestationCertChain",
           "attestation_cert_chain");
 
-  /** Whether bytes look like one of these forms; says nothing of what is in it. */
+  /** Whether the bytes are in one of the supported formats. Nothing is verified. */
   static boolean looksLike(byte[] raw) {
     if (SpdmReport.looksLike(raw)) {
       return true;
@@ -80,7 +80,7 @@ record DeviceEvidence(
     }
   }
 
-  /** All devices in the bytes, at least one. */
+  /** Parses the evidence of all devices, and throws if there is none. */
   static List<DeviceEvidence> parse(byte[] raw) {
     if (SpdmReport.looksLike(raw)) {
       return List.of(
@@ -134,7 +134,7 @@ record DeviceEvidence(
     }
   }
 
-  /** What the list's object says of all devices counts where a device says nothing itself. */
+  /** Reads one device. Metadata that it lacks is taken from the enclosing object. */
   private static Optional<DeviceEvidence> one(JsonNode item, JsonNode around) {
     Optional<String> report = first(item, REPORTS);
     if (report.isEmpty()) {
@@ -182,7 +182,7 @@ record DeviceEvidence(
     return hex;
   }
 
-  /** Hex where all of it is hex, else base64. Some tools write base64 of hex. */
+  /** Decodes hex if possible, and otherwise base64. Some tools write base64 of hex. */
   private static byte[] bytes(String text) {
     String plain = text.strip();
     byte[] hex = hex(plain.startsWith("0x") ? plain.substring(2) : plain);
@@ -212,7 +212,7 @@ record DeviceEvidence(
     return HexFormat.of().parseHex(text);
   }
 
-  /** Whether what the host says of the nonce is what the report has. */
+  /** Whether the nonce that the host claims, if any, matches the report's. */
   boolean nonceAgrees(SpdmReport parsed) {
     return nonce.isEmpty() || Arrays.equals(nonce.get(), parsed.requestNonce());
   }

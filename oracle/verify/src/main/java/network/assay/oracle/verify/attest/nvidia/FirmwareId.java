@@ -8,10 +8,10 @@ import network.assay.oracle.verify.attest.x509.Der;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The FWID in a device's leaf certificate: the hash of the firmware that its attestation key is
- * derived for (TCG DICE). Hopper puts a CompositeDeviceID {@code SEQ {version, SPKI, SEQ {hash,
- * digest}}} under 2.23.133.5.4.1; newer devices a TcbInfo, whose fwids stand in field [6], under
- * the same OID or 2.23.133.5.4.1.1.
+ * Reads the FWID (TCG DICE) from a device's leaf certificate: the hash of the firmware for which
+ * the attestation key was derived. Hopper stores a CompositeDeviceID {@code SEQ {version, SPKI, SEQ
+ * {hash, digest}}} under OID 2.23.133.5.4.1. Newer devices store a TcbInfo, with the FWIDs in field
+ * [6], under the same OID or 2.23.133.5.4.1.1.
  */
 final class FirmwareId {
   private static final List<String> OIDS = List.of("2.23.133.5.4.1.1", "2.23.133.5.4.1");
@@ -22,9 +22,9 @@ final class FirmwareId {
   private FirmwareId() {}
 
   /**
-   * The certificate's FWID, SHA-384; empty where it has none.
+   * Returns the certificate's SHA-384 FWID, or empty if it has none.
    *
-   * @throws AttestException MALFORMED_FWID where the extension is of neither form
+   * @throws AttestException with reason MALFORMED_FWID if the extension has neither format
    */
   static Optional<byte[]> of(Cert leaf) {
     for (String oid : OIDS) {
@@ -59,7 +59,7 @@ final class FirmwareId {
     return found;
   }
 
-  /** The first digest counts; others belong to later stages. */
+  /** Returns the first FWID of a TcbInfo. The others belong to later boot stages. */
   private static byte @Nullable [] tcbInfo(Der fields) {
     while (!fields.atEnd()) {
       Der field = fields.any();

@@ -16,13 +16,13 @@ import network.assay.oracle.verify.attest.x509.Cert;
 import network.assay.oracle.verify.attest.x509.OcspResponse;
 
 /**
- * What came with the evidence or from the collateral's store, told apart by its bytes. Nothing in
- * it is believed. What cannot be read is left out: others may bring rubbish, and the missing piece
- * is then named.
+ * The unverified certificates, RIMs and OCSP responses that are available to one appraisal, from
+ * attachments and from collateral. Attachments are classified by their format. Unreadable ones are
+ * ignored, so that a later check reports what is missing.
  *
- * @param certificates of all chains
- * @param rims manifests that came with the evidence
- * @param answers OCSP responses that came with the evidence
+ * @param certificates the certificates of all attached chains
+ * @param rims the attached reference integrity manifests
+ * @param answers the attached OCSP responses
  */
 record Materials(
     List<Cert> certificates,
@@ -31,12 +31,12 @@ record Materials(
     Collateral collateral,
     List<Cert> deviceRoots,
     List<Cert> rimRoots) {
-  /** 24 devices with chains of five. */
+  /** Enough for 24 devices with chains of five certificates. */
   private static final int CERTIFICATES_MAX = 128;
 
   private static final int CHAIN_MAX = 32;
 
-  /** Key of the nonce that an answer was asked with, after the certificate's serial number. */
+  /** Prefixed to a certificate's serial number, this is the key of its OCSP request's nonce. */
   static final String NONCE_OF = "nonce/";
 
   static Materials of(
@@ -75,7 +75,7 @@ record Materials(
         }
       }
     } catch (AttestException e) {
-      // No certificates: left out, and the chain is then missing.
+      // Ignore an attachment without certificates. A later check reports a missing chain.
     }
   }
 
@@ -87,7 +87,7 @@ record Materials(
     }
   }
 
-  /** Answers for a certificate: those that came along, then the store's. */
+  /** Returns a certificate's OCSP responses: first the attached ones, then the collateral's. */
   List<byte[]> answers(Cert cert) {
     List<byte[]> found = new ArrayList<>();
     String serial = serial(cert.serial());
@@ -104,19 +104,19 @@ record Materials(
     return found;
   }
 
-  /** The nonce that the store's answer was asked with, where the store knows it. */
+  /** Returns the nonce of the OCSP request for this certificate, if the collateral has it. */
   Optional<byte[]> askedWith(Cert cert) {
     return collateral.find(Kind.NVIDIA_OCSP, NONCE_OF + serial(cert.serial())).stream()
         .map(Item::raw)
         .findFirst();
   }
 
-  /** Lower-case hex without leading zeros, as the store's keys are. */
+  /** Formats a serial number as a collateral key: lower-case hex without leading zeros. */
   static String serial(BigInteger serial) {
     return serial.toString(16);
   }
 
-  /** Manifests that may be of an id or version. */
+  /** Returns all attached RIMs, and the collateral's RIMs with one of these ids or this version. */
   List<Item> rims(List<String> ids, String version) {
     List<Item> found = new ArrayList<>(rims);
     for (String id : ids) {

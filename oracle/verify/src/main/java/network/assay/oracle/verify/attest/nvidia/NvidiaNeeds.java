@@ -14,16 +14,16 @@ import network.assay.oracle.verify.attest.TrustAnchors;
 import network.assay.oracle.verify.attest.compose.Need;
 import network.assay.oracle.verify.attest.x509.Cert;
 
-/** What devices' verifiers will ask for: manifests by their ids, and the status of certificates. */
+/** Determines the RIMs and OCSP responses that are needed to verify NVIDIA evidence. */
 public final class NvidiaNeeds {
   private static final int CHAIN_MAX = 32;
 
   private NvidiaNeeds() {}
 
   /**
-   * Of every device in the evidence, without doubles.
+   * Returns the collateral that all devices in the evidence need, without duplicates.
    *
-   * @throws AttestException if there is no device's evidence in it
+   * @throws AttestException if the evidence contains no device report
    */
   public static List<Need> of(Evidence evidence) {
     Set<Need> needs = new LinkedHashSet<>();
@@ -38,7 +38,7 @@ public final class NvidiaNeeds {
     return List.copyOf(needs);
   }
 
-  /** The driver's and the VBIOS', each with every id that it may have. */
+  /** Returns the candidate ids of the driver's RIM and of the VBIOS's RIM. */
   private static List<List<String>> manifests(SpdmReport report, List<Cert> chain) {
     Family family = DeviceCheck.family(report);
     OpaqueData opaque = report.opaque();
@@ -58,9 +58,9 @@ public final class NvidiaNeeds {
   }
 
   /**
-   * Certificates of a manifest's signer whose status is asked for, once the manifest is there.
+   * Returns the OCSP responses that are needed for the certificates that sign a fetched RIM.
    *
-   * @throws AttestException if it is no manifest
+   * @throws AttestException if the XML is not a RIM
    */
   public static List<Need> ofManifest(byte[] xml) {
     List<Cert> chain = new ArrayList<>();
@@ -70,7 +70,7 @@ public final class NvidiaNeeds {
     return List.copyOf(statuses(chain, Anchor.NVIDIA_RIM));
   }
 
-  /** Every certificate except the root, with its issuer. */
+  /** Lists an OCSP request for every certificate except the root. */
   private static Set<Need> statuses(List<Cert> chain, Anchor anchor) {
     List<Cert> issuers = new ArrayList<>(chain);
     issuers.addAll(TrustAnchors.production().of(anchor));

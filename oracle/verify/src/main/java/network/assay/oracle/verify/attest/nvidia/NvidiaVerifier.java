@@ -22,29 +22,28 @@ import network.assay.oracle.verify.attest.x509.Cert;
 import network.assay.oracle.verify.attest.x509.LinkCache;
 
 /**
- * Evidence of NVIDIA GPUs and NVSwitches. One piece may hold several devices (a host's eight GPUs):
- * each is checked alone, its claims carry its number, and all must hold. Attachments may be
- * certificate chains, manifests and OCSP answers, told apart by their bytes.
+ * Verifies the evidence of NVIDIA GPUs and NVSwitches. One piece may hold several devices, such as
+ * a host's eight GPUs. Each is checked separately, its claims are prefixed with its index, and all
+ * must pass. Attachments may be certificate chains, RIMs and OCSP responses.
  *
- * <p>Assumptions that break safety: the pinned device and manifest roots; that a device signs only
- * what it measured; that NVIDIA revokes devices whose keys got out. That break liveness: manifests
- * and OCSP answers reach the verifier. Not shown: what the host around the device runs (see {@code
- * attest.compose}), and whether the measurements of a driver's version are of a driver without
- * known holes (that is the policy's list of versions).
+ * <p>Safety assumes that the pinned roots are sound, that a device signs only what it measured, and
+ * that NVIDIA revokes devices whose keys have leaked. Liveness requires the RIMs and OCSP
+ * responses. This class does not check the host's software (see {@code attest.compose}), or whether
+ * a driver version has known vulnerabilities (the policy lists the allowed versions).
  */
 public final class NvidiaVerifier implements FamilyVerifier {
-  /** Of a device after the first at most so many claims that do not hold are listed. */
+  /** The most failed or missing claims that are listed for each device after the first. */
   private static final int OTHERS_MAX = 8;
 
   private final DeviceCheck check;
   private final LruCache<String, List<Cert>> chains = new LruCache<>(1024);
 
-  /** A verifier that remembers signatures of chains and manifests, in bounded number. */
+  /** Creates a verifier with its own bounded cache of verified chain and RIM signatures. */
   public NvidiaVerifier() {
     this(new LinkCache(4096));
   }
 
-  /** A verifier that shares its memory of signatures with others. */
+  /** Creates a verifier that uses a shared cache of verified signatures. */
   public NvidiaVerifier(LinkCache links) {
     this.check = new DeviceCheck(links, chains);
   }
@@ -63,7 +62,7 @@ public final class NvidiaVerifier implements FamilyVerifier {
   }
 
   /**
-   * The reports in a piece of evidence, of which nothing is verified yet.
+   * Parses the reports in a piece of evidence without verifying them.
    *
    * @throws network.assay.oracle.verify.attest.AttestException if it is malformed
    */
@@ -89,7 +88,7 @@ public final class NvidiaVerifier implements FamilyVerifier {
     List<DeviceEvidence> devices = DeviceEvidence.parse(evidence.raw());
     List<SpdmReport> reports = new ArrayList<>();
     devices.forEach(device -> reports.add(SpdmReport.parse(device.report())));
-    // All that is malformed is refused before the first signature, of whichever device it is.
+    // Reject any device's malformed data before the first signature check.
     devices.forEach(check::readable);
     Materials materials = Materials.of(evidence.attachments(), collateral, anchors, chains);
     List<Appraisal> each = new ArrayList<>();
@@ -101,7 +100,7 @@ public final class NvidiaVerifier implements FamilyVerifier {
     return each.size() == 1 ? each.getFirst() : together(evidence.family(), each);
   }
 
-  /** Only the first device's good claims are listed; of the others, what fails or is missing. */
+  /** Merges the devices' appraisals. Passing claims are listed only for the first device. */
   private static Appraisal together(Family family, List<Appraisal> each) {
     Claims claims = new Claims();
     Set<String> names = new HashSet<>();
@@ -150,7 +149,7 @@ public final class NvidiaVerifier implements FamilyVerifier {
     }
   }
 
-  /** A fact is one of all devices only where all agree; the verdict's time is the shortest. */
+  /** Keeps the facts on which all devices agree, and intersects their validity periods. */
   private static void merge(List<Appraisal> each, Facts.Builder facts) {
     Facts first = each.getFirst().facts();
     first

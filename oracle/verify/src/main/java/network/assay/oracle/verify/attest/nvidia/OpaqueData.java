@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import network.assay.oracle.verify.attest.AttestException;
 
 /**
- * The opaque data of a report: fields of type, size and value. There are two layouts: a bare list
- * of {@code u16 type ‖ u16 size ‖ value}, and one behind a header of 12 bytes ("NVDAOD", u16
- * profile, major, minor, 2 bytes) whose fields have a {@code u16 value type} after the type.
+ * The vendor-specific opaque data of an SPDM report, as a list of typed fields. One layout is a
+ * plain list of {@code u16 type ‖ u16 size ‖ value}. The other has a 12-byte header ("NVDAOD", u16
+ * profile, major, minor, 2 bytes), and its fields have a {@code u16 value type} after the type.
  */
 public final class OpaqueData {
   /** Version of the driver, ASCII; only a GPU's report has it. */
@@ -24,37 +24,37 @@ public final class OpaqueData {
   /** Version of the VBIOS: packed in 8 bytes by a GPU, ASCII by a switch. */
   public static final int VBIOS_VERSION = 6;
 
-  /** 0xAA where the first video decoder is on, 0x55 where it is off. */
+  /** 0xAA if the first video decoder is on, and 0x55 if it is off. */
   public static final int NVDEC0_STATUS = 11;
 
   /** The board's number. */
   public static final int BOARD_ID = 14;
 
-  /** ASCII, as in the name of a VBIOS manifest. */
+  /** The chip's SKU in ASCII, as it appears in the id of a VBIOS manifest. */
   public static final int CHIP_SKU = 15;
 
-  /** ASCII, as in the name of a VBIOS manifest. */
+  /** The project code in ASCII, as it appears in the id of a VBIOS manifest. */
   public static final int PROJECT = 17;
 
-  /** ASCII, as in the name of a VBIOS manifest. */
+  /** The project's SKU in ASCII, as it appears in the id of a VBIOS manifest. */
   public static final int PROJECT_SKU = 18;
 
-  /** Hash of the firmware that holds the attestation key; stands in the leaf certificate, too. */
+  /** The hash of the firmware that holds the attestation key, as in the leaf certificate. */
   public static final int FWID = 20;
 
-  /** Device ids of the switches a GPU sees; in a switch's report its own id. */
+  /** The ids of the switches that a GPU is connected to, or a switch's own id. */
   public static final int SWITCH_PDI = 22;
 
-  /** Device ids of the GPUs a switch sees. */
+  /** The ids of the GPUs that a switch is connected to. */
   public static final int SWITCH_GPU_PDIS = 26;
 
-  /** Version of the bare list; absent in older reports. */
+  /** The version of the layout without a header. Older reports lack this field. */
   public static final int DATA_VERSION = 34;
 
   /** The chip family in the id of a Blackwell driver's manifest, ASCII. */
   public static final int CHIP_INFO = 35;
 
-  /** Which mode the device is in; from data version 1 on. */
+  /** The device's confidential-computing mode. Present from data version 1. */
   public static final int FEATURE_FLAG = 36;
 
   private static final byte[] MAGIC = "NVDAOD".getBytes(US_ASCII);
@@ -153,7 +153,7 @@ public final class OpaqueData {
     return Collections.unmodifiableSet(fields.keySet());
   }
 
-  /** A field that is ASCII behind which zeros may stand; nothing else counts as text. */
+  /** Returns a field as printable ASCII without trailing zeros, or empty if it is not such text. */
   public Optional<String> text(int type) {
     byte[] value = fields.get(type);
     if (value == null) {
@@ -175,8 +175,8 @@ public final class OpaqueData {
   }
 
   /**
-   * A GPU's VBIOS version as people write it, "96.00.A5.00.01": the upper half of the little-endian
-   * number, then the highest byte of its lower half.
+   * Formats a GPU's VBIOS version, such as "96.00.A5.00.01": the field's first half in reverse byte
+   * order, followed by the first byte of its second half.
    */
   public Optional<String> packedVbiosVersion() {
     byte[] value = fields.get(VBIOS_VERSION);

@@ -62,7 +62,7 @@ final class Revocation {
     return status.name().toLowerCase(java.util.Locale.ROOT).replace('_', '-');
   }
 
-  /** A good answer wins over none, a revocation over everything. */
+  /** Picks the deciding OCSP response: a revocation first, then a good one, then any other. */
   private static Optional<Answer> best(Cert cert, Cert issuer, Materials materials, Instant at) {
     Optional<byte[]> asked = materials.askedWith(cert);
     @Nullable Answer best = null;

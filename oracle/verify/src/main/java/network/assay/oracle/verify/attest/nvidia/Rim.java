@@ -12,15 +12,14 @@ import network.assay.oracle.verify.attest.xml.XmlParser;
 import network.assay.oracle.verify.attest.xml.XmlSignature;
 
 /**
- * A reference integrity manifest: a SWID tag with the measurements that NVIDIA expects of one
- * version of a driver or VBIOS.
+ * A reference integrity manifest (RIM): a SWID tag with the measurements that NVIDIA expects for
+ * one version of a driver or VBIOS.
  *
- * @param version the driver's or VBIOS' version, as the manifest writes it
- * @param product chip, for example "GH100"
- * @param measurements index (from 0) → what is expected there; inactive ones are not in it
- * @param unread kinds of records in the payload that this reader does not know; where there are
- *     any, a match cannot be complete
- * @param signature over the whole document
+ * @param version the driver's or VBIOS's version, as the manifest writes it
+ * @param product the chip, such as "GH100"
+ * @param measurements the expected values of the active measurements, by zero-based index
+ * @param unread the types of unknown records in the payload; if any exist, a match is incomplete
+ * @param signature the signature over the whole document
  */
 public record Rim(
     String version,
@@ -44,11 +43,7 @@ public record Rim(
   private static final int INDEX_MAX = 254;
   private static final int SIZE_MAX = 64;
 
-  /**
-   * What is expected at one index.
-   *
-   * @param alternatives any of these
-   */
+  /** The expected (golden) value of one measurement, which may be any of the alternatives. */
   public record Golden(String name, List<byte[]> alternatives) {
     /** Whether a device's value is one of the alternatives, in length and bytes. */
     public boolean matches(byte[] value) {
@@ -56,13 +51,12 @@ public record Rim(
     }
   }
 
-  /** Copies. */
   public Rim {
     measurements = java.util.Collections.unmodifiableMap(new TreeMap<>(measurements));
     unread = List.copyOf(unread);
   }
 
-  /** Whether bytes look like a manifest; says nothing of what is in it. */
+  /** Whether the bytes begin like a manifest. Nothing is verified. */
   public static boolean looksLike(byte[] raw) {
     int from = 0;
     int until = Math.min(raw.length, 4096);
@@ -84,9 +78,9 @@ public record Rim(
   }
 
   /**
-   * Parses a manifest; who signed it is for the caller to check.
+   * Parses a manifest. The caller must verify its signature.
    *
-   * @throws AttestException MALFORMED_XML, MALFORMED_XML_SIGNATURE or MALFORMED_RIM
+   * @throws AttestException with reason MALFORMED_XML, MALFORMED_XML_SIGNATURE or MALFORMED_RIM
    */
   public static Rim parse(byte[] xml) {
     XmlElement root = XmlParser.parse(xml);
@@ -159,7 +153,7 @@ public record Rim(
         return value;
       }
     } catch (NumberFormatException e) {
-      // Falls through to the one refusal.
+      // Fall through to the exception below.
     }
     throw malformed(name + "=\"" + text + "\"", min + " to " + max);
   }
