@@ -19,14 +19,14 @@ import network.assay.coordinator.app.store.Outbox.Kind;
 import network.assay.coordinator.app.store.Results;
 
 /**
- * Hands final results to the contracts that ordered them, where the operator pays for that. Anyone
- * else may do it as well, so nothing is lost where it is given up.
+ * Delivers final results to the contracts that ordered them, if the operator pays the gas. Anyone
+ * else can deliver a result too, so giving up loses nothing.
  */
 final class ResultCallbacks {
-  /** What a callee refuses though it took it in a simulation costs us gas each time. */
+  /** The most deliveries per job. A callback that fails after its simulation wastes gas. */
   private static final int SENT_MAX = 3;
 
-  /** A callee that would not take it is asked again after so long, and no more after the hour. */
+  /** The delay before a rejected delivery is simulated again. Retries end after an hour. */
   private static final long ASK_AGAIN_S = 10;
 
   private static final long GIVE_UP_AFTER_S = 3_600;
@@ -37,7 +37,7 @@ final class ResultCallbacks {
   private final Map<Long, Long> askAgainAtS = new HashMap<>();
 
   /**
-   * @param gasMax most gas of a callback that we pay for; 0 for none at all
+   * @param gasMax the most gas that the coordinator pays for a callback; 0 disables delivery
    */
   ResultCallbacks(Database database, Chain chain, long gasMax) {
     this.database = database;
@@ -46,10 +46,10 @@ final class ResultCallbacks {
   }
 
   /**
-   * Looks at a FINAL attempt.
+   * Tries to deliver the result of a FINAL attempt.
    *
-   * @param owe takes the transaction that delivers, where it is time for it
-   * @return whether something may still be to do
+   * @param owe receives the delivery call if it should be sent now
+   * @return whether the delivery is still pending
    */
   boolean tend(Attempt attempt, Job job, Shown shown, long nowS, Consumer<Call> owe) {
     if (!isWanted(attempt, job.order(), nowS)) {
@@ -78,7 +78,7 @@ final class ResultCallbacks {
         && nowS <= attempt.deadlineS() + GIVE_UP_AFTER_S;
   }
 
-  /** The roots are the device's; the router compares them with what the quorum reported. */
+  /** Builds the delivery's arguments. The router checks the device's roots against the verdict. */
   private CallbackCalls.Shown result(Attempt attempt, Job job, Shown shown) {
     Optional<WorkCommit> commit =
         shown.outcome().resultHash().isZero()

@@ -26,9 +26,9 @@ import network.assay.coordinator.app.store.Rentals;
 import network.assay.coordinator.app.store.Transaction;
 
 /**
- * Stops orders at their consumer's word: what was not begun never is. Money that is in escrow only
- * the contract moves: back at once where the consumer himself cancels on chain before a device
- * accepted, else at the deadline; and to the device where it runs and delivers.
+ * Stops orders on their consumer's signed request, so that no new work starts. Only the contract
+ * can move the escrow. It refunds at once if the consumer cancels on chain before a device accepts,
+ * and otherwise at the deadline, unless a device runs the job and delivers.
  */
 public final class StopService {
   private final Database database;
@@ -41,7 +41,7 @@ public final class StopService {
     this.clockMs = clockMs;
   }
 
-  /** What stopping comes to. */
+  /** What happens to the consumer's payment after a stop. */
   public enum Money {
     NOTHING_PAID("the order was not sent: nothing was paid, and nothing will be"),
     IN_FLIGHT(
@@ -73,27 +73,27 @@ public final class StopService {
   }
 
   /**
-   * An order that is stopped.
+   * The result of stopping an order.
    *
-   * @param attempt as it stands
-   * @param cancellable whether the consumer's own {@code cancel} on chain brings the money back
-   *     now, or of a metered job his {@code stop} ends it
+   * @param attempt the current state of its latest attempt
+   * @param cancellable whether the consumer can call {@code cancel} on chain for an immediate
+   *     refund, or {@code stop} to end a metered job
    * @param billing whether its cost can still grow with time
    */
   public record Stopped(
       Attempt attempt, Money money, boolean cancellable, boolean billing, String sentence) {}
 
   /**
-   * Stops an order; again is the same.
+   * Stops an order. The call is idempotent.
    *
-   * @throws RefusedException NOT_YOUR_ORDER where another signed
+   * @throws RefusedException with NOT_YOUR_ORDER if the order's consumer did not sign
    */
   public Stopped stop(Job job, AccountSignature signature) {
     requireSigned(job, StopRequest.text(job.orderHash()), signature);
     return database.transaction(tx -> apply(tx, job, false));
   }
 
-  /** Also relays no further payment, and takes no further order of its service or cluster. */
+  /** Stops the order and its payments, and rejects new orders of its service or cluster. */
   public Stopped endBilling(Job job, AccountSignature signature) {
     requireSigned(job, StopRequest.endBillingText(job.orderHash()), signature);
     return database.transaction(tx -> apply(tx, job, true));
@@ -171,7 +171,7 @@ public final class StopService {
             + job.orderHash().hex();
   }
 
-  /** Whether no sender has, or ever had and may still have, the transaction that opens it. */
+  /** Cancels the attempt's OPEN transaction if possible, and returns whether none can be mined. */
   private static boolean isUnsent(Transaction tx, Attempt attempt, long nowMs) {
     return Outbox.withdraw(tx, attempt.jobId(), Kind.OPEN, Placer.STOPPED, nowMs)
         || (!Outbox.owes(tx, attempt.jobId(), Kind.OPEN)

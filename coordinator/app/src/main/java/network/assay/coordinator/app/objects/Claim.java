@@ -7,20 +7,20 @@ import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Keccak;
 
 /**
- * An object that somebody wants kept.
+ * A request to store an object, charged to a consumer's quota.
  *
- * @param holder who, and so until when: see the makers below
- * @param consumer on whose account
- * @param bytes how long it is, whole
+ * @param holder the consumer, order or job that holds the object, which determines its lifetime
+ * @param consumer the account whose quota is charged
+ * @param bytes the size of the complete object
  */
 public record Claim(String holder, Bytes32 root, Address consumer, long bytes) {
 
-  /** Sent by a consumer who may order with it. */
+  /** Creates the claim for a consumer's upload that no order uses yet. */
   public static Claim ofConsumer(Address consumer, Bytes32 root, long bytes) {
     return new Claim(consumerHolder(consumer), root, consumer, bytes);
   }
 
-  /** Part of a job's result. */
+  /** Creates the claim for a file of a job's result. */
   public static Claim ofResult(long jobId, Address consumer, Bytes32 root, long bytes) {
     return new Claim(resultHolder(jobId), root, consumer, bytes);
   }
@@ -29,17 +29,17 @@ public record Claim(String holder, Bytes32 root, Address consumer, long bytes) {
     return "consumer/" + consumer.hex();
   }
 
-  /** Holds what was ordered with. */
+  /** Returns the holder name for an order's input files. */
   public static String orderHolder(Bytes32 orderHash) {
     return "order/" + orderHash.hex();
   }
 
-  /** Holds what a job's device delivered. */
+  /** Returns the holder name for a job's result files. */
   public static String resultHolder(long jobId) {
     return "job/" + JobIds.text(jobId);
   }
 
-  /** Two who send the same object do not write into one file. */
+  /** Names the upload's staging file, which differs for two uploaders of the same object. */
   Bytes32 stagingName() {
     return Keccak.hash(Bytes.start().utf8(holder).raw(root).toArray());
   }

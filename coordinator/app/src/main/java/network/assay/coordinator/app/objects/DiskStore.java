@@ -12,7 +12,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.FirstBytes;
 import network.assay.contracts.support.AtomicWriter;
 
-/** A folder of files. Coordinators that share a database share it, too. */
+/** Stores objects in a folder. Coordinators that share a database must share the folder too. */
 public final class DiskStore implements ObjectStore {
   private final Path folder;
 
@@ -53,7 +53,7 @@ public final class DiskStore implements ObjectStore {
     Files.deleteIfExists(file(root));
   }
 
-  /** It leaves a tenth, because the database may share the disk. */
+  /** Returns 90 % of the usable space, because the database may share the disk. */
   @Override
   public long freeBytes() {
     return folder.toFile().getUsableSpace() / 10 * 9;

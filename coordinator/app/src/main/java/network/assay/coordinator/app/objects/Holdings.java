@@ -7,9 +7,9 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.coordinator.app.store.Transaction;
 
-/** Who keeps which object, and how much that is. */
+/** Records which holders keep which objects, and sums their sizes for the quotas. */
 final class Holdings {
-  /** Whoever counts, or drops what nobody holds, comes one after the other. */
+  /** The advisory lock that serialises quota checks and the deletion of unheld objects. */
   private static final long LOCK = 0x6173_7361_796f_626aL;
 
   private Holdings() {}
@@ -18,7 +18,7 @@ final class Holdings {
     var _ = tx.sql("SELECT pg_advisory_xact_lock(?)", LOCK).query((_, _) -> true).optional();
   }
 
-  /** Whether it is whole; empty where this holder does not hold it. */
+  /** Returns whether the object is complete, or empty if this holder does not hold it. */
   static Optional<Boolean> whole(Transaction tx, String holder, Bytes32 root) {
     return tx.sql(
             "SELECT whole FROM holdings JOIN objects USING (root) WHERE holder=? AND root=?",
@@ -34,7 +34,7 @@ final class Holdings {
         .optional();
   }
 
-  /** What this consumer's quota already counts for a whole object. */
+  /** Returns the bytes of a complete object that this consumer's quota already counts. */
   static long counted(Transaction tx, Address consumer, Bytes32 root) {
     return sum(
         tx,
@@ -44,7 +44,7 @@ final class Holdings {
         root);
   }
 
-  /** What all holders of one consumer hold. */
+  /** Returns the total bytes that count against a consumer's quota. */
   static long ofConsumer(Transaction tx, Address consumer) {
     return sum(
         tx,
@@ -52,22 +52,22 @@ final class Holdings {
         consumer);
   }
 
-  /** What is reserved for the volumes of all consumers, and not used yet. */
+  /** Returns the bytes reserved for all consumers' volumes, and not used yet. */
   static long reserved(Transaction tx) {
     return sum(tx, "SELECT sum(bytes)::bigint FROM reserved_space");
   }
 
-  /** The same for one consumer. */
+  /** Returns the bytes reserved for one consumer's volumes, and not used yet. */
   static long reserved(Transaction tx, Address consumer) {
     return sum(tx, "SELECT sum(bytes)::bigint FROM reserved_space WHERE consumer=?", consumer);
   }
 
-  /** What was sent and not ordered with yet. */
+  /** Returns the total bytes of uploads that no order uses yet. */
   static long unordered(Transaction tx) {
     return sum(tx, "SELECT sum(bytes)::bigint FROM holdings WHERE holder LIKE 'consumer/%'");
   }
 
-  /** Room that everything takes, each object once. */
+  /** Returns the total bytes of all objects, counting each object once. */
   static long all(Transaction tx) {
     return sum(
         tx,
@@ -80,7 +80,7 @@ final class Holdings {
   }
 
   /**
-   * @param keep until it goes by itself; zero: with its order
+   * @param keep the time until the holding expires; zero keeps it as long as its order
    */
   static void put(Transaction tx, Claim claim, Duration keep) {
     tx.sql("INSERT INTO objects(root) VALUES (?) ON CONFLICT DO NOTHING", claim.root()).update();
@@ -100,7 +100,7 @@ final class Holdings {
     tx.sql("UPDATE objects SET whole=true WHERE root=?", root).update();
   }
 
-  /** An order takes what its consumer sent. */
+  /** Transfers an object to another holder, such as from a consumer to its order. */
   static void move(Transaction tx, String from, String to, Bytes32 root) {
     tx.sql(
             "INSERT INTO holdings(holder, root, consumer, bytes) SELECT ?, root, consumer, bytes"

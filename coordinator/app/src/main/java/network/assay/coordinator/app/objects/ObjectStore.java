@@ -6,33 +6,33 @@ import java.nio.file.Path;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * Where large files lie, each under its content root (docs/PROTOCOL.md §3). Keeps what it is given
- * and counts nothing: {@link Objects} does.
+ * Stores large files under their content root (docs/PROTOCOL.md §3). It enforces no quotas, and
+ * leaves all accounting to its caller.
  */
 public interface ObjectStore extends AutoCloseable {
 
   /**
-   * Keeps a whole file whose root was checked. Effects: all of it is durable when this returns, or
-   * nothing is seen; the file is taken over and gone. Again is the same.
+   * Moves a complete file into the store, atomically and durably. The caller must have verified its
+   * root. Storing the same object again is harmless.
    */
   void put(Bytes32 root, Path file) throws IOException;
 
   /**
-   * So many bytes from an offset on; the caller closes it.
+   * Opens a stream of {@code length} bytes starting at {@code from}. The caller must close it.
    *
-   * @throws java.nio.file.NoSuchFileException where this store has no such object
+   * @throws java.nio.file.NoSuchFileException if the store has no such object
    */
   InputStream open(Bytes32 root, long from, long length) throws IOException;
 
-  /** Effects: the object is gone; it may have been before. */
+  /** Deletes the object if it exists. */
   void delete(Bytes32 root) throws IOException;
 
-  /** How many more bytes its medium can take. A bucket has no such limit. */
+  /** Returns how many more bytes the store can take. A bucket has no such limit. */
   default long freeBytes() {
     return Long.MAX_VALUE;
   }
 
-  /** One line for people. */
+  /** Describes the store in one line, for logs and error messages. */
   String describe();
 
   @Override

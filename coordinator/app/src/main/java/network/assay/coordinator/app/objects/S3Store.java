@@ -19,7 +19,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** A bucket of any store that speaks S3. The bucket is made by the operator. */
+/** Stores objects in an existing bucket of an S3-compatible service. */
 public final class S3Store implements ObjectStore {
   private static final Duration CONNECT_WITHIN = Duration.ofSeconds(5);
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(60);
@@ -30,7 +30,7 @@ public final class S3Store implements ObjectStore {
 
   /**
    * @param endpoint such as {@code https://s3.eu-central-1.amazonaws.com}
-   * @param region what the store signs for; most others than Amazon take any
+   * @param region the region for request signatures; most services other than Amazon's accept any
    */
   public S3Store(URI endpoint, String region, String bucket, String keyId, String secret) {
     this.endpoint = endpoint;
@@ -42,7 +42,7 @@ public final class S3Store implements ObjectStore {
             .forcePathStyle(true)
             .credentialsProvider(
                 StaticCredentialsProvider.create(AwsBasicCredentials.create(keyId, secret)))
-            // Newer checksums are unknown to many stores; the content root is checked anyway.
+            // Many services lack the newer checksums, and the content root is checked anyway.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .httpClientBuilder(
@@ -56,15 +56,15 @@ public final class S3Store implements ObjectStore {
     return "objects/" + root.hex().substring(2);
   }
 
-  /** What the store said, without its stack. */
+  /** Wraps an SDK failure in an IOException that names the bucket. */
   private IOException failed(SdkException e) {
     return new IOException(describe() + ": " + e.getMessage(), e);
   }
 
   /**
-   * Asks whether the bucket is there and ours.
+   * Checks that the bucket exists and is accessible.
    *
-   * @throws IOException with the store's own word where it is not
+   * @throws IOException with the service's error message if it is not
    */
   public void check() throws IOException {
     try {

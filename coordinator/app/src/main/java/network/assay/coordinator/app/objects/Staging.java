@@ -18,9 +18,9 @@ import network.assay.contracts.protocol.content.ContentHasher;
 import network.assay.contracts.support.AtomicWriter;
 
 /**
- * Files that are still coming, a part behind the other. Beside each lies how much of it counts,
- * with its hash so far: a part that broke off is taken up at the byte where it broke, and the end
- * costs no second reading. Memory is constant.
+ * Stores incomplete uploads, which arrive in consecutive parts. A state file beside each holds the
+ * durable length and the hash state. An interrupted upload can therefore resume at that byte, and
+ * the finished file need not be read again. Memory use is constant.
  */
 final class Staging {
   private final Path folder;
@@ -37,7 +37,7 @@ final class Staging {
     return folder.resolve(name.hex().substring(2) + ".state");
   }
 
-  /** How many bytes are here for good. */
+  /** Returns how many bytes of the upload are durably stored. */
   long received(Bytes32 name) throws IOException {
     return hasher(name).length();
   }
@@ -55,12 +55,12 @@ final class Staging {
     }
   }
 
-  /** Goes on behind what is here; one writer a name at a time. */
+  /** Opens the upload for appending. Each name may have only one writer at a time. */
   Part open(Bytes32 name) throws IOException {
     return new Part(name, hasher(name));
   }
 
-  /** A part that is being written. What came counts once it is closed, whole or broken off. */
+  /** A part being written. Its bytes count as received once it is closed, even if incomplete. */
   final class Part implements AutoCloseable {
     private final Bytes32 name;
     private final ContentHasher hasher;
@@ -90,7 +90,7 @@ final class Staging {
       return hasher.root();
     }
 
-    /** Effects: what was written is durable, and counts. */
+    /** Flushes the written bytes to disk, and records them as received. */
     @Override
     public void close() throws IOException {
       try (channel) {
@@ -100,7 +100,7 @@ final class Staging {
     }
   }
 
-  /** A new file with the bytes from this offset on. */
+  /** Copies the upload's bytes from this offset to a new file, and returns its path. */
   Path copyFrom(Bytes32 name, long offset) throws IOException {
     Path copy = folder.resolve(name.hex().substring(2) + ".part");
     try (InputStream in = Files.newInputStream(data(name))) {
@@ -114,13 +114,13 @@ final class Staging {
     return data(name);
   }
 
-  /** Effects: nothing is left of it. */
+  /** Deletes the upload's data and state files. */
   void drop(Bytes32 name) throws IOException {
     Files.deleteIfExists(state(name));
     Files.deleteIfExists(data(name));
   }
 
-  /** Drops what nobody went on with for so long. */
+  /** Deletes the files that have not been modified for the given time. */
   void sweep(Duration age) throws IOException {
     Instant before = Instant.now().minus(age);
     try (Stream<Path> files = Files.list(folder)) {

@@ -19,12 +19,12 @@ import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Transaction;
 
 /**
- * Large files of consumers and jobs: bounded before a byte is read, checked against their content
- * root before anybody is given them, gone when nobody holds them. The database says what there is;
- * the bytes lie in the {@link ObjectStore}.
+ * Manages the large files of consumers and jobs. A file's size is checked before its upload, and
+ * its content root before it is served. It is deleted when it has no holder left. The metadata is
+ * in the database, and the content is in the {@link ObjectStore}.
  */
 public final class StoredObjects implements AutoCloseable {
-  /** Of one request; a whole object comes in as many as it needs. */
+  /** The most bytes in one upload request. A larger object is sent in several parts. */
   public static final long PART_BYTES_MAX = 64L << 20;
 
   /**
@@ -44,7 +44,7 @@ public final class StoredObjects implements AutoCloseable {
   /** Each shared part costs an object and a row, so smaller ones wait for more bytes. */
   private static final int SHARED_PART_BYTES_MIN = 1 << 20;
 
-  /** Another replica may have finished the upload. */
+  /** The lifetime of an idle local copy, whose upload another replica may have finished. */
   private static final Duration LOCAL_COPY_AGE_MAX = Duration.ofMinutes(30);
 
   private final Database database;
@@ -58,13 +58,13 @@ public final class StoredObjects implements AutoCloseable {
   private final Sha256Cache hashes = new Sha256Cache();
 
   /**
-   * How much may be kept, in bytes.
+   * The storage limits, in bytes.
    *
-   * @param bytesMax of everything; what was sent and not ordered with may take half of it
-   * @param consumerBytesMax of one consumer's inputs and results
-   * @param objectBytesMax of one object
-   * @param keepUnordered how long what was sent waits for an order
-   * @param volumeBytesPerDollar how far a dollar of rent lets its volume grow
+   * @param bytesMax the limit for the whole store; uploads without an order may use half of it
+   * @param consumerBytesMax the limit for one consumer's inputs and results
+   * @param objectBytesMax the limit for one object
+   * @param keepUnordered how long an upload is kept if no order uses it
+   * @param volumeBytesPerDollar how far a dollar of rent lets a rental's volume grow
    */
   public record Limits(
       long bytesMax,
@@ -77,7 +77,7 @@ public final class StoredObjects implements AutoCloseable {
     return limits;
   }
 
-  /** The limits of a store that holds this many bytes, and whose disk may be below its limit. */
+  /** Returns the limits, with the total capped at the stored bytes plus the free disk space. */
   public Limits limitsOnDisk(long storedBytes) {
     return new Limits(
         storedBytes + Math.min(limits.bytesMax() - storedBytes, store.freeBytes()),
@@ -87,13 +87,13 @@ public final class StoredObjects implements AutoCloseable {
         limits.volumeBytesPerDollar());
   }
 
-  /** Until the transaction ends, no other one admits an object or reserves space. */
+  /** Blocks other transactions from admitting objects or reserving space until this one ends. */
   public static void lock(Transaction tx) {
     Holdings.lock(tx);
   }
 
   /**
-   * @param folder for what is still coming
+   * @param folder the folder for incomplete uploads
    */
   public StoredObjects(Database database, ObjectStore store, Path folder, Limits limits)
       throws IOException {
@@ -114,9 +114,9 @@ public final class StoredObjects implements AutoCloseable {
   }
 
   /**
-   * Takes room for an object. Again is the same, and lets it wait anew.
+   * Reserves space for an object. Repeating the call only restarts the expiry timer.
    *
-   * @throws RefusedException where there is none, by name: nothing was taken then
+   * @throws RefusedException if a limit would be exceeded; nothing is reserved then
    */
   public void reserve(Claim claim) {
     if (claim.bytes() > limits.objectBytesMax()) {
@@ -177,7 +177,7 @@ public final class StoredObjects implements AutoCloseable {
             .formatted(bytes);
   }
 
-  /** How many bytes of it are here for good; all of them where it is whole. */
+  /** Returns how many bytes of the object are durably stored. */
   public long received(Claim claim) throws IOException {
     boolean whole =
         database.transaction(tx -> Holdings.whole(tx, claim.holder(), claim.root())).orElse(false);
@@ -189,15 +189,15 @@ public final class StoredObjects implements AutoCloseable {
     if (!sharesParts) {
       return local;
     }
-    // A longer local copy is that of an upload which another replica has discarded.
+    // A much longer local copy belongs to an upload that another replica has discarded.
     long shared = parts.received(name);
     return local > shared && local - shared < SHARED_PART_BYTES_MIN ? local : shared;
   }
 
   /**
-   * Opens the next part of an object for which room was taken.
+   * Opens the next part of an object whose space has been reserved.
    *
-   * @param from where the part begins: behind what is here
+   * @param from the part's offset, which must equal the bytes received so far
    */
   public Incoming append(Claim claim, long from) throws IOException {
     long here = received(claim);
@@ -235,7 +235,7 @@ public final class StoredObjects implements AutoCloseable {
     }
   }
 
-  /** A part on its way. Whatever came before it broke off counts. */
+  /** A part being uploaded. Bytes that arrive before an interruption are kept. */
   public final class Incoming implements AutoCloseable {
     private final Claim claim;
     private final Staging.Part part;
@@ -245,7 +245,7 @@ public final class StoredObjects implements AutoCloseable {
       this.part = part;
     }
 
-    /** Takes bytes; refuses the first that the object cannot have. */
+    /** Appends bytes, or rejects them if they would exceed the object's declared size. */
     public void write(byte[] bytes, int offset, int count) throws IOException {
       if (part.received() + count > claim.bytes()) {
         throw RefusedException.malformed(
@@ -254,7 +254,7 @@ public final class StoredObjects implements AutoCloseable {
       part.write(bytes, offset, count);
     }
 
-    /** Effects: what came is durable; with the last byte the object is checked and there. */
+    /** Makes the received bytes durable. After the last part, verifies and stores the object. */
     @Override
     public void close() throws IOException {
       try {
@@ -291,22 +291,22 @@ public final class StoredObjects implements AutoCloseable {
   }
 
   /**
-   * Stores a whole file whose content root the caller has computed, and takes the file over.
+   * Moves a complete file into the store. The caller must have computed its content root.
    *
-   * @param admission refuses it if there is no room, while no other object is admitted
+   * @param admission runs under the quota lock, and throws if there is no space
    */
   public void keep(Claim claim, Path file, Consumer<Transaction> admission) throws IOException {
     database.run(tx -> {
       Holdings.lock(tx);
       admission.accept(tx);
-      // It expires even if storing it fails.
+      // Record the holding first, so that the object expires even if storing it fails.
       Holdings.put(tx, claim, limits.keepUnordered());
     });
     store.put(claim.root(), file);
     database.run(tx -> Holdings.markWhole(tx, claim.root()));
   }
 
-  /** Refuses an order with an object that its consumer did not send whole. */
+  /** Rejects an order that names an object which its consumer has not fully uploaded. */
   public void requireWhole(Address consumer, Bytes32 orderHash, List<Bytes32> roots) {
     for (Bytes32 root : roots) {
       boolean here =
@@ -321,7 +321,7 @@ public final class StoredObjects implements AutoCloseable {
     }
   }
 
-  /** Keeps what an order was made with, as long as the order. */
+  /** Transfers the consumer's uploads to the order, which keeps them for its lifetime. */
   public void keepFor(Address consumer, Bytes32 orderHash, List<Bytes32> roots) {
     database.run(tx -> {
       Holdings.lock(tx);
@@ -332,8 +332,8 @@ public final class StoredObjects implements AutoCloseable {
   }
 
   /**
-   * Keeps a registrar's upload for good, as the model file with this hash. It stays within the
-   * registrar's quota.
+   * Keeps a registrar's upload permanently, as the model file with this hash. It still counts
+   * against the registrar's quota.
    */
   public void publish(Address registrar, Bytes32 root, String sha256) throws IOException {
     long length = bytes(Claim.consumerHolder(registrar), root);
@@ -352,7 +352,7 @@ public final class StoredObjects implements AutoCloseable {
     return open(root, 0, bytes(holder, root));
   }
 
-  /** How long an object is that this holder holds whole. */
+  /** Returns the size of a complete object of this holder, or throws NO_SUCH_OBJECT. */
   public long bytes(String holder, Bytes32 root) {
     return database.transaction(tx -> {
       if (!Holdings.whole(tx, holder, root).orElse(false)) {
@@ -363,7 +363,7 @@ public final class StoredObjects implements AutoCloseable {
     });
   }
 
-  /** So many bytes of it; ask {@link #bytes} first. */
+  /** Opens a byte range of an object. Call {@link #bytes} first to check its holder and size. */
   public InputStream open(Bytes32 root, long from, long length) throws IOException {
     try {
       return store.open(root, from, length);
@@ -374,12 +374,12 @@ public final class StoredObjects implements AutoCloseable {
     }
   }
 
-  /** Lets go of all that this holder held, in a transaction of the caller's. */
+  /** Releases all objects of this holder, in the caller's transaction. */
   public static void release(Transaction tx, String holder) {
     Holdings.release(tx, holder);
   }
 
-  /** One round: drops what nobody holds any more. */
+  /** Removes expired holdings, and deletes a batch of the objects that have no holder. */
   public void sweep() {
     database.run(tx -> {
       Holdings.lock(tx);
@@ -391,7 +391,7 @@ public final class StoredObjects implements AutoCloseable {
     });
   }
 
-  /** One round of each coordinator: drops what was begun here and is not gone on with. */
+  /** Deletes abandoned uploads. Every coordinator must run this for its own folder. */
   public void sweepIncoming() {
     try {
       staging.sweep(sharesParts ? LOCAL_COPY_AGE_MAX : limits.keepUnordered());
@@ -409,7 +409,7 @@ public final class StoredObjects implements AutoCloseable {
     }
   }
 
-  /** How full it is, with the space that volumes have reserved. */
+  /** Reports how full the store is, including the space reserved for volumes. */
   public HealthReading health() {
     long stored = database.transaction(Holdings::all);
     long bytes = stored + database.transaction(tx -> Holdings.reserved(tx));

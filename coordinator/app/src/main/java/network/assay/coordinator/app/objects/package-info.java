@@ -1,4 +1,4 @@
-/** Large files by content root: where they lie, who keeps them, how they come and go. */
+/** Storage of large files by content root, with their uploads, quotas and deletion. */
 @NullMarked
 package network.assay.coordinator.app.objects;
 

@@ -2,9 +2,9 @@ package network.assay.coordinator.app.orders;
 
 import network.assay.contracts.protocol.Address;
 
-/** Those who can be asked for an Accept before anything is on chain. */
+/** The connected agents, which can be asked to sign an Accept before a job is on chain. */
 public interface Agents {
-  /** Nobody is there. */
+  /** An implementation with no connected agents. */
   Agents NONE =
       new Agents() {
         @Override
@@ -16,13 +16,13 @@ public interface Agents {
         public void ask(long jobId) {}
       };
 
-  /** Whether the device's agent listens now. */
+  /** Returns whether the device's agent is connected now. */
   boolean isConnected(Address device);
 
-  /** Asks the agent of the attempt's device; an agent that does not answer costs a moment only. */
+  /** Asks the attempt's device for its Accept. A missing response delays the job only briefly. */
   void ask(long jobId);
 
-  /** Whether the agent of a metered job can be asked, if only through another replica. */
+  /** Returns whether the agent can be asked about a metered job, here or through a replica. */
   default boolean reachesMetered(Address device) {
     return isConnected(device);
   }

@@ -12,12 +12,12 @@ import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Jobs.Job;
 import network.assay.coordinator.pay.DepositAddresses;
 
-/** Orders that are paid by any transfer to an address of their own; docs/PROTOCOL.md §11. */
+/** Supports orders that are paid by a transfer to their deposit address (docs/PROTOCOL.md §11). */
 public final class Deposits {
 
   private Deposits() {}
 
-  /** The addresses of a deployment; empty where it has no such lane. */
+  /** Returns the deployment's deposit address scheme, or empty if it has none. */
   public static Optional<DepositAddresses> of(Deployment at) {
     return at.find("DepositFactory")
         .flatMap(
@@ -25,10 +25,10 @@ public final class Deposits {
   }
 
   /**
-   * Where an order's money waits.
+   * Returns the order's deposit address.
    *
-   * @param refundableAt chain time in seconds
-   * @throws RefusedException where this deployment has no such lane
+   * @param refundableAt the chain time in seconds after which unused funds can be refunded
+   * @throws RefusedException if the deployment has no deposit addresses
    */
   public static Address of(Deployment at, Order order, Bytes32 orderHash, long refundableAt) {
     return of(at)
@@ -39,8 +39,8 @@ public final class Deposits {
   }
 
   /**
-   * What a job can cost whose order is not opened yet: the order's amount, or as much of it as lies
-   * at its deposit address, of which the market takes the price alone.
+   * Returns the most that an unopened order can pay: its amount, capped by the balance of its
+   * deposit address if it uses one. The market takes only the job's price from that address.
    */
   public static BigInteger payable(Chain chain, Job job) {
     Order order = job.order();

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes back from agents what a lost database knew of their jobs and the chain does not hold:
- * specification, input, and the offer's signature. With it the job gets its receipt as ever.
+ * Recovers from agents the job data that a lost database held and the chain does not: the
+ * specification, the input and the offer's signature. The job can then get its receipt.
  */
 public final class JobContentRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(JobContentRecovery.class);
@@ -32,9 +32,9 @@ public final class JobContentRecovery {
   }
 
   /**
-   * Restores what an attempt is about; nothing changes where it is known.
+   * Restores an attempt's specification, input and offer, unless they are already stored.
    *
-   * @throws ProtocolException where it is not what order and chain name
+   * @throws ProtocolException if they do not match the order and the chain's events
    */
   public void take(Attempt attempt, Offer offer, Signature offerSignature, byte[] spec, byte[] in) {
     Job job = database.transaction(tx -> Jobs.find(tx, attempt.orderHash())).orElseThrow();

@@ -52,20 +52,20 @@ import network.assay.coordinator.match.Placement;
 import network.assay.coordinator.match.Request;
 
 /**
- * Takes orders. Everything that can be refused is refused here, by name and before any transaction;
- * what is taken is durable, with the transaction that opens it, before the consumer hears of it.
+ * Validates and accepts orders. All checks run before any chain transaction. An accepted order and
+ * the transaction that opens it are stored durably before the consumer gets a response.
  */
 public final class OrderIntake {
-  /** Each costs a look at the chain. */
+  /** The most retries with another offer. Each costs a simulated call on the chain. */
   private static final int OFFERS_TRIED_MAX = 3;
 
   /** How long an order waits for its device's Accept, which saves a transaction. */
   public static final Duration ACCEPT_WAIT = Duration.ofMillis(2_500);
 
-  /** A metered job cannot be opened without it. */
+  /** The wait for a metered job's Accept, without which the job cannot be opened. */
   public static final Duration METERED_ACCEPT_WAIT = Duration.ofSeconds(10);
 
-  /** Each with its input: bounds what one transaction holds in memory. */
+  /** The most orders in one database transaction, which holds all their inputs in memory. */
   private static final int TOGETHER_MAX = 50;
 
   private final Database database;
@@ -79,13 +79,13 @@ public final class OrderIntake {
 
   /** Reserves the space that an order asks for. */
   public interface Storage {
-    /** Grants every order, and reserves nothing. */
+    /** An implementation that admits every order and reserves nothing. */
     Storage NONE = new Storage() {};
 
-    /** Throws {@link RefusedException} if there is no room. */
+    /** Reserves the job's space, or throws {@link RefusedException} if there is too little. */
     default void reserve(long jobId, Address consumer, ContainerJob job) {}
 
-    /** Gives the space back, unless the order has been taken. */
+    /** Releases the reserved space, unless the order has been accepted. */
     default void cancel(long jobId) {}
   }
 
@@ -95,7 +95,7 @@ public final class OrderIntake {
   }
 
   /**
-   * @param agents who may be asked for an Accept before the order goes on chain
+   * @param agents the agents that can be asked for an Accept before the order is on chain
    */
   public OrderIntake(
       Database database,
@@ -117,18 +117,18 @@ public final class OrderIntake {
     this.wake = wake;
   }
 
-  /** Effects: what is owed is sent at once. */
+  /** Wakes the sender, so that queued transactions are sent at once. */
   public void wake() {
     wake.run();
   }
 
-  /** An order that is ours now; {@code fresh} false where it was before. */
+  /** An accepted order. {@code fresh} is false if it had already been accepted earlier. */
   public record Taken(Bytes32 orderHash, long jobId, boolean fresh) {}
 
   /**
-   * Takes a submission, or finds it taken.
+   * Accepts a submission, or returns the existing order if it was accepted earlier.
    *
-   * @throws RefusedException by name; then nothing was stored and no money moves
+   * @throws RefusedException if the order is rejected
    */
   public Taken submit(Submission s) {
     Bytes32 orderHash = s.order().digest(chain.deployment().markets().ofUnit(s.unit()));
@@ -160,12 +160,12 @@ public final class OrderIntake {
                 spec.replicas().isPresent()
                     ? fund(s, orderHash, spec.replicas().get(), nowS)
                     : placeWithStorage(s, orderHash, spec, nowS, payable));
-    // A stop may have overtaken this order. Once refused, it gets no voucher and is refunded.
+    // A stop may have arrived meanwhile. The rejected order then gets no voucher and is refunded.
     requireNotEnded(s.order().consumer(), spec);
     return taken;
   }
 
-  /** An x402 payment has reserved the gas of its order already. */
+  /** Takes the order with its gas reserved, which an x402 payment has already done. */
   private Taken withGas(Submission s, Bytes32 orderHash, Supplier<Taken> take) {
     new OrderGas(chain, s.order(), orderHash, s.payment().validBefore()).reserve(orderHash.hex());
     try {
@@ -188,8 +188,8 @@ public final class OrderIntake {
   }
 
   /**
-   * The money is in escrow: the order waits for a node in the keeper's queue, like one whose first
-   * device was silent.
+   * Accepts an order that its consumer has already funded on chain. It waits for a node in the
+   * keeper's queue, like a retry after a device's timeout.
    */
   private Taken takeFunded(Submission s, Bytes32 orderHash) {
     JobSpec _ = OrderRules.content(s);
@@ -220,7 +220,7 @@ public final class OrderIntake {
     return new Taken(orderHash, job.jobId(), fresh);
   }
 
-  /** One of several that do the same work: who does it is drawn when all of them are paid for. */
+  /** Funds one replica of a replicated job. Devices are drawn once all replicas are funded. */
   private Taken fund(Submission s, Bytes32 orderHash, Replicas replicas, long nowS) {
     ReplicaGroup group = ReplicaGroup.of(s.order(), replicas, chain.deployment().marketDomain());
     if (group.draw(Bytes32.ZERO).size() < replicas.count()) {
@@ -257,13 +257,13 @@ public final class OrderIntake {
     return new Taken(orderHash, job.jobId(), fresh);
   }
 
-  /** The database was lost, and the consumer still has what it was about. */
+  /** Restores a recovered order's specification and input from the consumer's resubmission. */
   private void restore(Submission s, Bytes32 orderHash) {
     JobSpec _ = OrderRules.content(s);
     database.run(tx -> Recovery.restore(tx, orderHash, s.spec(), s.input()));
   }
 
-  /** What its job can cost: of a deposit the market takes the price alone. */
+  /** Checks the order and its payment on chain, and returns the most that it can pay. */
   private BigInteger askChain(Submission s, Bytes32 orderHash) {
     Order order = s.order();
     int unit = s.unit();
@@ -303,7 +303,7 @@ public final class OrderIntake {
     }
   }
 
-  /** What the market said to an offer before anything was stored. */
+  /** Signals that the simulated opening with this offer reverted. Nothing is stored yet. */
   private static final class WouldRevert extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final transient Standing offer;
@@ -385,11 +385,11 @@ public final class OrderIntake {
     return new Taken(orderHash, job.jobId(), fresh[0]);
   }
 
-  /** The contract has the last word on everything; better to hear it before than after. */
+  /** Builds the opening call and simulates it, to find a rejection before paying for gas. */
   private Call openCall(Submission s, Standing offer) {
     Call call = chain.open(s.order(), s.payment(), offer.offer(), offer.signature());
     Optional<String> why = chain.wouldRevert(call);
-    // Of a metered job the Accept is still to come; all that the market asks before it is good.
+    // A metered job has no Accept yet, so WrongSigner means that the earlier checks passed.
     boolean onlyUnaccepted =
         s.unit() != Offer.FIXED && why.filter(w -> w.startsWith("WrongSigner")).isPresent();
     if (why.isPresent() && !onlyUnaccepted) {

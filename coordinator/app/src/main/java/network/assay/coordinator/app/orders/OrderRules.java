@@ -21,9 +21,9 @@ import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.coordinator.app.chain.Chain.Bounds;
 import network.assay.coordinator.match.HardwareAsk;
 
-/** What a submission must meet by itself, before anything is asked or stored. Pure. */
+/** The checks of a submitted order that need neither the chain nor the database. */
 public final class OrderRules {
-  /** The transaction must still be mined within the payment's and the order's time. */
+  /** The time to leave before the order's and the payment's deadlines for mining. */
   private static final long MARGIN_BLOCKS = 2;
 
   private static final long MARGIN_MIN_S = 5;
@@ -31,10 +31,10 @@ public final class OrderRules {
   private OrderRules() {}
 
   /**
-   * Refuses by name what can be seen from the bytes alone.
+   * Validates a submission's content, terms, deadline and payment.
    *
    * @param nowS chain time
-   * @return the specification
+   * @return the parsed specification
    */
   static JobSpec check(
       Submission s, Bytes32 orderHash, Bounds bounds, Address self, long nowS, BlockPace pace) {
@@ -50,7 +50,7 @@ public final class OrderRules {
     return spec;
   }
 
-  /** Specification and input are those of the order. */
+  /** Checks that the specification and the input match the order, and parses the former. */
   static JobSpec content(Submission s) {
     Bytes32 specHash = JobSpec.hash(s.spec());
     if (!specHash.equals(s.order().specHash())) {
@@ -94,14 +94,14 @@ public final class OrderRules {
     return spec;
   }
 
-  /** Throws the refusal of the admission rules, if there is one. */
+  /** Throws if the admission rules returned a refusal. */
   public static void admit(Optional<Refusal> refusal) {
     if (refusal.isPresent()) {
       throw malformed(refusal.get().reason(), refusal.get().message());
     }
   }
 
-  /** A container must be able to end within the run window. */
+  /** Checks that a container's time limit fits within the run window. */
   static void runWindow(JobSpec spec, long runWindowS, String limitName) {
     long timeS = spec.container().map(job -> job.limits().timeS()).orElse(0L);
     if (timeS > runWindowS) {
@@ -122,7 +122,7 @@ public final class OrderRules {
     }
   }
 
-  /** Seconds are counted for containers alone. */
+  /** Checks that the job can be paid in this unit. Only containers are paid by the second. */
   static void sold(JobSpec spec, int unit) {
     admit(AdmissionRules.checkPayment(spec, unit));
     if (unit != Offer.FIXED && spec.container().isEmpty()) {
@@ -132,7 +132,7 @@ public final class OrderRules {
     }
   }
 
-  /** At another grade nobody could settle it. */
+  /** Checks that the workload supports the grade, as the job could not be settled otherwise. */
   static void fits(JobSpec spec, Grade grade) {
     if (spec.container().isPresent() && spec.isAttestedContainer() != (grade == Grade.ATTESTED)) {
       throw malformed(
@@ -148,8 +148,8 @@ public final class OrderRules {
   }
 
   /**
-   * Of an order whose money is in escrow: the market took its amounts and times, so what is left is
-   * whether we can serve it.
+   * Checks that this coordinator can serve an order that is already funded on chain. The market
+   * contract has validated its amounts and times.
    */
   static void funded(Order order, Address self) {
     ours(order, self);

@@ -18,12 +18,12 @@ import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.contracts.protocol.payment.Permit;
 import network.assay.coordinator.app.chain.Chain;
 
-/** What the payment of an order must meet, by its lane; docs/PROTOCOL.md §11. */
+/** Validates an order's payment according to its lane; see docs/PROTOCOL.md §11. */
 final class PaymentRules {
   private PaymentRules() {}
 
   /**
-   * Refuses by name what can be seen from the bytes alone.
+   * Checks the parts of the payment that need no access to the chain.
    *
    * @param nowS chain time
    */
@@ -49,7 +49,7 @@ final class PaymentRules {
     }
   }
 
-  /** Refuses by name what the token would not take any more. */
+  /** Checks on chain that the token would still accept the payment's signature. */
   static void checkUnspent(Order order, Bytes32 orderHash, Payment payment, Chain chain) {
     if (order.lane() == PaymentMethods.EIP3009
         && chain.authorizationUsed(order.consumer(), orderHash)) {
@@ -63,7 +63,7 @@ final class PaymentRules {
     }
   }
 
-  /** Else somebody could send the money back before the market takes it. */
+  /** A deposit must not be refundable before the deadline, or it could be withdrawn first. */
   private static void deposit(Order order, Payment payment) {
     if (payment.validAfter() != 0
         || payment.validBefore() < order.orderDeadline()
@@ -110,7 +110,7 @@ final class PaymentRules {
     chain.signatures().requireCanAccept(order, payment.signed());
   }
 
-  /** A contract wallet pays in lane 1, or funds its order by a call of its own. */
+  /** Requires a signature of the consumer's key. Contract wallets use lane 1 or fund directly. */
   private static void signed(Order order, Bytes32 digest, Payment payment, String what) {
     Optional<Address> signer = Secp256k1.recover(digest, Signature.of(payment.signed().toArray()));
     if (!signer.equals(Optional.of(order.consumer()))) {
@@ -121,7 +121,7 @@ final class PaymentRules {
     }
   }
 
-  /** Anybody may hand a permit in before us: then its nonce is gone, and the allowance is there. */
+  /** Requires a valid permit, or enough allowance in case someone already submitted it. */
   private static void permitted(Order order, Payment payment, Chain chain) {
     Deployment at = chain.deployment();
     Optional<BigInteger> nonce = chain.permitNonce(order.consumer());

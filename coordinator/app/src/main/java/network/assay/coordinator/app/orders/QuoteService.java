@@ -33,26 +33,26 @@ import network.assay.coordinator.match.Placement;
 import network.assay.coordinator.match.Request;
 
 /**
- * Prices a job now and keeps the room for it for a minute; then, or where somebody pays who finds
- * no other room, it is free by itself. So nobody can lock capacity up for nothing.
+ * Quotes a job's price and holds its capacity for a minute. A hold ends earlier if a paid order
+ * finds no other capacity, so that free quotes cannot block the market.
  */
 public final class QuoteService {
-  /** As long as a person needs to look at it and sign. */
+  /** A quote's lifetime, which gives a user time to read and sign it. */
   public static final long VALID_S = 60;
 
-  /** A person signs once for each replica. */
+  /** A provider list's lifetime. It is longer, as the user signs once for each replica. */
   private static final long LISTED_S = 180;
 
   private static final int ATTEMPTS = 2;
   private static final long OVERHEAD_S = 60;
 
-  /** For pulling an image, which does not count towards the container's own time limit. */
+  /** Extra time to pull an image, which does not count towards the container's time limit. */
   private static final long STAGING_S = 900;
 
   /** The longest that an agent waits for a model to leave a job's GPUs. */
   private static final long VACATING_S = 300;
 
-  // The least windows, in blocks. Agents decline a run window under 10 and a report window under 4.
+  // The minimum windows. Agents decline a run window under 10 blocks, and a report window under 4.
   private static final long ORDER_BLOCKS = 10;
   private static final long ACCEPT_BLOCKS = 4;
   private static final long RUN_BLOCKS = 12;
@@ -64,13 +64,13 @@ public final class QuoteService {
   private final Function<Bytes32, Signature> sign;
   private final SecureRandom random = new SecureRandom();
 
-  /** The windows that a template proposes, in seconds of chain time. */
+  /** The default time windows of a quoted Order, in seconds of chain time. */
   public record Windows(long orderS, long acceptS, long runS, long reportS) {}
 
   /**
-   * Quotes of one coordinator.
+   * Creates the service.
    *
-   * @param sign with the matcher's key
+   * @param sign signs a digest with the matcher's key
    */
   public QuoteService(
       Chain chain, OfferService desk, Windows windows, Function<Bytes32, Signature> sign) {
@@ -81,10 +81,10 @@ public final class QuoteService {
   }
 
   /**
-   * What a consumer asks; zero and 0 mean any.
+   * A consumer's request for a quote. A zero device class or region set means any.
    *
-   * @param priceMax of the job, or of a second where there is a budget
-   * @param budget what a job that is paid by the second begins with; empty for a fixed price
+   * @param priceMax the price limit for the job, or per second if there is a budget
+   * @param budget the initial funds of a job that is paid by the second; empty for a fixed price
    */
   public record Ask(
       byte[] spec,
@@ -103,23 +103,21 @@ public final class QuoteService {
     }
   }
 
-  /**
-   * A price and the Order that buys at it; consumer, resultKey and salt are the consumer's to set.
-   */
+  /** A signed quote and its Order template. The consumer sets consumer, resultKey and salt. */
   public record Quoted(
       Order order, OfferView offer, long nowS, Quote terms, Bytes32 digest, Signature signature) {}
 
   /**
-   * Quotes an offer that fits, and keeps its room.
+   * Quotes a matching offer, and holds its capacity.
    *
-   * @param holder who asks, for what one may keep: where he calls from
-   * @throws RefusedException NO_OFFER with what would have matched
+   * @param holder identifies the client by its network address, to limit its holds
+   * @throws RefusedException with NO_OFFER, which says what would have matched
    */
   public Quoted quote(Ask ask, String holder) {
     return quote(ask, Optional.of(holder));
   }
 
-  /** Without a holder, nothing is reserved. */
+  /** Quotes a matching offer, and holds its capacity only if there is a holder. */
   public Quoted quote(Ask ask, Optional<String> holder) {
     chain.requireGas();
     JobSpec spec = JobSpec.parse(ask.spec());
@@ -147,9 +145,9 @@ public final class QuoteService {
   }
 
   /**
-   * Quotes again, for one who had a quote: what was kept for him does not stand in his own way.
+   * Replaces a quote. The old hold is released first, so that it cannot block the new one.
    *
-   * @param before digest of that quote
+   * @param before the digest of the old quote
    * @throws RefusedException as {@link #quote}
    */
   public Quoted renew(Bytes32 before, Ask ask, String holder) {
@@ -158,18 +156,18 @@ public final class QuoteService {
   }
 
   /**
-   * A specification with the owners out of whom its replicas are drawn, and the Order that buys one
-   * of them; consumer, resultKey and salt are the consumer's to set.
+   * A specification that lists the providers from which replicas are drawn, and the Order template
+   * for one replica. The consumer sets consumer, resultKey and salt.
    */
   public record Listed(byte[] spec, Order order, long nowS) {}
 
   /**
-   * Lists who may do a work that several owners do. What is signed is the list alone: a consumer
-   * can neither add a friend to it nor leave anybody out.
+   * Lists the providers that can run a replicated job. The coordinator signs the list, so that a
+   * consumer can neither add nor remove a provider.
    *
-   * @param ask for the work as if one did it
-   * @param pictures how alike they must be; empty: every file is equal
-   * @throws RefusedException NO_OFFER where there are fewer owners than replicas
+   * @param ask the request for a single replica
+   * @param pictures how similar the replicas' images must be; empty if all files must be identical
+   * @throws RefusedException with NO_OFFER if there are fewer providers than replicas
    */
   public Listed list(Ask ask, int count, Optional<Replicas.Likeness> pictures) {
     chain.requireGas();
@@ -243,11 +241,11 @@ public final class QuoteService {
   }
 
   /**
-   * The device that such a job would get now, among those to whose keys inputs can be sealed;
-   * nothing is kept.
+   * Returns the device that the job would get now, among those that support sealed inputs. Nothing
+   * is reserved.
    *
-   * @param avoided devices whose keys the consumer does not want
-   * @throws RefusedException NO_OFFER with what would have matched
+   * @param avoided devices whose keys the consumer has rejected
+   * @throws RefusedException with NO_OFFER, which says what would have matched
    */
   public Address reader(Ask ask, Set<Address> avoided) {
     JobSpec spec = JobSpec.parse(ask.spec());
@@ -269,7 +267,7 @@ public final class QuoteService {
     return clamp(Math.max(atLeast(RUN_BLOCKS, windows.runS()), neededS(spec)));
   }
 
-  /** With time to free the GPUs and to pull the image, as far as the offer allows. */
+  /** Returns the run window plus time to free GPUs and pull the image, within the offer's limit. */
   private long runS(Ask ask, JobSpec spec, Offer offer) {
     boolean pulls = spec.container().filter(job -> !job.imageName().isEmpty()).isPresent();
     return ask.unit() == Offer.FIXED
@@ -299,9 +297,9 @@ public final class QuoteService {
     return new Quoted(order, offer, nowS, terms, digest, sign.apply(digest));
   }
 
-  /** A container's time, and as much again as the rest of a job takes. */
+  /** Returns a container's time limit plus a margin for the job's other steps, or else 0. */
   private long neededS(JobSpec spec) {
-    // An agent ends a container that is paid on delivery one margin earlier.
+    // An agent stops a paid-on-delivery container one margin early, so it needs two.
     int margins = spec.has(ContainerFeature.PAID_ON_DELIVERY) ? 2 : 1;
     return spec.container()
         .map(job -> job.limits().timeS() + margins * atLeast(RUN_BLOCKS, OVERHEAD_S))
@@ -316,7 +314,7 @@ public final class QuoteService {
     return Math.clamp(seconds, chain.bounds().windowMinS(), chain.bounds().windowMaxS());
   }
 
-  /** As much of the budget as the device sells at once: more can be added while it runs. */
+  /** Returns the fixed price, or the budget capped at the cost of the longest allowed run. */
   private BigInteger amount(Ask ask, Offer offer) {
     long secondsMax = Math.min(offer.durationMaxS(), chain.bounds().windowMaxS());
     return ask.budget()

@@ -11,16 +11,16 @@ import network.assay.coordinator.app.store.Backups;
 import network.assay.coordinator.match.HardwareAsk;
 
 /**
- * What a consumer submits.
+ * An order as a consumer submits it, with its content and payment.
  *
- * @param spec the exact bytes that order.specHash is of
- * @param payment as its lane has it; signed by nobody ({@link Signature#NONE}) of {@link #funded}
- *     and of a deposit
- * @param hardware what every attempt's node must say that it has; not in the order, so believed to
- *     the coordinator
- * @param quote digest of the quote whose room is taken; zero for none
- * @param unit of the offers that it is for: {@code Offer.FIXED}, or {@code Offer.RATE} where the
- *     order's amount is a budget and its priceMax one of a second
+ * @param spec the specification's exact bytes, which hash to order.specHash
+ * @param payment the payment in its lane's format; its signature is {@link Signature#NONE} for
+ *     {@link #funded} orders and for deposits
+ * @param hardware the requirements for every attempt's node; they are not part of the Order, so
+ *     only the coordinator enforces them
+ * @param quote the digest of the quote whose hold the order uses; zero for none
+ * @param unit {@code Offer.FIXED}, or {@code Offer.RATE} if the order's amount is a budget and its
+ *     priceMax is per second
  */
 public record Submission(
     byte[] spec,
@@ -44,12 +44,12 @@ public record Submission(
     this(spec, input, order, payment, quote, hardware, unit, Optional.empty());
   }
 
-  /** A submission that no quote keeps room for. */
+  /** Creates a fixed-price submission without a quote or hardware requirements. */
   public Submission(byte[] spec, byte[] input, Order order, Payment payment) {
     this(spec, input, order, payment, Bytes32.ZERO, HardwareAsk.ANY, 0);
   }
 
-  /** An order whose money is in escrow already: its consumer paid by his own call. */
+  /** Creates the submission of an order that its consumer has already funded on chain. */
   public static Submission funded(byte[] spec, byte[] input, Order order, HardwareAsk hardware) {
     return new Submission(
         spec, input, order, new Payment(0, 0, Signature.NONE), Bytes32.ZERO, hardware, 0);
@@ -63,7 +63,7 @@ public record Submission(
     return payment.signed().equals(AccountSignature.NONE) && !isDeposit();
   }
 
-  /** Paid by a transfer to the order's own address; validBefore is when that may be sent back. */
+  /** Whether the order is paid through its deposit address, refundable after validBefore. */
   boolean isDeposit() {
     return order.lane() == PaymentMethods.DEPOSIT;
   }

@@ -29,8 +29,8 @@ import network.assay.coordinator.app.store.Outbox.Entry;
 import network.assay.coordinator.app.store.Outbox.Kind;
 
 /**
- * Adds a consumer's money to a job that is paid by the second while it runs. What is signed names
- * what the job was funded with before, so that none counts twice, however often it is sent.
+ * Adds a consumer's funds to a running per-second job. The signed message includes the job's
+ * funding so far, which prevents a top-up from being replayed.
  */
 public final class TopUpService {
   private final Database database;
@@ -46,14 +46,14 @@ public final class TopUpService {
   }
 
   /**
-   * What a consumer sends.
+   * A consumer's top-up request.
    *
-   * @param funded what the job shows now, token base units
-   * @param payment his EIP-3009 signature with the TopUp's digest as nonce
+   * @param funded the job's current total funding, in token base units
+   * @param payment the consumer's EIP-3009 signature, with the TopUp's digest as nonce
    */
   public record Asked(BigInteger funded, BigInteger amount, Payment payment) {}
 
-  /** Refuses what has nothing to add to. */
+  /** Rejects a fixed-price job, which cannot be topped up. */
   public void requireMetered(Job job) {
     if (!job.isMetered()) {
       throw conflict(
@@ -64,15 +64,15 @@ public final class TopUpService {
   }
 
   /**
-   * Owes the transaction that adds it.
+   * Validates the top-up, and queues its transaction.
    *
-   * @throws RefusedException by name; then no money moves
+   * @throws RefusedException if it is rejected; no funds move in that case
    */
   public void take(Job job, Asked asked) {
     take(job, asked, Relay.TOP_UP);
   }
 
-  /** The same, with the way in which it counts against the wallet's gas allowance. */
+  /** Queues a top-up, which counts as {@code relay} against the wallet's gas allowance. */
   public void take(Job job, Asked asked, Relay relay) {
     long jobId = job.jobId();
     JobState state = database.transaction(tx -> Jobs.attempt(tx, jobId)).orElseThrow().state();
@@ -95,7 +95,7 @@ public final class TopUpService {
     wake.run();
   }
 
-  /** Tells top-ups apart. A contract wallet's signatures may all begin with the same bytes. */
+  /** Derives a unique key. A contract wallet's signatures may share a prefix, so are hashed. */
   private static String key(TopUp topUp, Payment payment) {
     String unique =
         payment.wallet().isEmpty()
