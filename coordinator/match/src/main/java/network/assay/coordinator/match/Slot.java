@@ -40,7 +40,7 @@ final class Slot {
   int cards;
   int reputation;
 
-  /** Smaller is better; see {@link #fit(int)}. */
+  /** The packing score from {@link #fit(int)}. Lower is better. */
   int fit;
 
   /** The free places under which the slot is indexed, or 0 if it is not in the index. */

@@ -59,7 +59,7 @@ public final class OrderIntake {
   /** The most retries with another offer. Each costs a simulated call on the chain. */
   private static final int OFFERS_TRIED_MAX = 3;
 
-  /** How long an order waits for its device's Accept, which saves a transaction. */
+  /** How long an order waits for its device's Accept. An early Accept saves a transaction. */
   public static final Duration ACCEPT_WAIT = Duration.ofMillis(2_500);
 
   /** The wait for a metered job's Accept, without which the job cannot be opened. */
@@ -398,7 +398,7 @@ public final class OrderIntake {
     return call;
   }
 
-  /** How long the device that offered may take to send its Accept. */
+  /** Returns how long to wait for the device's Accept; zero if its agent is unreachable. */
   public static Duration acceptWait(Agents agents, Offer offer) {
     if (offer.unit() == Offer.FIXED) {
       return agents.isConnected(offer.device()) ? ACCEPT_WAIT : Duration.ZERO;

@@ -62,7 +62,7 @@ public final class JobLogs {
     return out.toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Log and events as they were when the receipt was made. */
+  /** A snapshot of a job's log and chain events, taken when its receipt was made. */
   @SuppressWarnings("ArrayRecordComponent")
   public record Kept(byte[] log, byte[] events) {}
 
