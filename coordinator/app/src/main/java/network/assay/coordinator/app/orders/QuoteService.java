@@ -110,7 +110,7 @@ public final class QuoteService {
   /**
    * Quotes a matching offer, and holds its capacity.
    *
-   * @param holder identifies the client by its network address, to limit its holds
+   * @param holder identifies the client, such as by IP address, to limit its number of holds
    * @throws RefusedException with NO_OFFER, which says what would have matched
    */
   public Quoted quote(Ask ask, String holder) {
