@@ -16,7 +16,7 @@ final class PrepareModel {
   static void main() {
     try {
       var _ = LlamaInstallation.require();
-      new ModelImport(ModelStore.standard())
+      new ModelImport(ModelStore.defaults())
           .run(CHAT, Optional.empty(), line -> System.err.println("assay: model: " + line));
     } catch (ModelException e) {
       System.exit(1);

@@ -224,18 +224,18 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private static CheckResult account(RpcEndpoints rpc, MoneyCalls money, Address account) {
-    var coins = rpc.compareBalance(account.hex());
+    var balanceWei = rpc.compareBalance(account.hex());
     MoneyCalls.Stake stake = money.stake(account);
     String has =
         "%s, %s, credit %s, stake %s (locked %s, unbonding %s)"
             .formatted(
-                Amounts.eth(coins),
+                Amounts.eth(balanceWei),
                 Amounts.dollars(money.tokenBalance(account)),
                 Amounts.dollars(money.credit(account)),
                 Amounts.dollars(stake.staked()),
                 Amounts.dollars(stake.locked()),
                 Amounts.dollars(stake.unbonding()));
-    return coins.signum() > 0
+    return balanceWei.signum() > 0
         ? new CheckResult.Accepted("account " + account, has)
         : new CheckResult.Noted(
             "account " + account, has + ": it needs ETH for gas to send transactions");

@@ -75,7 +75,7 @@ class InferenceConfiguration {
             chain,
             database.jdbc(),
             Workloads.all(),
-            manifest -> ModelStore.standard().loadTokenizer(manifest, LOG::info),
+            manifest -> ModelStore.defaults().loadTokenizer(manifest, LOG::info),
             oracles::channels,
             oracles::members,
             oracles::seats,

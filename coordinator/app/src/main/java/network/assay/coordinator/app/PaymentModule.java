@@ -80,7 +80,7 @@ public final class PaymentModule {
         new PaymentFollower(
             database, chain, parts.calls(), parts.intake(), paymentDesk, results, sentAs, clockMs);
     Budgets budgets = new Budgets(database, chain, parts.calls(), clockMs, wake);
-    PaymentSessionService desk =
+    PaymentSessionService sessionService =
         new PaymentSessionService(
             database,
             chain,
@@ -89,17 +89,17 @@ public final class PaymentModule {
             budgets::require,
             clockMs,
             wake);
-    SessionCounter counter = new SessionCounter(database, desk, () -> clockMs.getAsLong() / 1_000);
+    SessionCounter counter = new SessionCounter(database, sessionService, () -> clockMs.getAsLong() / 1_000);
     boolean metered = chain.deployment().find("RateMarket").isPresent();
     this.sessions =
         metered
             ? Optional.of(
-                new SessionKeeper(database, chain, parts.calls(), desk, counter, clockMs, wake))
+                new SessionKeeper(database, chain, parts.calls(), sessionService, counter, clockMs, wake))
             : Optional.empty();
     Facilitator facilitator =
         new Facilitator(
             database, chain, paymentDesk, sentAs, clockMs, wake, Duration.ofSeconds(30));
-    this.vouchers = metered ? Optional.of(new PaidSessions(desk, counter)) : Optional.empty();
+    this.vouchers = metered ? Optional.of(new PaidSessions(sessionService, counter)) : Optional.empty();
     this.requests =
         Deposits.of(chain.deployment())
             .map(_ -> new PaidRequests(paymentDesk, payments, vouchers, facilitator));

@@ -73,7 +73,7 @@ public final class ConsumerClient implements AutoCloseable {
       EcdsaSigner signer,
       Path folder,
       SecretBackup backup) {
-    this(coordinator, deployment, signer, folder, backup, WorkMover.PATIENCE);
+    this(coordinator, deployment, signer, folder, backup, WorkMover.FAILOVER_TIMEOUT);
   }
 
   ConsumerClient(
@@ -82,7 +82,7 @@ public final class ConsumerClient implements AutoCloseable {
       EcdsaSigner signer,
       Path folder,
       SecretBackup backup,
-      Duration patience) {
+      Duration failoverTimeout) {
     this.api = new CoordinatorApi(coordinator);
     this.deployment = deployment;
     this.backups = new OrderBackups(api, WalletCipher.of(signer, deployment), backup, folder);
@@ -98,7 +98,7 @@ public final class ConsumerClient implements AutoCloseable {
     this.follower =
         new OrderFollower(
             api, store, results, new VoucherPayer(api, deployment, signer, store), returns::seen);
-    this.mover = new WorkMover(prices, purchases, changes, store, patience);
+    this.mover = new WorkMover(prices, purchases, changes, store, failoverTimeout);
     this.work = new WorkFollower(follower, store, mover, api);
   }
 

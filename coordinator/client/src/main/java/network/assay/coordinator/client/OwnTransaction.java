@@ -133,7 +133,7 @@ public final class OwnTransaction {
   /** Checks for ETH, which a wallet that has only signed payments usually lacks. */
   private void requireGas(RpcEndpoints rpc) {
     if (!canPay(rpc, wallet.address(), new GasEstimator(rpc, wallet.address()).transferGas())) {
-      BigInteger has = coins(rpc, wallet.address());
+      BigInteger has = ethBalance(rpc, wallet.address());
       throw new ConsumerException(
           "NO_GAS",
           "%s has %s on chain %d, too little for gas. Send it ETH, or run 'assay wallet faucet' on a development network. Then run the command again; nothing is lost."
@@ -146,10 +146,10 @@ public final class OwnTransaction {
     BigInteger baseFee = rpc.read("the base fee", RpcNode::head).baseFeePerGas();
     SenderConfig config = SenderConfig.standard();
     BigInteger each = Fees.first(baseFee, Tips.of(rpc), config.maxFeePerGasCap()).max();
-    return coins(rpc, account).compareTo(each.multiply(BigInteger.valueOf(gas))) >= 0;
+    return ethBalance(rpc, account).compareTo(each.multiply(BigInteger.valueOf(gas))) >= 0;
   }
 
-  private static BigInteger coins(RpcEndpoints rpc, Address account) {
+  private static BigInteger ethBalance(RpcEndpoints rpc, Address account) {
     return rpc.read("the wallet's ETH balance", node -> node.balance(account.hex()));
   }
 

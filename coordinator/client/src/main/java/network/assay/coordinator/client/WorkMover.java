@@ -25,7 +25,7 @@ final class WorkMover {
    * How long a device may be lost. It is long enough for an agent to restart and resume its job,
    * and short enough that the work runs elsewhere 15 s after the device died.
    */
-  static final Duration PATIENCE = Duration.ofSeconds(8);
+  static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(8);
 
   private static final Duration ASKED_EVERY = Duration.ofSeconds(2);
 
@@ -39,23 +39,23 @@ final class WorkMover {
   private final Purchases purchases;
   private final OrderChanges changes;
   private final OrderStore store;
-  private final Duration patience;
+  private final Duration failoverTimeout;
   private final Map<String, JobRequest> remembered = new LinkedHashMap<>();
 
   /**
-   * @param patience how long a device may be lost before its work is reordered
+   * @param failoverTimeout how long a device may be lost before its work is reordered
    */
   WorkMover(
       QuoteService prices,
       Purchases purchases,
       OrderChanges changes,
       OrderStore store,
-      Duration patience) {
+      Duration failoverTimeout) {
     this.prices = prices;
     this.purchases = purchases;
     this.changes = changes;
     this.store = store;
-    this.patience = patience;
+    this.failoverTimeout = failoverTimeout;
   }
 
   /** Remembers an order's request, so that it can be ordered again from another device. */
@@ -136,7 +136,7 @@ final class WorkMover {
       }
       Optional<JobRequest> asked = asked(first);
       boolean early =
-          now - lostSince < patience.toNanos() || now - askedLast < ASKED_EVERY.toNanos();
+          now - lostSince < failoverTimeout.toNanos() || now - askedLast < ASKED_EVERY.toNanos();
       if (asked.isEmpty() || early) {
         return;
       }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The queue of jobs that wait for capacity. The consumer with the lowest {@link FairShare} tag is
  * served next, with its oldest job that fits. To prevent starvation, a node is reserved for a job
- * that has waited longer than {@code patienceMs}; the node becomes free when its jobs' run windows
+ * that has waited longer than {@code reserveAfterMs}; the node becomes free when its jobs' run windows
  * end. Only one node is reserved at a time, so that large jobs cannot block the network.
  */
 public final class FairQueue {
@@ -27,10 +27,10 @@ public final class FairQueue {
   private static final int LOOKED_AT_MAX = 32;
 
   private final FairShare share;
-  private final long patienceMs;
+  private final long reserveAfterMs;
   private final Map<Address, Map<Bytes32, Waiting>> byConsumer = new HashMap<>();
   private final Map<Bytes32, Waiting> byId = new LinkedHashMap<>();
-  private @Nullable Waiting favoured;
+  private @Nullable Waiting reservedJob;
   private Address kept = Address.ZERO;
 
   /**
@@ -43,9 +43,9 @@ public final class FairQueue {
   /** A job and the offer that was assigned to it. */
   public record Placed(Waiting job, OfferView offer) {}
 
-  public FairQueue(FairShare share, long patienceMs) {
+  public FairQueue(FairShare share, long reserveAfterMs) {
     this.share = share;
-    this.patienceMs = patienceMs;
+    this.reserveAfterMs = reserveAfterMs;
   }
 
   /** Adds a job, unless it is already queued. */
@@ -67,9 +67,9 @@ public final class FairQueue {
           jobs.remove(id);
           return jobs.isEmpty() ? null : jobs;
         });
-    if (favoured != null && favoured.id().equals(id)) {
+    if (reservedJob != null && reservedJob.id().equals(id)) {
       book.endSetAside(kept);
-      favoured = null;
+      reservedJob = null;
     }
   }
 
@@ -104,13 +104,13 @@ public final class FairQueue {
    */
   public List<Waiting> order() {
     List<Waiting> out = new ArrayList<>(byId.size());
-    if (favoured != null) {
-      out.add(favoured);
+    if (reservedJob != null) {
+      out.add(reservedJob);
     }
     Map<Address, Iterator<Waiting>> rest = new HashMap<>();
     TreeSet<Turn> turns = new TreeSet<>(Turn.ORDER);
     byConsumer.forEach((consumer, jobs) -> {
-      rest.put(consumer, jobs.values().stream().filter(job -> !job.equals(favoured)).iterator());
+      rest.put(consumer, jobs.values().stream().filter(job -> !job.equals(reservedJob)).iterator());
       turns.add(new Turn(share.start(consumer), consumer));
     });
     while (!turns.isEmpty()) {
@@ -161,13 +161,13 @@ public final class FairQueue {
   }
 
   private void serveFavoured(OfferBook book, Moment now, List<Placed> out) {
-    Waiting job = favoured;
+    Waiting job = reservedJob;
     if (job == null) {
       return;
     }
     if (!book.isSetAside(kept, job.request())) {
       book.endSetAside(kept);
-      favoured = null; // The reserved node is gone, or no longer matches the request.
+      reservedJob = null; // The reserved node is gone, or no longer matches the request.
       return;
     }
     book.takeSetAside(kept, job.request(), now)
@@ -176,17 +176,17 @@ public final class FairQueue {
 
   /** Reserves a node for the oldest overdue job that some node could run. */
   private void favour(OfferBook book, Moment now) {
-    if (favoured != null) {
+    if (reservedJob != null) {
       return;
     }
     Set<Request> hopeless = new HashSet<>();
     for (Waiting job : byId.values()) {
-      if (now.ms() - job.sinceMs() < patienceMs || hopeless.contains(job.request())) {
+      if (now.ms() - job.sinceMs() < reserveAfterMs || hopeless.contains(job.request())) {
         continue;
       }
       Optional<Address> node = book.setAside(job.request(), now);
       if (node.isPresent()) {
-        favoured = job;
+        reservedJob = job;
         kept = node.get();
         return;
       }

@@ -483,7 +483,7 @@ public enum Filter {
   CAPACITY {
     @Override
     boolean admits(Slot slot, Request request, long nowS) {
-      return !slot.setAside && slot.open >= need(slot, request);
+      return !slot.setAside && slot.unheldPlaces >= need(slot, request);
     }
 
     @Override
@@ -494,10 +494,10 @@ public enum Filter {
 
     @Override
     void note(Tally tally, Slot slot, Request request) {
-      if (slot.bare == 0) {
+      if (slot.freePlaces == 0) {
         tally.sold += slot.sold ? 1 : 0;
         tally.busy += slot.sold ? 0 : 1;
-      } else if (slot.bare >= need(slot, request)) {
+      } else if (slot.freePlaces >= need(slot, request)) {
         tally.held++; // Held by quotes, or reserved for a job that needs the whole node.
       } else {
         tally.partly++;

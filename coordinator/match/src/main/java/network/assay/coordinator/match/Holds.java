@@ -35,10 +35,10 @@ final class Holds {
 
   /** Returns the holder's oldest hold if it must be released to stay within the limit. */
   Optional<Hold> beforeOneMore(String holder) {
-    Deque<Hold> his = byHolder.get(holder);
-    return his == null || his.size() < OF_HOLDER_MAX
+    Deque<Hold> ofHolder = byHolder.get(holder);
+    return ofHolder == null || ofHolder.size() < OF_HOLDER_MAX
         ? Optional.empty()
-        : Optional.of(his.getFirst());
+        : Optional.of(ofHolder.getFirst());
   }
 
   Optional<Hold> find(long id) {
@@ -52,8 +52,8 @@ final class Holds {
 
   /** Returns a holder's holds, oldest first. */
   List<Hold> by(String holder) {
-    Deque<Hold> his = byHolder.get(holder);
-    return his == null ? List.of() : List.copyOf(his);
+    Deque<Hold> ofHolder = byHolder.get(holder);
+    return ofHolder == null ? List.of() : List.copyOf(ofHolder);
   }
 
   int size() {

@@ -76,7 +76,7 @@ public final class OfferBook {
       return;
     } else {
       leave(slot);
-      slot.become(view, group(shape));
+      slot.update(view, group(shape));
     }
     slot.expired = view.offer().expiry() < chainS;
     if (!slot.expired) {
@@ -332,7 +332,7 @@ public final class OfferBook {
           jobs += own.holder().equals(holder) ? 1 : 0;
           places += own.holder().equals(holder) ? own.places() : 0;
         }
-        best = slot.freeBut(jobs, places) >= slot.view.places(query.request) ? slot : best;
+        best = slot.freeIgnoringOwnHolds(jobs, places) >= slot.view.places(query.request) ? slot : best;
       }
     }
     return best;

@@ -115,7 +115,7 @@ final class Query {
       bits |= Filter.OPERATOR.admits(slot, request, nowS) ? 0 : Filter.OPERATOR.bit();
       bits |= Filter.INPUT_KEY.admits(slot, request, nowS) ? 0 : Filter.INPUT_KEY.bit();
     }
-    if (slot.setAside || slot.open < places(slot.shared)) {
+    if (slot.setAside || slot.unheldPlaces < places(slot.shared)) {
       bits |= Filter.CAPACITY.admits(slot, request, nowS) ? 0 : Filter.CAPACITY.bit();
     }
     return bits;

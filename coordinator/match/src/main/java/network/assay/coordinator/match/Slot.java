@@ -46,10 +46,10 @@ final class Slot {
   /** The free places under which the slot is indexed, or 0 if it is not in the index. */
   int room;
 
-  /** The free places before ({@code bare}) and after ({@code open}) subtracting holds. */
-  int bare;
+  /** The free places before ({@code freePlaces}) and after ({@code unheldPlaces}) subtracting holds. */
+  int freePlaces;
 
-  int open;
+  int unheldPlaces;
 
   /** Whether the offer's volume is used up although the node could run another job. */
   boolean sold;
@@ -63,7 +63,7 @@ final class Slot {
   }
 
   /** Replaces the offer and the group. The slot must not be in any index at this time. */
-  void become(OfferView fresh, Group of) {
+  void update(OfferView fresh, Group of) {
     view = fresh;
     group = of;
     copyOfView();
@@ -80,23 +80,23 @@ final class Slot {
 
   /** Recomputes the free places after the view or the holds have changed. */
   void measure() {
-    bare = view.room(0, 0);
-    sold = bare == 0 && view.soldOut();
-    open = heldJobs == 0 ? bare : view.room(heldJobs, heldPlaces);
+    freePlaces = view.room(0, 0);
+    sold = freePlaces == 0 && view.soldOut();
+    unheldPlaces = heldJobs == 0 ? freePlaces : view.room(heldJobs, heldPlaces);
   }
 
   /** Returns the places available to a new quote, after subtracting all holds. */
   int free() {
-    return expired || setAside ? 0 : open;
+    return expired || setAside ? 0 : unheldPlaces;
   }
 
   /** Returns the places available to a paid order, which may displace holds. */
   int freeOfHolds() {
-    return expired || setAside ? 0 : bare;
+    return expired || setAside ? 0 : freePlaces;
   }
 
   /** Returns the places available to a holder, ignoring the given holds of its own. */
-  int freeBut(int ownJobs, int ownPlaces) {
+  int freeIgnoringOwnHolds(int ownJobs, int ownPlaces) {
     return expired || setAside ? 0 : view.room(heldJobs - ownJobs, heldPlaces - ownPlaces);
   }
 

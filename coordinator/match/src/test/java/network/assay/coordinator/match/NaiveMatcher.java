@@ -142,9 +142,9 @@ final class NaiveMatcher {
   }
 
   Hold hold(OfferView view, Request request, String holder, long untilMs) {
-    List<Hold> his = holds.stream().filter(hold -> hold.holder().equals(holder)).toList();
-    if (his.size() >= Holds.OF_HOLDER_MAX) {
-      holds.remove(his.getFirst());
+    List<Hold> ofHolder = holds.stream().filter(hold -> hold.holder().equals(holder)).toList();
+    if (ofHolder.size() >= Holds.OF_HOLDER_MAX) {
+      holds.remove(ofHolder.getFirst());
     }
     for (Hold own : holdsOf(view)) {
       if (own.holder().equals(holder) && room(view, true) < need(view, request)) {

@@ -156,7 +156,7 @@ final class AgentContainers {
       Optional<Long> bytesMax,
       @DefaultValue List<String> inside) {
     EgressPolicy policy() {
-      EgressPolicy defaults = EgressPolicy.standard();
+      EgressPolicy defaults = EgressPolicy.defaults();
       return defaults.with(
           connectionsMax.orElse(defaults.connectionsMax()),
           bytesMax.orElse(defaults.bytesMax()),
@@ -171,7 +171,7 @@ final class AgentContainers {
    */
   static Containers open(Choice choice, Path state, Set<RunId> wanted, Gpu gpu, PullRules pulls) {
     try {
-      GpuPool cards = cards(gpu.uuids(), Cdi.standard().names());
+      GpuPool cards = cards(gpu.uuids(), Cdi.defaults().names());
       Sandbox sandbox = sandbox(choice, state, cards, pulls);
       Optional<String> unfit = sandbox.unfit();
       if (unfit.isPresent()) {

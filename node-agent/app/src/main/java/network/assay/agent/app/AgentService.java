@@ -135,7 +135,7 @@ final class AgentService implements AgentControl, AutoCloseable {
     availability(ports).awaitFirstTest();
     AgentLoop loop =
         new AgentLoop(
-            ports, AgentLoop.Rhythm.standard(), l -> book(config, ports, signer, bucketS, l));
+            ports, AgentLoop.Rhythm.defaults(), l -> book(config, ports, signer, bucketS, l));
     List<OfferPublisher> offers = new ArrayList<>();
     Supplier<List<Bytes32>> ready =
         () -> ports.capabilities().ready().stream().filter(id -> !gpus.blocks(id)).toList();
@@ -418,7 +418,7 @@ final class AgentService implements AgentControl, AutoCloseable {
 
   static SortedSet<String> cdiNames() {
     try {
-      return Cdi.standard().names();
+      return Cdi.defaults().names();
     } catch (IOException e) {
       LOG.debug("CDI: {}", e.getMessage());
       return new TreeSet<>();

@@ -120,7 +120,7 @@ final class CheckHostCommand implements Callable<Integer> {
     findings.addAll(new VmmChecks(prescribed, vmm).run());
     GpuChecks gpus = new GpuChecks(vmm, machine);
     findings.addAll(isBoard ? gpus.runForBoard(prescribed.board()) : gpus.run());
-    try (ServiceHttp http = new ServiceHttp(Backoff.standard())) {
+    try (ServiceHttp http = new ServiceHttp(Backoff.defaults())) {
       NvidiaServices nvidia = new NvidiaServices(http, endpoints, InstantSource.system());
       findings.addAll(new ManifestChecks(prescribed, nvidia).run(vbiosVersions, switchBios));
     }

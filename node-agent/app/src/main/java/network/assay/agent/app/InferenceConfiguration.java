@@ -112,7 +112,7 @@ class InferenceConfiguration {
             .map(hosting ->
                 new OwnServers(
                     hosting,
-                    ModelStore.standard(),
+                    ModelStore.defaults(),
                     registered.gpuHealth().uuids(),
                     onOwnGpus::open));
     InferenceService service =
@@ -135,7 +135,7 @@ class InferenceConfiguration {
                 new Onboarding(contracts, sender, config.deviceKey(), config.provider())),
             oracles,
             new CatalogSource(
-                ModelCatalog.watched(contracts), ModelStore.standard(), onOwnGpus, ownServers),
+                ModelCatalog.watched(contracts), ModelStore.defaults(), onOwnGpus, ownServers),
             new CommitteeTrials(
                 contracts,
                 oracles,

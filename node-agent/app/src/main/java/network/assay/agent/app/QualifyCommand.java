@@ -80,7 +80,7 @@ final class QualifyCommand implements Callable<Integer> {
   }
 
   private Qualification qualify(EngineOptions options, Consumer<String> progress) {
-    ModelStore store = ModelStore.standard();
+    ModelStore store = ModelStore.defaults();
     Manifest manifest =
         calibration
             .map(file ->

@@ -191,7 +191,7 @@ public final class TrialCommand implements Callable<Integer> {
   }
 
   private List<TrialAnswer> answer(Trial trial, ListedModel model, EngineOptions options) {
-    LocalModel local = ModelStore.standard().load(model.manifest(), this::say);
+    LocalModel local = ModelStore.defaults().load(model.manifest(), this::say);
     say("Starting the engine");
     try (Engine started = engines.open(local, options)) {
       return trial.answer(started, options.chat().tierOf(model.manifest()), /* failedTokens= */ 0);

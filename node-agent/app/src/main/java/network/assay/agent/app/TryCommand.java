@@ -107,7 +107,7 @@ final class TryCommand implements Callable<Integer> {
 
   private Sandbox sandbox(ContainerHome home)
       throws SandboxException, IOException, InterruptedException {
-    Optional<EgressPolicy> egress = Optional.of(EgressPolicy.standard());
+    Optional<EgressPolicy> egress = Optional.of(EgressPolicy.defaults());
     if (!engine.equals("kubernetes")) {
       return Sandboxes.byName(engine, home, egress);
     }
@@ -119,7 +119,7 @@ final class TryCommand implements Callable<Integer> {
                 new ConfigProblem(
                     "--engine kubernetes needs --config with an agent.json that has containers.kubernetes."));
     // A trial writes no evidence, so the CDI names serve as the GPUs' identifiers.
-    var cards = Cdi.standard().names().stream().map(name -> new GpuPool.Card(name, name)).toList();
+    var cards = Cdi.defaults().names().stream().map(name -> new GpuPool.Card(name, name)).toList();
     return Sandboxes.kubernetes(home, cluster, new GpuPool(cards), egress);
   }
 

@@ -17,7 +17,7 @@ import network.assay.contracts.protocol.JobState;
  */
 public final class JobMachine {
   /** How long after finality the agent keeps retrying to deliver a result to the coordinator. */
-  private static final long RESULT_PATIENCE_S = 86_400;
+  private static final long RESULT_TIMEOUT_S = 86_400;
 
   /**
    * A metered container is stopped this long before its paid time ends, because any overrun is
@@ -51,7 +51,7 @@ public final class JobMachine {
   }
 
   public Step step(AgentJob job, Event event, Moment now) {
-    AgentJob next = job.phase() == Phase.CLOSED ? job : hurry(apply(job, event, now), now);
+    AgentJob next = job.phase() == Phase.CLOSED ? job : failIfLate(apply(job, event, now), now);
     return new Step(next, wants(next, now));
   }
 
@@ -166,7 +166,7 @@ public final class JobMachine {
     AgentJob next = same ? job : job.at(Phase.REPORTED, note, now);
     long bucketEnd = Math.ceilDiv(facts.deadlineS(), policy.bucketS()) * policy.bucketS();
     boolean delivered =
-        !owesResult(next) || now.chainTimeS() > facts.deadlineS() + RESULT_PATIENCE_S;
+        !owesResult(next) || now.chainTimeS() > facts.deadlineS() + RESULT_TIMEOUT_S;
     boolean over =
         facts.state() == JobState.FINAL
             && now.chainTimeS() > bucketEnd
@@ -190,7 +190,7 @@ public final class JobMachine {
   }
 
   /** Fails a job that cannot finish in time, while a Fail still carries no penalty. */
-  private AgentJob hurry(AgentJob job, Moment now) {
+  private AgentJob failIfLate(AgentJob job, Moment now) {
     boolean working =
         job.phase() == Phase.ASSIGNED
             || job.phase() == Phase.ACCEPTED

@@ -16,7 +16,7 @@ import network.assay.contracts.protocol.TelemetrySample;
  */
 final class VendorToolGpu implements Gpu {
   private static final int PRINTED_BYTES_MAX = 1 << 20;
-  private static final int PATIENCE_S = 10;
+  private static final int TIMEOUT_S = 10;
 
   /** Runs a command and returns its standard output. */
   interface Run {
@@ -55,7 +55,7 @@ final class VendorToolGpu implements Gpu {
       process.getOutputStream().close();
       Thread.ofVirtual().start(() -> endIn(process));
       byte[] printed = out.readNBytes(PRINTED_BYTES_MAX);
-      if (!process.waitFor(PATIENCE_S, TimeUnit.SECONDS) || process.exitValue() != 0) {
+      if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS) || process.exitValue() != 0) {
         throw new IOException(command.getFirst() + " failed");
       }
       return new String(printed, StandardCharsets.UTF_8);
@@ -70,7 +70,7 @@ final class VendorToolGpu implements Gpu {
   /** Kills the process after the timeout, so that a hung driver cannot block the agent. */
   private static void endIn(Process process) {
     try {
-      if (!process.waitFor(PATIENCE_S, TimeUnit.SECONDS)) {
+      if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
         process.destroyForcibly();
       }
     } catch (InterruptedException e) {

@@ -16,20 +16,20 @@ import network.assay.oracle.replay.ModelId;
 /** Runs the agent's embedding models and chat models on the CPU. */
 public final class ModelsRuntime implements WorkloadRuntime, AutoCloseable {
   private final EmbeddingsRuntime embeddings;
-  private final Map<Bytes32, ChatModel> talkers;
+  private final Map<Bytes32, ChatModel> chatModels;
 
-  private ModelsRuntime(EmbeddingsRuntime embeddings, Map<Bytes32, ChatModel> talkers) {
+  private ModelsRuntime(EmbeddingsRuntime embeddings, Map<Bytes32, ChatModel> chatModels) {
     this.embeddings = embeddings;
-    this.talkers = talkers;
+    this.chatModels = chatModels;
   }
 
   /** Loads the models, which takes about a second each. */
   public static ModelsRuntime load(List<ModelId> wanted) {
-    Map<Bytes32, ChatModel> talkers = new LinkedHashMap<>();
+    Map<Bytes32, ChatModel> chatModels = new LinkedHashMap<>();
     of(Workload.CHAT, wanted)
-        .forEach(model -> talkers.put(model.modelHash(), ChatModel.load(model)));
+        .forEach(model -> chatModels.put(model.modelHash(), ChatModel.load(model)));
     return new ModelsRuntime(
-        EmbeddingsRuntime.load(of(Workload.EMBEDDINGS, wanted).toList()), talkers);
+        EmbeddingsRuntime.load(of(Workload.EMBEDDINGS, wanted).toList()), chatModels);
   }
 
   private static Stream<ModelId> of(Workload kind, List<ModelId> models) {
@@ -38,22 +38,22 @@ public final class ModelsRuntime implements WorkloadRuntime, AutoCloseable {
 
   @Override
   public List<Bytes32> models() {
-    return Stream.concat(embeddings.models().stream(), talkers.keySet().stream()).toList();
+    return Stream.concat(embeddings.models().stream(), chatModels.keySet().stream()).toList();
   }
 
   @Override
   public boolean supports(JobSpec spec) {
     return spec.kind() == Workload.CHAT
-        ? talkers.containsKey(spec.model())
+        ? chatModels.containsKey(spec.model())
         : embeddings.supports(spec);
   }
 
   @Override
   public ChatAnswer answer(Bytes32 model, Conversation asked) throws WorkRefusedException {
-    ChatModel talker = talkers.get(model);
+    ChatModel talker = chatModels.get(model);
     if (talker == null) {
       throw new WorkRefusedException(
-          "This agent runs the chat models " + talkers.keySet() + ", but not " + model + ".");
+          "This agent runs the chat models " + chatModels.keySet() + ", but not " + model + ".");
     }
     try {
       return talker.answer(asked);
@@ -76,6 +76,6 @@ public final class ModelsRuntime implements WorkloadRuntime, AutoCloseable {
   @Override
   public void close() {
     embeddings.close();
-    talkers.values().forEach(ChatModel::close);
+    chatModels.values().forEach(ChatModel::close);
   }
 }

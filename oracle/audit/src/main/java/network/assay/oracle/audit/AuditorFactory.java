@@ -52,7 +52,7 @@ public final class AuditorFactory {
       return new CheckpointAuditor(model, attached.get(), engines.progress());
     }
     ReferenceServer own =
-        ModelStore.standard()
+        ModelStore.defaults()
             .startReference(
                 manifest, engines.reference(), VllmProcess.ANY_PORT, engines.progress());
     try {

@@ -128,7 +128,7 @@ public final class CollateralBundle {
         if (!seen.add(item)) {
           throw new CollateralException("REPEATED", item.key(), "each item once");
         }
-        items.add(asItSays(item, now));
+        items.add(reinspect(item, now));
       }
       end(in, from, digest);
       return List.copyOf(items);
@@ -172,7 +172,7 @@ public final class CollateralBundle {
    * Derives an item's kind, key and validity from its content instead of trusting the bundle. The
    * exception is an NVIDIA manifest's key, which is not part of its content.
    */
-  private static CollateralItem asItSays(CollateralItem claimed, Instant now) {
+  private static CollateralItem reinspect(CollateralItem claimed, Instant now) {
     CollateralItem found = Inspector.inspect(claimed.raw(), claimed.source(), now);
     boolean sameName =
         found.key().equals(claimed.key()) || found.kind() == Collateral.Kind.NVIDIA_RIM;

@@ -54,7 +54,7 @@ public final class CollateralCache implements AutoCloseable {
     }
 
     /** Returns the defaults, which hold several months of collateral for a large fleet. */
-    public static Limits standard() {
+    public static Limits defaults() {
       return new Limits(20_000, 512L * 1024 * 1024);
     }
   }

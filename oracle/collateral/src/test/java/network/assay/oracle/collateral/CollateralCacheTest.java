@@ -124,7 +124,7 @@ class CollateralCacheTest {
 
     public static void main(String[] args) {
       try (CollateralCache cache =
-          CollateralCache.open(Path.of(args[0]), CollateralCache.Limits.standard())) {
+          CollateralCache.open(Path.of(args[0]), CollateralCache.Limits.defaults())) {
         for (int i = 0; i < 100_000; i++) {
           if (i == 3) {
             System.out.println("writing");
@@ -136,7 +136,7 @@ class CollateralCacheTest {
   }
 
   private CollateralCache open() {
-    return CollateralCache.open(folder, CollateralCache.Limits.standard());
+    return CollateralCache.open(folder, CollateralCache.Limits.defaults());
   }
 
   private List<Path> files() throws Exception {

@@ -32,7 +32,7 @@ public record Timings(
   }
 
   /** Defaults for nodes with tens of milliseconds of network latency between them. */
-  public static Timings standard() {
+  public static Timings defaults() {
     return new Timings(2_000, 60_000, 1_000, 15_000, 10_000, 500, 2_000, 100);
   }
 

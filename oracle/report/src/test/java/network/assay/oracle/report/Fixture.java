@@ -29,7 +29,7 @@ final class Fixture {
   static final long SEQ = 4;
   static final int N = 4;
   static final long CHAIN_TIME_S = 1_700_000_000L;
-  static final Timings TIMINGS = Timings.standard();
+  static final Timings TIMINGS = Timings.defaults();
   static final Committee COMMITTEE = FakeScheme.committee(EPOCH, N);
 
   private Fixture() {}

@@ -73,7 +73,7 @@ class RealSignaturesTest {
               new CommitteeView(committee, i),
               FakeScheme.DOMAINS,
               ports,
-              Timings.standard(),
+              Timings.defaults(),
               List.of(),
               i));
     }

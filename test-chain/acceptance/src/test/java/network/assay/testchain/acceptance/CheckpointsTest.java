@@ -110,7 +110,7 @@ class CheckpointsTest {
         RendererInstallation.obstacle().isEmpty(), RendererInstallation.obstacle().orElse(""));
     return opened(
         DevnetCheckpoint.start(
-            ModelStore.standard()
+            ModelStore.defaults()
                 .checkpoints()
                 .calibrate(hubId, DevnetCheckpoint.options(), PROGRESS::say)
                 .manifest(),
@@ -215,7 +215,7 @@ class CheckpointsTest {
     DevnetCheckpoint fp8 = engine(SMOLLM, EngineSetup.FP8.like(EngineSetup.FLOAT32));
     ReferenceServer reference =
         opened(
-            ModelStore.standard()
+            ModelStore.defaults()
                 .startReference(
                     fp8.manifest(), ReferenceOptions.DEFAULT, VllmProcess.ANY_PORT, PROGRESS::say));
     // A quorum needs the third oracle, which starts its own server. The fourth lacks the model.

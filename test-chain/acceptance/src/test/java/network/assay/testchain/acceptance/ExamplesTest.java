@@ -302,7 +302,7 @@ class ExamplesTest {
           }
         };
     try {
-      GpuPool pool = GpuPool.of(gpu.uuids(), Cdi.standard().names(), KIND);
+      GpuPool pool = GpuPool.of(gpu.uuids(), Cdi.defaults().names(), KIND);
       return ports
           .withGpu(gpu)
           .withContainers(ports.containers().map(here -> here.withCards(pool)));

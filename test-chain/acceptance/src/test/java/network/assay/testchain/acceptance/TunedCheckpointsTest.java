@@ -71,7 +71,7 @@ class TunedCheckpointsTest {
         RendererInstallation.obstacle().isEmpty(), RendererInstallation.obstacle().orElse(""));
     ListingOptions options = DevnetCheckpoint.options();
     Manifest base =
-        ModelStore.standard()
+        ModelStore.defaults()
             .checkpoints()
             .calibrate(HubModels.CHAT, options, PROGRESS::say)
             .manifest();
@@ -196,7 +196,7 @@ class TunedCheckpointsTest {
     Path pulled =
         new ModelStore(folder.resolve("store"), mirror, Workloads.all())
             .pullCheckpoint(tuned, Optional.empty(), _ -> {});
-    Path own = ModelStore.standard().pullCheckpoint(tuned, Optional.of(pulled), _ -> {});
+    Path own = ModelStore.defaults().pullCheckpoint(tuned, Optional.of(pulled), _ -> {});
     return PublishedFiles.of(mirror, own.toString(), _ -> {}).download(mirror, _ -> {});
   }
 

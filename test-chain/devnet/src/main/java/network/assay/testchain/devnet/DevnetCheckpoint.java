@@ -33,7 +33,7 @@ public record DevnetCheckpoint(Manifest manifest, VllmProcess engine) implements
 
   /** Calibrates a model as a checkpoint for text, which a reference server can audit. */
   public static Manifest withRatios(String source, Progress progress) {
-    CheckpointListing listing = ModelStore.standard().checkpoints();
+    CheckpointListing listing = ModelStore.defaults().checkpoints();
     try {
       boolean readsImages =
           PublishedFiles.of(listing.hub(), source, progress::say)

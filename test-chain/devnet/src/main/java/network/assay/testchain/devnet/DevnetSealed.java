@@ -48,7 +48,7 @@ public final class DevnetSealed {
 
   public static Manifest manifest(String source, Progress progress) {
     try {
-      return ModelStore.standard()
+      return ModelStore.defaults()
           .checkpoints()
           .sealedOnly(source, ListingOptions.defaults(), SealedServing.DEFAULT, progress::say)
           .named(nameOf(source));

@@ -32,14 +32,14 @@ public final class HubModels {
     if (hubId.equals(CHAT)) {
       var _ = LlamaInstallation.require();
     }
-    return new ModelImport(ModelStore.standard())
+    return new ModelImport(ModelStore.defaults())
         .run(hubId, Optional.empty(), line -> progress.say("Model: " + line));
   }
 
   /** The same for a model of the user's choice, which may be a checkpoint. */
   public static Manifest manifest(String source, Progress progress) {
     try {
-      return new ModelImport(ModelStore.standard())
+      return new ModelImport(ModelStore.defaults())
           .runOrCalibrate(
               source,
               Optional.empty(),

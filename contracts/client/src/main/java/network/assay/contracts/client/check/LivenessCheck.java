@@ -93,14 +93,14 @@ public final class LivenessCheck {
         "oracles' coins",
         () -> {
           List<Address> all = new ArrayList<>(committee.seated());
-          all.forEach(key -> findings.ask("coins of oracle " + key, () -> coins("oracle", key)));
+          all.forEach(key -> findings.ask("coins of oracle " + key, () -> gasBalance("oracle", key)));
         });
     limits
         .payers()
-        .forEach(payer -> findings.ask("coins of payer " + payer, () -> coins("payer", payer)));
+        .forEach(payer -> findings.ask("coins of payer " + payer, () -> gasBalance("payer", payer)));
   }
 
-  private CheckResult coins(String what, Address account) {
+  private CheckResult gasBalance(String what, Address account) {
     BigInteger has = rpc.compareBalance(account.hex());
     String check = "coins of " + what + " " + account;
     return has.compareTo(limits.gasMin()) >= 0

@@ -21,7 +21,7 @@ import network.assay.oracle.verify.challenge.ClassConfirmation.SignedResult;
 /** Receives the oracles' results of a GPU challenge from the agent; see coordinator.proto. */
 public final class AgentChallengeService extends AgentChallengesGrpc.AgentChallengesImplBase {
   private final DeviceConfirmations confirmations;
-  private final AgentAuthenticator door;
+  private final AgentAuthenticator authenticator;
 
   public AgentChallengeService(
       Database database,
@@ -29,7 +29,7 @@ public final class AgentChallengeService extends AgentChallengesGrpc.AgentChalle
       Eip712Domain marketDomain,
       LongSupplier clockMs) {
     this.confirmations = confirmations;
-    this.door = new AgentAuthenticator(database, marketDomain, clockMs);
+    this.authenticator = new AgentAuthenticator(database, marketDomain, clockMs);
   }
 
   @Override
@@ -40,7 +40,7 @@ public final class AgentChallengeService extends AgentChallengesGrpc.AgentChalle
             "TOO_MANY", Committee.SIZE_MAX + " results", message.getResultsCount());
       }
       Address device =
-          door.greet(
+          authenticator.greet(
               message.getHello().getWords().toByteArray(),
               message.getHello().getSignature().toByteArray());
       List<SignedResult> results =

@@ -31,19 +31,19 @@ public final class AgentObjectService extends AgentObjectsGrpc.AgentObjectsImplB
 
   private final Database database;
   private final StoredObjects objects;
-  private final AgentAuthenticator door;
+  private final AgentAuthenticator authenticator;
 
   public AgentObjectService(
       Database database, StoredObjects objects, Eip712Domain marketDomain, LongSupplier clockMs) {
     this.database = database;
     this.objects = objects;
-    this.door = new AgentAuthenticator(database, marketDomain, clockMs);
+    this.authenticator = new AgentAuthenticator(database, marketDomain, clockMs);
   }
 
   private Attempt own(ObjectQuery query) {
-    return door.own(
+    return authenticator.own(
         query.getJobId(),
-        door.greet(
+        authenticator.greet(
             query.getHello().getWords().toByteArray(),
             query.getHello().getSignature().toByteArray()));
   }

@@ -85,9 +85,9 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
           "DECLINED", "FETCHING", "ACCEPTED", "EXECUTING", "EVIDENCE", "OPENING", "DONE", "FAILED");
 
   private final Database database;
-  private final OfferService desk;
+  private final OfferService offerService;
   private final AssignmentHub hub;
-  private final AgentAuthenticator door;
+  private final AgentAuthenticator authenticator;
   private final ChangeNotifier notifier;
   private final LongSupplier clockMs;
   private final EarlyAccepts accepts;
@@ -96,7 +96,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
 
   public AgentService(
       Database database,
-      OfferService desk,
+      OfferService offerService,
       AssignmentHub hub,
       EarlyAccepts accepts,
       AcceptRequests asked,
@@ -104,13 +104,13 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
       network.assay.contracts.protocol.Eip712Domain marketDomain,
       LongSupplier clockMs) {
     this.database = database;
-    this.desk = desk;
+    this.offerService = offerService;
     this.hub = hub;
     this.notifier = notifier;
     this.accepts = accepts;
     this.asked = asked;
     this.lost = new JobContentRecovery(database, marketDomain);
-    this.door = new AgentAuthenticator(database, marketDomain, clockMs);
+    this.authenticator = new AgentAuthenticator(database, marketDomain, clockMs);
     this.clockMs = clockMs;
   }
 
@@ -149,7 +149,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
   }
 
   private Address greet(SignedStruct hello) {
-    return door.greet(hello.getWords().toByteArray(), hello.getSignature().toByteArray());
+    return authenticator.greet(hello.getWords().toByteArray(), hello.getSignature().toByteArray());
   }
 
   @Override
@@ -164,7 +164,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
           Set<Bytes32> models = new HashSet<>();
           message.getModelsList().forEach(model -> models.add(Bytes32.fromHex(model)));
           Bytes32 hash =
-              desk.put(
+              offerService.put(
                   Offer.fromWords(message.getOffer().getWords().toByteArray()),
                   Signature.of(message.getOffer().getSignature().toByteArray()),
                   message.getDeviceName(),
@@ -182,7 +182,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
     answer(
         reply,
         () -> {
-          door.keep(
+          authenticator.keep(
               InputKey.fromWords(message.getInputKey().getWords().toByteArray()),
               Signature.of(message.getInputKey().getSignature().toByteArray()),
               message.getFamily(),
@@ -221,7 +221,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
   public void getInput(InputQuery query, StreamObserver<DataChunk> reply) {
     byte[] input;
     try {
-      Attempt attempt = door.own(query.getJobId(), greet(query.getHello()));
+      Attempt attempt = authenticator.own(query.getJobId(), greet(query.getHello()));
       input =
           database
               .transaction(tx -> Jobs.input(tx, attempt.orderHash()))
@@ -250,7 +250,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
     answer(
         reply,
         () -> {
-          Attempt attempt = door.own(query.getJobId(), greet(query.getHello()));
+          Attempt attempt = authenticator.own(query.getJobId(), greet(query.getHello()));
           Acceptance.Signed signed =
               database
                   .transaction(tx -> Acceptances.find(tx, attempt.jobId()))
@@ -273,7 +273,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
     answer(
         reply,
         () -> {
-          long jobId = door.own(query.getJobId(), greet(query.getHello())).jobId();
+          long jobId = authenticator.own(query.getJobId(), greet(query.getHello())).jobId();
           return database
               .transaction(tx -> {
                 JobVouchers.putRunTime(tx, jobId, Integer.toUnsignedLong(query.getRunS()));
@@ -293,7 +293,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
 
   @Override
   public StreamObserver<ResultChunk> putResult(StreamObserver<Accepted> reply) {
-    return new ResultReceiver(door, reply);
+    return new ResultReceiver(authenticator, reply);
   }
 
   @Override
@@ -301,7 +301,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
     answer(
         reply,
         () -> {
-          Attempt attempt = door.own(progress.getJobId(), greet(progress.getHello()));
+          Attempt attempt = authenticator.own(progress.getJobId(), greet(progress.getHello()));
           if (progress.getPhase().equals("VACATED")) {
             return vacate(attempt);
           }
@@ -345,7 +345,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
   private Accepted vacate(Attempt attempt) {
     database.run(tx -> Rentals.report(tx, attempt.jobId(), RentalStage.RENTAL_STAGE_DONE, ""));
     if (database.transaction(tx -> Jobs.vacate(tx, attempt.jobId()))) {
-      desk.refresh(Objects.requireNonNull(attempt.device()));
+      offerService.refresh(Objects.requireNonNull(attempt.device()));
     }
     return Accepted.getDefaultInstance();
   }
@@ -356,7 +356,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
         reply,
         () -> {
           lost.take(
-              door.own(content.getJobId(), greet(content.getHello())),
+              authenticator.own(content.getJobId(), greet(content.getHello())),
               Offer.fromWords(content.getOffer().getWords().toByteArray()),
               Signature.of(content.getOffer().getSignature().toByteArray()),
               content.getSpec().toByteArray(),
@@ -370,7 +370,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
     answer(
         reply,
         () -> {
-          Attempt attempt = door.own(log.getJobId(), greet(log.getHello()));
+          Attempt attempt = authenticator.own(log.getJobId(), greet(log.getHello()));
           if (log.getLinesCount() > LINES_AT_ONCE_MAX) {
             throw new ProtocolException(
                 "TOO_MANY", LINES_AT_ONCE_MAX + " lines at once", log.getLinesCount());

@@ -18,7 +18,7 @@ public final class Deliveries {
   /** The interval of the full sweep that makes up for lost notifications. */
   private static final long SWEEP_EVERY_NANOS = 2_000_000_000L;
 
-  private final OfferService desk;
+  private final OfferService offerService;
   private final AssignmentHub hub;
   private final Set<Address> changed = ConcurrentHashMap.newKeySet();
   private final Set<Address> offers = ConcurrentHashMap.newKeySet();
@@ -28,8 +28,8 @@ public final class Deliveries {
   private volatile boolean missed;
   private long sweptAtNanos;
 
-  public Deliveries(OfferService desk, AssignmentHub hub) {
-    this.desk = desk;
+  public Deliveries(OfferService offerService, AssignmentHub hub) {
+    this.offerService = offerService;
     this.hub = hub;
   }
 
@@ -40,18 +40,18 @@ public final class Deliveries {
     }
     if (missed) {
       missed = false;
-      desk.load();
+      offerService.load();
     }
     Set<Address> fresh = Set.copyOf(offers);
     offers.removeAll(fresh);
-    fresh.forEach(desk::reload);
+    fresh.forEach(offerService::reload);
     Set<Bytes32> held = Set.copyOf(quotes);
     quotes.removeAll(held);
-    held.forEach(desk::hear);
+    held.forEach(offerService::hear);
     Set<Address> now = Set.copyOf(changed);
     changed.removeAll(now);
     hub.changed(now); // Assignments go first, because agents are waiting for them.
-    now.forEach(desk::refresh);
+    now.forEach(offerService::refresh);
     if (all || System.nanoTime() - sweptAtNanos > SWEEP_EVERY_NANOS) {
       all = false;
       sweptAtNanos = System.nanoTime();

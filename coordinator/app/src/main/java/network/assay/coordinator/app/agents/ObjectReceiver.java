@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Receives one part of an object's upload. Received bytes are kept even if the call fails. */
 final class ObjectReceiver implements StreamObserver<ObjectPart> {
   private final StoredObjects objects;
-  private final Function<ObjectQuery, Claim> door;
+  private final Function<ObjectQuery, Claim> authenticator;
   private final StreamObserver<ObjectState> reply;
   private @Nullable Claim claim;
   private StoredObjects.@Nullable Incoming part;
@@ -23,9 +23,9 @@ final class ObjectReceiver implements StreamObserver<ObjectPart> {
   private boolean over;
 
   ObjectReceiver(
-      StoredObjects objects, Function<ObjectQuery, Claim> door, StreamObserver<ObjectState> reply) {
+      StoredObjects objects, Function<ObjectQuery, Claim> authenticator, StreamObserver<ObjectState> reply) {
     this.objects = objects;
-    this.door = door;
+    this.authenticator = authenticator;
     this.reply = reply;
   }
 
@@ -37,7 +37,7 @@ final class ObjectReceiver implements StreamObserver<ObjectPart> {
     try {
       StoredObjects.Incoming open = part;
       if (open == null) {
-        Claim admitted = door.apply(message.getQuery());
+        Claim admitted = authenticator.apply(message.getQuery());
         objects.reserve(admitted);
         open = objects.append(admitted, message.getQuery().getFrom());
         claim = admitted;

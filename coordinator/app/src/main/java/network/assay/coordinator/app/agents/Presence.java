@@ -29,26 +29,26 @@ public final class Presence {
   private static final String BACK = "BACK";
 
   private final Database database;
-  private final OfferService desk;
+  private final OfferService offerService;
   private final AcceptRequests asked;
   private final ChangeNotifier notifier;
   private final LongSupplier clockMs;
 
   public Presence(
       Database database,
-      OfferService desk,
+      OfferService offerService,
       AcceptRequests asked,
       ChangeNotifier notifier,
       LongSupplier clockMs) {
     this.database = database;
-    this.desk = desk;
+    this.offerService = offerService;
     this.asked = asked;
     this.notifier = notifier;
     this.clockMs = clockMs;
   }
 
   public void gone(Address device) {
-    desk.hungUp(device);
+    offerService.hungUp(device);
     asked.hungUp(device);
     tell(
         device,
@@ -59,7 +59,7 @@ public final class Presence {
 
   public void here(Address device) {
     try {
-      var _ = desk.heard(device);
+      var _ = offerService.heard(device);
     } catch (RuntimeException e) {
       LOG.info("device {} gets no new work until it publishes its offer again", device, e);
     }

@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Receives a result in chunks. The first holds the commitment, which limits the size. */
 final class ResultReceiver implements StreamObserver<ResultChunk> {
-  private final AgentAuthenticator door;
+  private final AgentAuthenticator authenticator;
   private final StreamObserver<Accepted> reply;
   private final ByteArrayOutputStream content = new ByteArrayOutputStream();
   private @Nullable WorkCommit commit;
   private byte[] signature = new byte[0];
   private boolean over;
 
-  ResultReceiver(AgentAuthenticator door, StreamObserver<Accepted> reply) {
-    this.door = door;
+  ResultReceiver(AgentAuthenticator authenticator, StreamObserver<Accepted> reply) {
+    this.authenticator = authenticator;
     this.reply = reply;
   }
 
@@ -49,7 +49,7 @@ final class ResultReceiver implements StreamObserver<ResultChunk> {
     }
     WorkCommit first = WorkCommit.fromWords(chunk.getWorkCommit().getWords().toByteArray());
     signature = chunk.getWorkCommit().getSignature().toByteArray();
-    door.admit(first, signature, chunk.getJobId(), total);
+    authenticator.admit(first, signature, chunk.getJobId(), total);
     commit = first;
   }
 
@@ -72,7 +72,7 @@ final class ResultReceiver implements StreamObserver<ResultChunk> {
       return;
     }
     try {
-      door.keep(commit(), signature, content.toByteArray());
+      authenticator.keep(commit(), signature, content.toByteArray());
     } catch (RuntimeException e) {
       refuse(e);
       return;

@@ -54,7 +54,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
 
   private static final String DEVICES = "session-devices";
 
-  private final AgentAuthenticator door;
+  private final AgentAuthenticator authenticator;
   private final Markets markets;
   private final ChangeNotifier notifier;
   private final SessionExchange exchange;
@@ -67,7 +67,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
 
   public SessionService(
       Database database, ChangeNotifier notifier, Markets markets, LongSupplier clockMs) {
-    this.door = new AgentAuthenticator(database, markets.fixed(), clockMs);
+    this.authenticator = new AgentAuthenticator(database, markets.fixed(), clockMs);
     this.markets = markets;
     this.notifier = notifier;
     this.exchange = new SessionExchange(database, notifier);
@@ -265,7 +265,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
 
     private void greet(SessionHello hello) {
       Address device =
-          door.greet(
+          authenticator.greet(
               hello.getHello().getWords().toByteArray(),
               hello.getHello().getSignature().toByteArray());
       Offer offer = Offer.fromWords(hello.getOffer().getWords().toByteArray());

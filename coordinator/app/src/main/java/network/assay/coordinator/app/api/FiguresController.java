@@ -50,10 +50,10 @@ public class FiguresController {
 
   private static final List<String> TIME = List.of("active_s", "busy_s", "sold_on_offer_s");
 
-  private final FiguresService desk;
+  private final FiguresService figuresService;
 
-  public FiguresController(FiguresService desk) {
-    this.desk = desk;
+  public FiguresController(FiguresService figuresService) {
+    this.figuresService = figuresService;
   }
 
   public record Period(
@@ -81,14 +81,14 @@ public class FiguresController {
   @Operation(summary = "What the network sold, from settled jobs")
   @GetMapping("/v1/network/figures")
   FiguresResponse figures(@ModelAttribute Period period) {
-    return FiguresResponse.of(desk.figures(period.toAsked()));
+    return FiguresResponse.of(figuresService.figures(period.toAsked()));
   }
 
   @Operation(summary = "The same by node, highest revenue first")
   @GetMapping("/v1/network/nodes")
   NodeList nodes(@ModelAttribute Period period) {
     return new NodeList(
-        desk.nodes(period.toAsked(), LINES_MAX).stream().map(NodeFigures::of).toList());
+        figuresService.nodes(period.toAsked(), LINES_MAX).stream().map(NodeFigures::of).toList());
   }
 
   @Operation(summary = "The settled jobs behind the figures, newest first, at most 1,000")
@@ -101,7 +101,7 @@ public class FiguresController {
   @Operation(summary = "The routers' questions of a period, counted by status, and their fees")
   @GetMapping("/v1/network/questions")
   QuestionTotals questions(@ModelAttribute Period period) {
-    return desk.questions(period.toAsked());
+    return figuresService.questions(period.toAsked());
   }
 
   @Operation(summary = "The steps as CSV")
@@ -109,7 +109,7 @@ public class FiguresController {
   @GetMapping("/v1/network/steps.csv")
   ResponseEntity<byte[]> stepsCsv(@ModelAttribute Period period) {
     Csv csv = new Csv(columns(List.of("from_s"), List.of()));
-    for (Figures.Step step : desk.figures(period.toAsked()).steps()) {
+    for (Figures.Step step : figuresService.figures(period.toAsked()).steps()) {
       csv.add(cells(List.of(step.fromS()), step.sums(), List.of()));
     }
     return csv.answer("assay-network.csv");
@@ -120,7 +120,7 @@ public class FiguresController {
   @GetMapping("/v1/network/classes.csv")
   ResponseEntity<byte[]> classesCsv(@ModelAttribute Period period) {
     Csv csv = new Csv(columns(List.of("device_class", "models", "nodes"), TIME));
-    for (Figures.OfClass each : desk.figures(period.toAsked()).classes()) {
+    for (Figures.OfClass each : figuresService.figures(period.toAsked()).classes()) {
       List<Object> first =
           List.of(each.deviceClass(), String.join(" ", each.models()), each.nodes());
       csv.add(cells(first, each.sums(), cells(each.time())));
@@ -135,7 +135,7 @@ public class FiguresController {
     Csv csv =
         new Csv(
             columns(List.of("device", "provider", "device_class", "model", "registered_tx"), TIME));
-    for (NodeLine node : desk.nodes(period.toAsked(), LINES_MAX)) {
+    for (NodeLine node : figuresService.nodes(period.toAsked(), LINES_MAX)) {
       List<Object> first =
           List.of(
               node.device(),
@@ -222,7 +222,7 @@ public class FiguresController {
   }
 
   private List<JobLine> lines(Period period, Selection selection) {
-    return desk.jobs(
+    return figuresService.jobs(
         period.toAsked(),
         Optional.ofNullable(selection.device()).map(Address::fromHex),
         Optional.ofNullable(selection.after()).map(FiguresController::cursor),

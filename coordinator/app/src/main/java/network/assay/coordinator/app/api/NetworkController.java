@@ -25,7 +25,7 @@ public class NetworkController {
   private static final int OFFERS_MAX = 500;
 
   private final Chain chain;
-  private final OfferService desk;
+  private final OfferService offerService;
   private final Supplier<HealthView> health;
   private final String image;
 
@@ -44,10 +44,10 @@ public class NetworkController {
    * @param image the container image that the operator suggests; empty for none
    */
   public NetworkController(
-      Chain chain, OfferService desk, Supplier<HealthView> health, String image) {
+      Chain chain, OfferService offerService, Supplier<HealthView> health, String image) {
     this.image = image;
     this.chain = chain;
-    this.desk = desk;
+    this.offerService = offerService;
     this.health = health;
   }
 
@@ -78,7 +78,7 @@ public class NetworkController {
         bounds.feeBps(),
         bounds.bucketS(),
         image.isEmpty() ? null : image,
-        desk.shown(OFFERS_MAX).stream().map(OfferResponse::of).toList());
+        offerService.shown(OFFERS_MAX).stream().map(OfferResponse::of).toList());
   }
 
   record Account(

@@ -50,7 +50,7 @@ public final class JobKeeper {
 
   private final Database database;
   private final Chain chain;
-  private final OfferService desk;
+  private final OfferService offerService;
   private final Placer placer;
   private final LongSupplier clockMs;
   private final Runnable wake;
@@ -64,7 +64,7 @@ public final class JobKeeper {
   public JobKeeper(
       Database database,
       Chain chain,
-      OfferService desk,
+      OfferService offerService,
       Placer placer,
       LongSupplier clockMs,
       Runnable wake,
@@ -72,18 +72,18 @@ public final class JobKeeper {
     this.callbacks = new ResultCallbacks(database, chain, callbackGasMax);
     this.database = database;
     this.chain = chain;
-    this.desk = desk;
+    this.offerService = offerService;
     this.placer = placer;
     this.clockMs = clockMs;
     this.wake = wake;
-    this.room = new WaitingQueue(database, chain, desk, placer, clockMs);
+    this.room = new WaitingQueue(database, chain, offerService, placer, clockMs);
     this.replicas = new ReplicaAssigner(database, chain, placer);
   }
 
   /** Checks the open attempts once, and queues the transactions that are due. */
   public void step() {
     long nowS = chain.nowS();
-    desk.dropExpired(nowS);
+    offerService.dropExpired(nowS);
     List<Attempt> waiting = new ArrayList<>();
     for (Attempt attempt : database.transaction(tx -> Jobs.open(tx, OPEN_MAX))) {
       try {
@@ -106,7 +106,7 @@ public final class JobKeeper {
     for (Attempt attempt : database.transaction(tx -> Jobs.locked(tx, beforeS, RELEASES_MAX))) {
       chain
           .releaseLock(attempt.jobId(), shown(attempt).card())
-          .ifPresent(call -> owe(attempt, Kind.RELEASE_LOCK, call));
+          .ifPresent(call -> enqueue(attempt, Kind.RELEASE_LOCK, call));
     }
   }
 
@@ -129,7 +129,7 @@ public final class JobKeeper {
       }
       case RUNNING, CHECKPOINTED, COMMITTED -> {
         if (late && isOver(attempt, nowS)) {
-          owe(attempt, Kind.EXPIRE, expire(attempt));
+          enqueue(attempt, Kind.EXPIRE, expire(attempt));
         }
       }
       case REPORTED -> reported(attempt, nowS);
@@ -170,7 +170,7 @@ public final class JobKeeper {
   /** Expires a late funded attempt. Otherwise returns whether it still needs a node. */
   private boolean funded(Attempt attempt, boolean late) {
     if (late) {
-      owe(attempt, Kind.EXPIRE, expire(attempt));
+      enqueue(attempt, Kind.EXPIRE, expire(attempt));
       return false;
     }
     return !database.transaction(tx ->
@@ -184,14 +184,14 @@ public final class JobKeeper {
     boolean stopped = database.transaction(tx -> Jobs.isStopped(tx, job.orderHash()));
     if (!stopped && attemptsLeft && nowS <= job.order().orderDeadline()) {
       if (attempt.offerHash() != null) {
-        owe(
+        enqueue(
             attempt,
             Kind.RETRY,
             chain.retry(
                 job.order(), attempt.attempt(), attempt.offerHash(), shown(attempt).card()));
       }
     } else if (!attemptsLeft || nowS > attempt.deadlineS() + chain.bounds().retryGraceS()) {
-      owe(attempt, Kind.EXPIRE, expire(attempt));
+      enqueue(attempt, Kind.EXPIRE, expire(attempt));
     }
   }
 
@@ -202,7 +202,7 @@ public final class JobKeeper {
     boolean fraud = attempt.verdictCode() == VerdictCode.FRAUD.code();
     if (fraud && !attempt.slashed()) {
       Shown shown = shown(attempt);
-      owe(attempt, Kind.SLASH, chain.slash(attempt.jobId(), shown.card(), shown.outcome()));
+      enqueue(attempt, Kind.SLASH, chain.slash(attempt.jobId(), shown.card(), shown.outcome()));
       return;
     }
     if (attempt.refunded().signum() == 0) {
@@ -216,7 +216,7 @@ public final class JobKeeper {
     }
     Job job = job(attempt);
     if (chain.claimable(job.order().consumer()).signum() > 0) {
-      owe(attempt, Kind.CLAIM, chain.claim(job.order().consumer()));
+      enqueue(attempt, Kind.CLAIM, chain.claim(job.order().consumer()));
     } else {
       close(attempt, nowS);
     }
@@ -227,7 +227,7 @@ public final class JobKeeper {
     Job job = job(attempt);
     if (job.order().callback().isZero()
         || !callbacks.tend(
-            attempt, job, shown(attempt), nowS, call -> owe(attempt, Kind.DELIVER, call))) {
+            attempt, job, shown(attempt), nowS, call -> enqueue(attempt, Kind.DELIVER, call))) {
       settle(attempt);
     }
   }
@@ -248,7 +248,7 @@ public final class JobKeeper {
     database.run(tx -> Jobs.settle(tx, attempt.jobId()));
   }
 
-  private void owe(Attempt attempt, Kind kind, Call call) {
+  private void enqueue(Attempt attempt, Kind kind, Call call) {
     if (kind != Kind.CLAIM && movedOn(attempt)) {
       return; // The state has changed on chain, and that event is still to be read.
     }

@@ -48,10 +48,10 @@ final class ResultCallbacks {
   /**
    * Tries to deliver the result of a FINAL attempt.
    *
-   * @param owe receives the delivery call if it should be sent now
+   * @param enqueue receives the delivery call if it should be sent now
    * @return whether the delivery is still pending
    */
-  boolean tend(Attempt attempt, Job job, Shown shown, long nowS, Consumer<Call> owe) {
+  boolean tend(Attempt attempt, Job job, Shown shown, long nowS, Consumer<Call> enqueue) {
     if (!isWanted(attempt, job.order(), nowS)) {
       askAgainAtS.remove(attempt.jobId());
       return false;
@@ -66,7 +66,7 @@ final class ResultCallbacks {
       return false;
     }
     Optional<Call> call = chain.deliver(result(attempt, job, shown));
-    call.ifPresent(owe);
+    call.ifPresent(enqueue);
     askAgainAtS.put(attempt.jobId(), nowS + (call.isPresent() ? 0 : ASK_AGAIN_S));
     return true;
   }

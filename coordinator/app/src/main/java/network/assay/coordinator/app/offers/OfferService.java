@@ -95,33 +95,33 @@ public final class OfferService {
 
   /** Sets the listener that notifies other coordinators when a device's capacity is taken. */
   public void onTaken(Consumer<Address> told) {
-    each(desk -> desk.onTaken(told));
+    each(unitOffers -> unitOffers.onTaken(told));
   }
 
   /** Sets the listener that notifies other coordinators when quote holds change. */
   public void onQuotes(Consumer<Collection<Bytes32>> told) {
-    each(desk -> desk.onQuotes(told));
+    each(unitOffers -> unitOffers.onQuotes(told));
   }
 
   /** Reloads a quote's hold from the database after another coordinator changed it. */
   public void hear(Bytes32 quote) {
-    each(desk -> desk.hear(quote));
+    each(unitOffers -> unitOffers.hear(quote));
   }
 
   /** Stops matching the device after its agent disconnects, until the agent reconnects. */
   public void hungUp(Address device) {
-    each(desk -> desk.hungUp(device));
+    each(unitOffers -> unitOffers.hungUp(device));
   }
 
   /** Resumes matching the device, and returns whether it was marked as disconnected. */
   public boolean heard(Address device) {
-    boolean _ = bySecond.filter(desk -> desk.heard(device)).isPresent();
+    boolean _ = bySecond.filter(unitOffers -> unitOffers.heard(device)).isPresent();
     return byJob.heard(device);
   }
 
   /** Reloads the device's offers from the database, where another coordinator may write. */
   public void reload(Address device) {
-    each(desk -> desk.reload(device));
+    each(unitOffers -> unitOffers.reload(device));
   }
 
   /** Accepts the offer of an agent that declares no hardware. */
@@ -161,12 +161,12 @@ public final class OfferService {
 
   /** Reads the device's used capacity from the chain again, and updates its offers. */
   public void refresh(Address device) {
-    each(desk -> desk.refresh(device));
+    each(unitOffers -> unitOffers.refresh(device));
   }
 
   /** Removes the offers that expired before the given chain time. */
   public void dropExpired(long nowS) {
-    each(desk -> desk.dropExpired(nowS));
+    each(unitOffers -> unitOffers.dropExpired(nowS));
   }
 
   /**
@@ -181,7 +181,7 @@ public final class OfferService {
       return false;
     }
     if (!PASSING_ERRORS.contains(error)) {
-      bySecond.filter(desk -> desk.has(offerHash)).orElse(byJob).drop(offerHash);
+      bySecond.filter(unitOffers -> unitOffers.has(offerHash)).orElse(byJob).drop(offerHash);
     }
     refresh(device);
     return true;
@@ -228,8 +228,8 @@ public final class OfferService {
   }
 
   /** Creates a queue whose fair shares include the jobs that this service assigned earlier. */
-  public FairQueue queue(long patienceMs) {
-    return byJob.queue(patienceMs);
+  public FairQueue queue(long reserveAfterMs) {
+    return byJob.queue(reserveAfterMs);
   }
 
   /** A queued job and the offer whose capacity was taken for it. */
@@ -297,7 +297,7 @@ public final class OfferService {
   /** Returns up to {@code max} offers: per job, then per second, each cheapest first. */
   public List<Shown> shown(int max) {
     List<Shown> out = new ArrayList<>(byJob.shown(max));
-    bySecond.ifPresent(desk -> out.addAll(desk.shown(max - out.size())));
+    bySecond.ifPresent(unitOffers -> out.addAll(unitOffers.shown(max - out.size())));
     out.replaceAll(this::withRentals);
     return out;
   }

@@ -167,8 +167,8 @@ final class UnitOffers {
     holds.tell(changes);
   }
 
-  FairQueue queue(long patienceMs) {
-    return new FairQueue(share, patienceMs);
+  FairQueue queue(long reserveAfterMs) {
+    return new FairQueue(share, reserveAfterMs);
   }
 
   List<OfferService.Served> serve(FairQueue queue, long nowS) {

@@ -71,7 +71,7 @@ public final class OrderIntake {
   private final Database database;
   private final GroupCommit<NewOrder, Boolean> writer;
   private final Chain chain;
-  private final OfferService desk;
+  private final OfferService offerService;
   private final LongSupplier clockMs;
   private final Runnable wake;
   private final Agents agents;
@@ -90,8 +90,8 @@ public final class OrderIntake {
   }
 
   public OrderIntake(
-      Database database, Chain chain, OfferService desk, LongSupplier clockMs, Runnable wake) {
-    this(database, chain, desk, clockMs, wake, Agents.NONE, Storage.NONE);
+      Database database, Chain chain, OfferService offerService, LongSupplier clockMs, Runnable wake) {
+    this(database, chain, offerService, clockMs, wake, Agents.NONE, Storage.NONE);
   }
 
   /**
@@ -100,7 +100,7 @@ public final class OrderIntake {
   public OrderIntake(
       Database database,
       Chain chain,
-      OfferService desk,
+      OfferService offerService,
       LongSupplier clockMs,
       Runnable wake,
       Agents agents,
@@ -112,7 +112,7 @@ public final class OrderIntake {
         new GroupCommit<>(
             TOGETHER_MAX, all -> database.transaction(tx -> OrderBatchWriter.put(tx, all)));
     this.chain = chain;
-    this.desk = desk;
+    this.offerService = offerService;
     this.clockMs = clockMs;
     this.wake = wake;
   }
@@ -343,7 +343,7 @@ public final class OrderIntake {
         return place(s, orderHash, spec, nowS, payable, excluded);
       } catch (WouldRevert e) {
         Standing offer = e.offer;
-        boolean anotherMayDo = desk.blame(e.error(), offer.offerHash(), offer.offer().device());
+        boolean anotherMayDo = offerService.blame(e.error(), offer.offerHash(), offer.offer().device());
         if (!anotherMayDo || excluded.size() >= OFFERS_TRIED_MAX) {
           throw conflict(
               "OPEN_WOULD_REVERT", "The market would reject this order: " + e.getMessage());
@@ -364,12 +364,12 @@ public final class OrderIntake {
         Request.of(s.unit(), s.order(), payable, spec.readiness(), excluded)
             .with(s.hardware(), 0)
             .needing(Resources.of(spec, s.input()))
-            .only(desk.readerOf(spec));
+            .only(offerService.readerOf(spec));
     Job job =
         new Job(orderHash, s.order(), s.spec(), s.payment(), 1, clockMs.getAsLong(), s.unit());
     boolean[] fresh = {false};
     Placement placement =
-        desk.matchAndTake(
+        offerService.matchAndTake(
             s.order().consumer(),
             request,
             s.quote(),

@@ -59,7 +59,7 @@ public final class QuoteService {
   private static final long REPORT_BLOCKS = 6;
 
   private final Chain chain;
-  private final OfferService desk;
+  private final OfferService offerService;
   private final Windows windows;
   private final Function<Bytes32, Signature> sign;
   private final SecureRandom random = new SecureRandom();
@@ -73,9 +73,9 @@ public final class QuoteService {
    * @param sign signs a digest with the matcher's key
    */
   public QuoteService(
-      Chain chain, OfferService desk, Windows windows, Function<Bytes32, Signature> sign) {
+      Chain chain, OfferService offerService, Windows windows, Function<Bytes32, Signature> sign) {
     this.chain = chain;
-    this.desk = desk;
+    this.offerService = offerService;
     this.windows = windows;
     this.sign = sign;
   }
@@ -122,11 +122,11 @@ public final class QuoteService {
     chain.requireGas();
     JobSpec spec = JobSpec.parse(ask.spec());
     long nowS = chain.nowS();
-    Request request = request(ask, spec, spec.readiness(), Set.of()).only(desk.readerOf(spec));
+    Request request = request(ask, spec, spec.readiness(), Set.of()).only(offerService.readerOf(spec));
     Placement placement =
         holder.isPresent()
-            ? desk.quote(request, holder.get(), VALID_S * 1_000, nowS)
-            : desk.match(request, nowS);
+            ? offerService.quote(request, holder.get(), VALID_S * 1_000, nowS)
+            : offerService.match(request, nowS);
     return switch (placement) {
       case Placement.NoMatch none ->
           throw RefusedException.noOffer(none.sentence(), none.refusals());
@@ -138,7 +138,7 @@ public final class QuoteService {
                 offer,
                 template(ask, offer, attempts, runS(ask, spec, offer.offer()), nowS),
                 nowS);
-        hold.ifPresent(held -> desk.remember(ask.unit(), quoted.digest(), held));
+        hold.ifPresent(held -> offerService.remember(ask.unit(), quoted.digest(), held));
         yield quoted;
       }
     };
@@ -151,7 +151,7 @@ public final class QuoteService {
    * @throws RefusedException as {@link #quote}
    */
   public Quoted renew(Bytes32 before, Ask ask, String holder) {
-    desk.release(ask.unit(), before);
+    offerService.release(ask.unit(), before);
     return quote(ask, holder);
   }
 
@@ -198,11 +198,11 @@ public final class QuoteService {
                 Set.of())
             .with(ask.hardware(), 0)
             .needing(Resources.of(spec));
-    List<OfferView> owners = desk.ofOwners(request, Replicas.OFFERS_MAX, nowS);
+    List<OfferView> owners = offerService.ofOwners(request, Replicas.OFFERS_MAX, nowS);
     if (owners.size() < count) {
       throw RefusedException.noOffer(
           "The job requires %d providers, but only %d can run it.".formatted(count, owners.size()),
-          desk.match(request, nowS) instanceof Placement.NoMatch none
+          offerService.match(request, nowS) instanceof Placement.NoMatch none
               ? none.refusals()
               : List.of());
     }
@@ -256,7 +256,7 @@ public final class QuoteService {
                 RefusedException.malformed(
                     "NOT_A_CONTAINER", "Only container inputs can be sealed."));
     Request request = request(ask, spec, needs.ofSealed().capability(), avoided);
-    return switch (desk.match(request, chain.nowS())) {
+    return switch (offerService.match(request, chain.nowS())) {
       case Placement.NoMatch none ->
           throw RefusedException.noOffer(none.sentence(), none.refusals());
       case Placement.Match match -> match.offer().offer().device();

@@ -52,7 +52,7 @@ public final class OutboxWorker implements AutoCloseable {
   private final Database database;
   private final Chain chain;
   private final Sender sender;
-  private final OfferService desk;
+  private final OfferService offerService;
   private final Placer placer;
   private final LongSupplier clockMs;
   private final String holder;
@@ -70,14 +70,14 @@ public final class OutboxWorker implements AutoCloseable {
       Database database,
       Chain chain,
       Sender sender,
-      OfferService desk,
+      OfferService offerService,
       Placer placer,
       LongSupplier clockMs,
       String holder) {
     this.database = database;
     this.chain = chain;
     this.sender = sender;
-    this.desk = desk;
+    this.offerService = offerService;
     this.placer = placer;
     this.clockMs = clockMs;
     this.holder = holder;
@@ -177,7 +177,7 @@ public final class OutboxWorker implements AutoCloseable {
     boolean anotherMayDo =
         attempt.offerHash() != null
             && attempt.device() != null
-            && desk.blame(failed.reason(), attempt.offerHash(), attempt.device());
+            && offerService.blame(failed.reason(), attempt.offerHash(), attempt.device());
     if (entry.kind() == Kind.JOIN) {
       return; // the job is still FUNDED, so the keeper task places it again
     }

@@ -36,7 +36,7 @@ public final class Facilitator {
 
   private final Database database;
   private final Chain chain;
-  private final PaymentService desk;
+  private final PaymentService paymentService;
   private final UnaryOperator<String> sentAs;
   private final LongSupplier clockMs;
   private final Runnable wake;
@@ -50,7 +50,7 @@ public final class Facilitator {
   public Facilitator(
       Database database,
       Chain chain,
-      PaymentService desk,
+      PaymentService paymentService,
       UnaryOperator<String> sentAs,
       LongSupplier clockMs,
       Runnable wake,
@@ -59,7 +59,7 @@ public final class Facilitator {
     this.sentAs = sentAs;
     this.database = database;
     this.chain = chain;
-    this.desk = desk;
+    this.paymentService = paymentService;
     this.clockMs = clockMs;
     this.wake = wake;
   }
@@ -80,7 +80,7 @@ public final class Facilitator {
   public Supported supported() {
     PaymentKind exact = new PaymentKind(2, ExactPayment.SCHEME, network(), null);
     Map<String, List<Address>> signers = Map.of("eip155:*", List.of(chain.self()));
-    if (!desk.takesMaximum()) {
+    if (!paymentService.takesMaximum()) {
       return new Supported(List.of(exact), List.of(), signers);
     }
     Map<String, String> extra = Map.of(UptoPayment.FACILITATOR, chain.self().hex());
@@ -96,9 +96,9 @@ public final class Facilitator {
   public Verification verify(PaymentPayload paid, Optional<Requirements> wanted) {
     try {
       Order order = order(paid, wanted);
-      WalletPayment wallet = desk.checked(order, paid);
-      if (!desk.needsDeployment(wallet)) { // Verifying sends nothing.
-        Optional<Call> _ = desk.transfer(order, wallet, order.amount());
+      WalletPayment wallet = paymentService.checked(order, paid);
+      if (!paymentService.needsDeployment(wallet)) { // Verifying sends nothing.
+        Optional<Call> _ = paymentService.transfer(order, wallet, order.amount());
       }
       return new Verification(true, null, order.consumer());
     } catch (Unpaid e) {
@@ -111,10 +111,10 @@ public final class Facilitator {
 
   /** Returns the paid order, after checking the payment against the order's terms. */
   private Order order(PaymentPayload paid, Optional<Requirements> wanted) {
-    Order order = desk.order(paid);
+    Order order = paymentService.order(paid);
     String scheme = paid.accepted().scheme();
-    boolean upto = scheme.equals(UptoPayment.SCHEME) && desk.takesMaximum();
-    Requirements terms = desk.want(order, upto ? scheme : ExactPayment.SCHEME);
+    boolean upto = scheme.equals(UptoPayment.SCHEME) && paymentService.takesMaximum();
+    Requirements terms = paymentService.want(order, upto ? scheme : ExactPayment.SCHEME);
     Optional<Fault> fault = terms.fault(paid.accepted()).or(() -> wanted.flatMap(terms::fault));
     if (fault.isPresent()) {
       throw new Unpaid(order.consumer(), fault.get());
@@ -133,11 +133,11 @@ public final class Facilitator {
     Order order;
     try {
       order = order(paid, wanted);
-      owe(order, paid);
+      enqueue(order, paid);
     } catch (Unpaid e) {
       return failed(e.payer(), e.fault().reason());
     }
-    Bytes32 orderHash = desk.hash(order);
+    Bytes32 orderHash = paymentService.hash(order);
     Address payer = order.consumer();
     Optional<Outbox.End> end = await(orderHash);
     String state = end.map(Outbox.End::state).orElse("DONE");
@@ -148,7 +148,7 @@ public final class Facilitator {
     String hash = mined == null ? sentAs.apply(PaymentService.key(orderHash)) : mined;
     return new Settled(
         state.equals("DONE"),
-        SettlementResponse.paid(hash, network(), payer, desk.moved(order, orderHash)).toJson());
+        SettlementResponse.paid(hash, network(), payer, paymentService.moved(order, orderHash)).toJson());
   }
 
   private Settled failed(Address payer, String reason) {
@@ -156,14 +156,14 @@ public final class Facilitator {
   }
 
   /** Adds the payment's transfer to the outbox, unless it is there or was already made. */
-  private void owe(Order order, PaymentPayload paid) {
-    Bytes32 orderHash = desk.hash(order);
+  private void enqueue(Order order, PaymentPayload paid) {
+    Bytes32 orderHash = paymentService.hash(order);
     if (sent(orderHash).isEmpty()) {
-      Optional<Call> transfer = desk.transfer(order, desk.checked(order, paid), order.amount());
+      Optional<Call> transfer = paymentService.transfer(order, paymentService.checked(order, paid), order.amount());
       if (transfer.isEmpty()) {
         return; // a third party has already submitted the transfer
       }
-      desk.reserveGas(order.consumer(), orderHash);
+      paymentService.reserveGas(order.consumer(), orderHash);
       boolean fresh =
           database.transaction(tx ->
               Outbox.add(tx, PaymentService.entry(orderHash, transfer.get()), clockMs.getAsLong()));
@@ -172,7 +172,7 @@ public final class Facilitator {
         return;
       }
     }
-    byte[] transfer = desk.call(WalletPayment.of(paid), desk.moved(order, orderHash)).data();
+    byte[] transfer = paymentService.call(WalletPayment.of(paid), paymentService.moved(order, orderHash)).data();
     if (!Arrays.equals(sent(orderHash).orElseThrow().call().data(), transfer)) {
       throw conflict(
           "OTHER_PAYMENT", "The order already has another payment, so this one was not sent.");

@@ -42,7 +42,7 @@ public final class PaidRequests {
   private static final Duration POLL_MAX = Duration.ofSeconds(1);
   private static final String JSON = "application/json";
 
-  private final PaymentService desk;
+  private final PaymentService paymentService;
   private final PaymentFollower follower;
   private final Optional<? extends SessionScheme> sessions;
   private final Facilitator facilitator;
@@ -62,22 +62,22 @@ public final class PaidRequests {
    * @param sessions empty in a deployment without a RateMarket
    */
   public PaidRequests(
-      PaymentService desk,
+      PaymentService paymentService,
       PaymentFollower follower,
       Optional<? extends SessionScheme> sessions,
       Facilitator facilitator) {
-    this(desk, follower, sessions, facilitator, Timeouts.DEFAULT);
+    this(paymentService, follower, sessions, facilitator, Timeouts.DEFAULT);
   }
 
   PaidRequests(
-      PaymentService desk,
+      PaymentService paymentService,
       PaymentFollower follower,
       Optional<? extends SessionScheme> sessions,
       Facilitator facilitator,
       Timeouts timeouts) {
     this.timeouts = timeouts;
     this.facilitator = facilitator;
-    this.desk = desk;
+    this.paymentService = paymentService;
     this.follower = follower;
     this.sessions = sessions;
   }
@@ -170,7 +170,7 @@ public final class PaidRequests {
     try {
       String scheme = paid.accepted().scheme();
       if (scheme.equals(ExactPayment.SCHEME)
-          || (scheme.equals(UptoPayment.SCHEME) && desk.takesMaximum())) {
+          || (scheme.equals(UptoPayment.SCHEME) && paymentService.takesMaximum())) {
         return job(paid, asked, answer, openAi);
       }
       if (scheme.equals(SessionPayment.SCHEME) && sessions.isPresent()) {
@@ -189,7 +189,7 @@ public final class PaidRequests {
   }
 
   private ResponseEntity<?> job(PaymentPayload paid, Asked asked, Answer answer, boolean openAi) {
-    Payment payment = desk.take(paid, asked.work(), asked.holder());
+    Payment payment = paymentService.take(paid, asked.work(), asked.holder());
     String network = paid.accepted().network();
     Progress progress = await(payment.orderHash(), openAi ? timeouts.result() : timeouts.order());
     if (openAi && progress instanceof Pending pending) {
@@ -221,7 +221,7 @@ public final class PaidRequests {
     List<Requirements> ways = new ArrayList<>();
     Optional<RefusedException> busy = Optional.empty();
     try {
-      ways.addAll(desk.prices(payer.orElse(Address.ZERO), asked.work(), asked.holder()));
+      ways.addAll(paymentService.prices(payer.orElse(Address.ZERO), asked.work(), asked.holder()));
     } catch (RefusedException e) {
       if (session.isEmpty()) {
         throw e;
@@ -323,7 +323,7 @@ public final class PaidRequests {
                 progress.transaction(),
                 network,
                 payment.payer(),
-                desk.moved(payment.order(), payment.orderHash()));
+                paymentService.moved(payment.order(), payment.orderHash()));
     return ResponseEntity.status(status)
         .header(X402.RESPONSE, response.encode())
         .header("X-Should-Retry", "false")

@@ -42,7 +42,7 @@ public final class PaymentFollower {
   private final Chain chain;
   private final PaymentCalls calls;
   private final OrderIntake intake;
-  private final PaymentService desk;
+  private final PaymentService paymentService;
   private final ResultChecks results;
   private final UnaryOperator<String> sentAs;
   private final LongSupplier clockMs;
@@ -56,7 +56,7 @@ public final class PaymentFollower {
       Chain chain,
       PaymentCalls calls,
       OrderIntake intake,
-      PaymentService desk,
+      PaymentService paymentService,
       ResultChecks results,
       UnaryOperator<String> sentAs,
       LongSupplier clockMs) {
@@ -65,7 +65,7 @@ public final class PaymentFollower {
     this.chain = chain;
     this.calls = calls;
     this.intake = intake;
-    this.desk = desk;
+    this.paymentService = paymentService;
     this.results = results;
     this.clockMs = clockMs;
   }
@@ -141,7 +141,7 @@ public final class PaymentFollower {
       return known.get().state().equals("DUE");
     }
     Optional<Outbox.Entry> onward =
-        desk.onward(payment.order())
+        paymentService.onward(payment.order())
             .map(call ->
                 new Outbox.Entry(key, Outbox.Kind.PAY, JobIds.of(payment.orderHash(), 1), call));
     if (onward.isPresent()
@@ -199,7 +199,7 @@ public final class PaymentFollower {
       return new Over(hash, String.valueOf(payment.reason()));
     }
     Attempt newest = attempts.getFirst();
-    if (desk.heldSecret(payment.order()).isEmpty()) {
+    if (paymentService.heldSecret(payment.order()).isEmpty()) {
       return new Ordered(hash, newest.jobId());
     }
     if (newest.isRefunded() || (newest.settled() && !newest.isPaid())) {

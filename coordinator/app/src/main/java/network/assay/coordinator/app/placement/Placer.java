@@ -51,7 +51,7 @@ public final class Placer {
 
   private final Database database;
   private final Chain chain;
-  private final OfferService desk;
+  private final OfferService offerService;
   private final LongSupplier clockMs;
   private final Agents agents;
 
@@ -59,11 +59,11 @@ public final class Placer {
    * @param agents used to request the Accept that is needed to open a metered job
    */
   public Placer(
-      Database database, Chain chain, OfferService desk, LongSupplier clockMs, Agents agents) {
+      Database database, Chain chain, OfferService offerService, LongSupplier clockMs, Agents agents) {
     this.agents = agents;
     this.database = database;
     this.chain = chain;
-    this.desk = desk;
+    this.offerService = offerService;
     this.clockMs = clockMs;
   }
 
@@ -89,12 +89,12 @@ public final class Placer {
       return giveUp(attempt, "given up after " + failures + " refused transactions");
     }
     Placement placement =
-        desk.matchAndTake(
+        offerService.matchAndTake(
             job.order().consumer(),
             request(job, attempt, Deposits.payable(chain, job), failures),
             Bytes32.ZERO,
             chain.nowS(),
-            offer -> owe(job, attempt, Kind.OPEN, offer, open(job, offer)));
+            offer -> enqueue(job, attempt, Kind.OPEN, offer, open(job, offer)));
     if (placement instanceof Placement.NoMatch none) {
       return giveUp(attempt, none.sentence());
     }
@@ -129,7 +129,7 @@ public final class Placer {
     BigInteger payable = Deposits.payable(chain, job);
     for (int i = 0; i < PASSED_OVER_MAX; i++) {
       Request request = requestFor(job, payable, excluded);
-      if (!(desk.match(request, chain.nowS()) instanceof Placement.Match(OfferView next, _))) {
+      if (!(offerService.match(request, chain.nowS()) instanceof Placement.Match(OfferView next, _))) {
         return Optional.empty();
       }
       if (connected.test(next.offer().device())) {
@@ -163,14 +163,14 @@ public final class Placer {
         giveUp(tx, attempt, why);
       }
     });
-    desk.refresh(device);
+    offerService.refresh(device);
   }
 
   private Optional<Address> take(Job job, Attempt attempt, Request request, Duration wait) {
     Address[] taker = new Address[1];
     try {
       Placement _ =
-          desk.matchAndTake(
+          offerService.matchAndTake(
               job.order().consumer(),
               request,
               Bytes32.ZERO,
@@ -183,7 +183,7 @@ public final class Placer {
       return Optional.empty();
     }
     if (taker[0] != null && attempt.device() != null) {
-      desk.refresh(attempt.device());
+      offerService.refresh(attempt.device());
     }
     return Optional.ofNullable(taker[0]);
   }
@@ -220,7 +220,7 @@ public final class Placer {
     Call call =
         chain.join(
             job.order(), attempt.attempt(), attempt.amount(), offer.offer(), offer.signature());
-    owe(job, attempt, Kind.JOIN, offer, call);
+    enqueue(job, attempt, Kind.JOIN, offer, call);
   }
 
   /** Excludes the devices that failed the order, and their providers too if an offer remains. */
@@ -228,7 +228,7 @@ public final class Placer {
     Set<Address> failed = excluded(attempt, failures);
     Set<Address> owners =
         failed.stream()
-            .map(desk::operator)
+            .map(offerService::operator)
             .filter(owner -> !owner.isZero())
             .collect(Collectors.toSet());
     Request request = requestFor(job, amount, failed);
@@ -236,7 +236,7 @@ public final class Placer {
       return request;
     }
     Request strict = request.without(failed, owners);
-    return desk.match(strict, chain.nowS()) instanceof Placement.NoMatch ? request : strict;
+    return offerService.match(strict, chain.nowS()) instanceof Placement.NoMatch ? request : strict;
   }
 
   private Request requestFor(Job job, BigInteger amount, Set<Address> without) {
@@ -244,7 +244,7 @@ public final class Placer {
     return Request.of(job.unit(), job.order(), amount, spec.readiness(), without)
         .with(database.transaction(tx -> Jobs.hardware(tx, job.orderHash())), 0)
         .needing(Resources.of(spec))
-        .only(desk.readerOf(spec));
+        .only(offerService.readerOf(spec));
   }
 
   private Set<Address> excluded(Attempt attempt, int failures) {
@@ -262,7 +262,7 @@ public final class Placer {
     return chain.open(job.order(), job.payment(), offer.offer(), offer.signature());
   }
 
-  private void owe(Job job, Attempt attempt, Kind kind, Standing offer, Call call) {
+  private void enqueue(Job job, Attempt attempt, Kind kind, Standing offer, Call call) {
     database.transaction(tx -> {
       Jobs.lock(tx, attempt.jobId());
       if (Outbox.owes(tx, attempt.jobId(), kind)) {

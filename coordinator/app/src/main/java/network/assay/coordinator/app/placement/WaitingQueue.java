@@ -35,14 +35,14 @@ public final class WaitingQueue {
   private static final Logger LOG = LoggerFactory.getLogger(WaitingQueue.class);
 
   /** After this wait, other jobs may not overtake a job that needs more than a device has free. */
-  private static final long PATIENCE_MS = 30_000;
+  private static final long RESERVE_AFTER_MS = 30_000;
 
   /** The smoothing factor of the moving average of the time between placements. */
   private static final double LEARN = 0.2;
 
   private final Database database;
   private final Chain chain;
-  private final OfferService desk;
+  private final OfferService offerService;
   private final Placer placer;
   private final LongSupplier clockMs;
   private final FairQueue queue;
@@ -52,13 +52,13 @@ public final class WaitingQueue {
   private double eachMs = -1;
 
   public WaitingQueue(
-      Database database, Chain chain, OfferService desk, Placer placer, LongSupplier clockMs) {
+      Database database, Chain chain, OfferService offerService, Placer placer, LongSupplier clockMs) {
     this.database = database;
     this.chain = chain;
-    this.desk = desk;
+    this.offerService = offerService;
     this.placer = placer;
     this.clockMs = clockMs;
-    this.queue = desk.queue(PATIENCE_MS);
+    this.queue = offerService.queue(RESERVE_AFTER_MS);
   }
 
   /**
@@ -82,7 +82,7 @@ public final class WaitingQueue {
     }
     refill(jobs, wishes);
     boolean owed = false;
-    for (Served served : desk.serve(queue, chain.nowS())) {
+    for (Served served : offerService.serve(queue, chain.nowS())) {
       Bytes32 order = served.job().id();
       owed |=
           join(
@@ -90,7 +90,7 @@ public final class WaitingQueue {
               Objects.requireNonNull(jobs.get(order)),
               Objects.requireNonNull(attempts.get(order)));
     }
-    tell(attempts);
+    publishPositions(attempts);
     return owed;
   }
 
@@ -98,7 +98,7 @@ public final class WaitingQueue {
   private void refill(Map<Bytes32, Job> jobs, Map<Bytes32, Request> wishes) {
     for (FairQueue.Waiting waiting : queue.waiting()) {
       if (!waiting.request().equals(wishes.get(waiting.id()))) {
-        desk.leave(queue, waiting.id());
+        offerService.leave(queue, waiting.id());
       }
     }
     jobs.values().stream()
@@ -116,16 +116,16 @@ public final class WaitingQueue {
     try {
       // A JOIN may be mined but not indexed yet, so check the chain before sending another.
       if (chain.state(attempt.jobId()) != JobState.FUNDED) {
-        desk.giveBack(served);
+        offerService.giveBack(served);
         return false;
       }
       placer.join(job, attempt, served.offer());
     } catch (RuntimeException e) {
-      desk.giveBack(served);
+      offerService.giveBack(served);
       LOG.warn("job {} stays queued: {}", JobIds.text(attempt.jobId()), e.getMessage());
       return false;
     }
-    desk.used(served);
+    offerService.used(served);
     learn();
     return true;
   }
@@ -139,9 +139,9 @@ public final class WaitingQueue {
     servedAtMs = nowMs;
   }
 
-  private void tell(Map<Bytes32, Attempt> attempts) {
+  private void publishPositions(Map<Bytes32, Attempt> attempts) {
     List<Queued> now = new ArrayList<>();
-    List<FairQueue.Waiting> order = desk.order(queue);
+    List<FairQueue.Waiting> order = offerService.order(queue);
     long fallback =
         order.isEmpty() || eachMs >= 0 ? -1 : database.transaction(QueuePositions::lately);
     for (FairQueue.Waiting waiting : order) {

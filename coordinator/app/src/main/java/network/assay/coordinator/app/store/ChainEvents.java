@@ -78,7 +78,7 @@ public final class ChainEvents {
     }
     insert(tx, events, atS);
     refold(tx, events.stream().map(JobEvent::jobId).collect(Collectors.toSet()));
-    Webhooks.owe(tx, events, atS);
+    Webhooks.enqueue(tx, events, atS);
   }
 
   static void insert(Transaction tx, List<JobEvent> events, long atS) {

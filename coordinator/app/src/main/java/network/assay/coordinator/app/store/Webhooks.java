@@ -29,7 +29,7 @@ public final class Webhooks {
   }
 
   /** Queues a message for each event whose order has a webhook. */
-  static void owe(Transaction tx, List<JobEvent> events, long atS) {
+  static void enqueue(Transaction tx, List<JobEvent> events, long atS) {
     Set<Long> named = events.stream().map(JobEvent::jobId).collect(Collectors.toSet());
     Map<Long, byte[]> wanted = new LinkedHashMap<>();
     tx.sql(

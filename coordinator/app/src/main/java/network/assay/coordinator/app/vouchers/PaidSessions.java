@@ -34,17 +34,17 @@ public final class PaidSessions implements SessionScheme {
 
   private static final Duration LOOK = Duration.ofMillis(40);
 
-  private final PaymentSessionService desk;
+  private final PaymentSessionService sessionService;
   private final SessionCounter counter;
 
-  public PaidSessions(PaymentSessionService desk, SessionCounter counter) {
-    this.desk = desk;
+  public PaidSessions(PaymentSessionService sessionService, SessionCounter counter) {
+    this.sessionService = sessionService;
     this.counter = counter;
   }
 
   @Override
   public Optional<Requirements> price(Address payer, Work work) {
-    return work.passages() <= TEXTS_MAX ? desk.price(payer, work) : Optional.empty();
+    return work.passages() <= TEXTS_MAX ? sessionService.price(payer, work) : Optional.empty();
   }
 
   @Override
@@ -59,8 +59,8 @@ public final class PaidSessions implements SessionScheme {
     SessionPayment paid = SessionPayment.of(payload.payload());
     String transaction = "";
     if (paid.opening().isPresent()) {
-      Session session = opened(desk.open(paid, work.modelHash()));
-      Optional<Outbox.End> end = desk.opening(session.jobId());
+      Session session = opened(sessionService.open(paid, work.modelHash()));
+      Optional<Outbox.End> end = sessionService.opening(session.jobId());
       String hash = end.map(Outbox.End::txHash).orElse(null);
       transaction = hash == null ? "" : hash;
       if (session.state() == State.OPENING) {
@@ -92,13 +92,13 @@ public final class PaidSessions implements SessionScheme {
   }
 
   private String response(Session session, String transaction) {
-    return SettlementResponse.paid(transaction, desk.network(), session.consumer(), session.price())
+    return SettlementResponse.paid(transaction, sessionService.network(), session.consumer(), session.price())
         .encode();
   }
 
   private Session opened(Session session) {
     long end = System.nanoTime() + WAIT.toNanos();
-    Session now = desk.opened(session);
+    Session now = sessionService.opened(session);
     while (now.state() == State.OPENING && System.nanoTime() < end) {
       try {
         Thread.sleep(LOOK);
@@ -106,7 +106,7 @@ public final class PaidSessions implements SessionScheme {
         Thread.currentThread().interrupt();
         return now;
       }
-      now = desk.opened(now);
+      now = sessionService.opened(now);
     }
     return now;
   }
@@ -118,7 +118,7 @@ public final class PaidSessions implements SessionScheme {
     } catch (NumberFormatException e) {
       throw RefusedException.malformed("MALFORMED_NUMBER", "The session id must be a number.");
     }
-    return desk.find(jobId)
+    return sessionService.find(jobId)
         .orElseThrow(() ->
             RefusedException.notFound("UNKNOWN_SESSION", "Session " + id + " was not found."));
   }
@@ -141,7 +141,7 @@ public final class PaidSessions implements SessionScheme {
     if (session.state() != State.OPEN) {
       throw PaymentSessionService.gone(session);
     }
-    Call stop = desk.stop(session);
+    Call stop = sessionService.stop(session);
     return new StopTransaction(session.consumer(), stop.to(), Hex.encode(stop.data()));
   }
 

@@ -46,7 +46,7 @@ public final class SessionCounter {
 
   private static final int SESSIONS_MAX = 10_000;
 
-  private final PaymentSessionService desk;
+  private final PaymentSessionService sessionService;
   private final LongSupplier nowS;
   private final GroupCommit<Taking, Boolean> takings;
 
@@ -77,9 +77,9 @@ public final class SessionCounter {
   /**
    * @param nowS the approximate chain time; asking the chain would be slower than the request
    */
-  public SessionCounter(Database database, PaymentSessionService desk, LongSupplier nowS) {
+  public SessionCounter(Database database, PaymentSessionService sessionService, LongSupplier nowS) {
     this.nowS = nowS;
-    this.desk = desk;
+    this.sessionService = sessionService;
     this.takings = new GroupCommit<>(TOGETHER_MAX, all -> SessionRows.take(database, all));
   }
 
@@ -119,11 +119,11 @@ public final class SessionCounter {
   private Sold buy(Session session, long ticket, SessionPayment paid, Work work) {
     if (!takings.run(new Taking(session.jobId(), ticket, paid.voucher(), nowS.getAsLong()))) {
       known.remove(session.jobId());
-      return repeat(desk.find(session.jobId()).orElse(session), ticket, paid, work);
+      return repeat(sessionService.find(session.jobId()).orElse(session), ticket, paid, work);
     }
     long began = System.nanoTime();
     try {
-      Done done = checked(SessionAnswers.join(desk.serve(session, paid, work)), work);
+      Done done = checked(SessionAnswers.join(sessionService.serve(session, paid, work)), work);
       return new Sold(session, done, System.nanoTime() - began);
     } catch (RuntimeException e) {
       boolean _ = takings.run(new Taking(session.jobId(), ticket, null, 0));
@@ -137,7 +137,7 @@ public final class SessionCounter {
       throw PaymentSessionService.gone(session);
     }
     Optional<Done> earlier =
-        session.tickets().isTaken(ticket) ? desk.repeat(session, paid, work) : Optional.empty();
+        session.tickets().isTaken(ticket) ? sessionService.repeat(session, paid, work) : Optional.empty();
     Done done = earlier.orElseThrow(() -> used(new Key(session.jobId(), ticket)));
     return new Sold(session, checked(done, work), 0);
   }
@@ -166,7 +166,7 @@ public final class SessionCounter {
       return session;
     }
     Session row =
-        desk.find(jobId)
+        sessionService.find(jobId)
             .orElseThrow(() ->
                 conflict("UNKNOWN_SESSION", "Open session " + JobIds.text(jobId) + " first."));
     if (row.state() != State.OPEN) {
@@ -197,7 +197,7 @@ public final class SessionCounter {
       throw unpaid(session, "insufficient_funds", "the session has " + session.funded());
     }
     Voucher voucher = new Voucher(session.jobId(), session.acceptor(), paid.cumulative());
-    Optional<Address> signer = Secp256k1.recover(voucher.digest(desk.domain()), paid.voucher());
+    Optional<Address> signer = Secp256k1.recover(voucher.digest(sessionService.domain()), paid.voucher());
     if (!signer.equals(Optional.of(session.consumer()))) {
       throw unpaid(session, "invalid_voucher_signature", "expected " + session.consumer());
     }

@@ -33,7 +33,7 @@ public final class SessionKeeper {
   private final Database database;
   private final Chain chain;
   private final PaymentCalls calls;
-  private final PaymentSessionService desk;
+  private final PaymentSessionService sessionService;
   private final SessionCounter counter;
   private final LongSupplier clockMs;
   private final Runnable wake;
@@ -43,14 +43,14 @@ public final class SessionKeeper {
       Database database,
       Chain chain,
       PaymentCalls calls,
-      PaymentSessionService desk,
+      PaymentSessionService sessionService,
       SessionCounter counter,
       LongSupplier clockMs,
       Runnable wake) {
     this.database = database;
     this.chain = chain;
     this.calls = calls;
-    this.desk = desk;
+    this.sessionService = sessionService;
     this.counter = counter;
     this.clockMs = clockMs;
     this.wake = wake;
@@ -64,7 +64,7 @@ public final class SessionKeeper {
     long nowS = chain.nowS();
     List<Owed> owed = new ArrayList<>();
     for (Session session : live) {
-      Session now = desk.opened(session);
+      Session now = sessionService.opened(session);
       if (now.state() == State.OPEN) {
         look(now, nowS, owed);
       }
@@ -93,7 +93,7 @@ public final class SessionKeeper {
     boolean usedUp = due.add(session.price()).compareTo(job.funded()) > 0;
     Signature voucher = session.voucher();
     if (nowS > job.closesAt()) {
-      owe("close/", session.jobId(), Outbox.Kind.EXPIRE, calls.close(session.jobId()));
+      enqueue("close/", session.jobId(), Outbox.Kind.EXPIRE, calls.close(session.jobId()));
     } else if (voucher != null
         && due.compareTo(job.paid()) > 0
         && (over || usedUp)
@@ -116,12 +116,12 @@ public final class SessionKeeper {
   private void claim(List<Owed> owed) {
     long nowMs = clockMs.getAsLong();
     long first = owed.getFirst().jobId();
-    owe("vouchers/" + nowMs + "/", first, Outbox.Kind.CLAIM_VOUCHERS, calls.claim(owed));
+    enqueue("vouchers/" + nowMs + "/", first, Outbox.Kind.CLAIM_VOUCHERS, calls.claim(owed));
     owedAtMs.values().removeIf(atMs -> nowMs - atMs > AGAIN_MS);
     owed.forEach(each -> owedAtMs.put(each.jobId(), nowMs));
   }
 
-  private void owe(
+  private void enqueue(
       String name, long jobId, Outbox.Kind kind, network.assay.coordinator.app.store.Call call) {
     boolean fresh =
         database.transaction(tx ->

@@ -39,22 +39,22 @@ import tools.jackson.databind.node.ObjectNode;
 public class BuyPage {
   private static final int OFFERS_MAX = 500;
 
-  private final OfferService desk;
+  private final OfferService offerService;
   private final QuoteService quotes;
   private final String image;
 
   /**
    * @param image the container image that the page suggests; empty for none
    */
-  public BuyPage(OfferService desk, QuoteService quotes, String image) {
-    this.desk = desk;
+  public BuyPage(OfferService offerService, QuoteService quotes, String image) {
+    this.offerService = offerService;
     this.quotes = quotes;
     this.image = image;
   }
 
   @GetMapping("/")
   String page(Model model) {
-    List<Shown> offers = desk.shown(MarketPage.OFFERS_MAX);
+    List<Shown> offers = offerService.shown(MarketPage.OFFERS_MAX);
     model.addAttribute("rentals", MarketPage.rentals(MarketRow.of(offers)));
     Map<String, String> classes = new TreeMap<>();
     offers.stream()
@@ -130,7 +130,7 @@ public class BuyPage {
     model.addAttribute("price", Money.text(quoted.order().amount()));
     model.addAttribute("validS", quoted.terms().validUntil() - quoted.nowS());
     model.addAttribute("device", quoted.offer().offer().device().hex());
-    desk.shown(OFFERS_MAX).stream()
+    offerService.shown(OFFERS_MAX).stream()
         .filter(shown -> shown.standing().offerHash().equals(quoted.offer().offerHash()))
         .findFirst()
         .ifPresent(shown -> model.addAttribute("node", Node.of(shown)));
@@ -139,7 +139,7 @@ public class BuyPage {
   private List<Node> nodes(JobSpec spec, Optional<Bytes32> deviceClass, QuoteService.Ask ask) {
     Bytes32 readiness = spec.readiness();
     Resources needs = Resources.of(spec);
-    return desk.shown(OFFERS_MAX).stream()
+    return offerService.shown(OFFERS_MAX).stream()
         .filter(shown -> Node.does(shown, readiness, deviceClass, ask.grade()))
         .filter(shown -> shown.standing().offer().price().compareTo(ask.priceMax()) <= 0)
         .filter(shown -> shown.standing().says().hardware().cards() >= ask.hardware().cards())

@@ -41,11 +41,11 @@ public class FiguresPages {
   /** The selectable time spans: their labels and lengths in days. */
   private static final Map<String, Long> SPANS = spans();
 
-  private final FiguresService desk;
+  private final FiguresService figuresService;
   private final Chain chain;
 
-  public FiguresPages(FiguresService desk, Chain chain) {
-    this.desk = desk;
+  public FiguresPages(FiguresService figuresService, Chain chain) {
+    this.figuresService = figuresService;
     this.chain = chain;
   }
 
@@ -60,12 +60,12 @@ public class FiguresPages {
 
   /** Resolves the "days" parameter to a time span. An unknown value selects the default. */
   private Asked span(Optional<String> days, Model model) {
-    Period newest = desk.period(Asked.NEWEST);
+    Period newest = figuresService.period(Asked.NEWEST);
     Optional<Long> chosen =
         SPANS.values().stream()
             .filter(each -> days.equals(Optional.of(each.toString())))
             .findFirst();
-    Period out = chosen.map(each -> desk.period(since(newest, each))).orElse(newest);
+    Period out = chosen.map(each -> figuresService.period(since(newest, each))).orElse(newest);
     model.addAttribute("period", out);
     model.addAttribute("spans", SPANS);
     model.addAttribute("days", chosen.orElse(30L));
@@ -83,7 +83,7 @@ public class FiguresPages {
   @GetMapping("/network")
   String network(@RequestParam("days") Optional<String> days, Model model) {
     Asked span = span(days, model);
-    Figures figures = desk.figures(span);
+    Figures figures = figuresService.figures(span);
     model.addAttribute("f", figures);
     List<Long> times = figures.steps().stream().map(Figures.Step::fromS).toList();
     long grainS = figures.span().stepS();
@@ -108,10 +108,10 @@ public class FiguresPages {
             1,
             time -> PageFormats.at(time, grainS),
             value -> PageFormats.money(java.math.BigInteger.valueOf(value))));
-    List<JobLine> jobs = desk.jobs(span, Optional.empty(), Optional.empty(), JOBS_SHOWN);
+    List<JobLine> jobs = figuresService.jobs(span, Optional.empty(), Optional.empty(), JOBS_SHOWN);
     model.addAttribute("jobs", jobs);
     model.addAttribute("plots", TelemetryPlots.of(figures));
-    model.addAttribute("reports", desk.reports(span, 1));
+    model.addAttribute("reports", figuresService.reports(span, 1));
     return "network";
   }
 
@@ -134,8 +134,8 @@ public class FiguresPages {
             asked.filter(text -> text.matches("[0-9]{1,9}")).map(Integer::parseInt).orElse(1),
             1,
             NODE_PAGES_MAX);
-    List<NodeLine> nodes = desk.nodes(span(days, model), page * NODES_SHOWN + 1);
-    long throughS = desk.period(Asked.NEWEST).through().atS();
+    List<NodeLine> nodes = figuresService.nodes(span(days, model), page * NODES_SHOWN + 1);
+    long throughS = figuresService.period(Asked.NEWEST).through().atS();
     model.addAttribute(
         "nodes",
         nodes.stream()
@@ -156,21 +156,21 @@ public class FiguresPages {
       Model model) {
     Address address = address(text);
     Asked span = span(days, model);
-    FiguresService.Device device = desk.device(span, address);
+    FiguresService.Device device = figuresService.device(span, address);
     List<DeviceHour> hours = device.hours().stream().limit(HOURS_SHOWN).toList();
     model.addAttribute("device", device);
     model.addAttribute(
         "audited",
-        desk.recent(
+        figuresService.recent(
             address,
             (tx, _) ->
                 new Audited(WindowLine.ofDevice(tx, address), AuditLine.ofDevice(tx, address))));
     Address provider = device.node().provider();
     model.addAttribute(
-        "endings", desk.recent(new EndingsOf(provider), (tx, _) -> RentalEndings.of(tx, provider)));
+        "endings", figuresService.recent(new EndingsOf(provider), (tx, _) -> RentalEndings.of(tx, provider)));
     model.addAttribute("hours", hours);
     model.addAttribute("plots", hours.isEmpty() ? List.of() : TelemetryPlots.of(hours));
-    model.addAttribute("jobs", desk.jobs(span, Optional.of(address), Optional.empty(), JOBS_SHOWN));
+    model.addAttribute("jobs", figuresService.jobs(span, Optional.of(address), Optional.empty(), JOBS_SHOWN));
     return "device";
   }
 

@@ -33,10 +33,10 @@ class PresenceTest {
 
   /** As a coordinator starts: it knows nothing of who was connected before. */
   private Presence fresh(ChangeNotifier notifier) {
-    OfferService desk = new OfferService(database, chain, () -> 7L);
-    Placer placer = new Placer(database, chain, desk, () -> 7L, Agents.NONE);
+    OfferService offerService = new OfferService(database, chain, () -> 7L);
+    Placer placer = new Placer(database, chain, offerService, () -> 7L, Agents.NONE);
     AcceptRequests asked = new AcceptRequests(Agents.NONE, database, placer, Duration.ofSeconds(2));
-    return new Presence(database, desk, asked, notifier, () -> 7L);
+    return new Presence(database, offerService, asked, notifier, () -> 7L);
   }
 
   private List<String> told(long jobId) {
@@ -49,10 +49,10 @@ class PresenceTest {
   @Test
   void aDeviceThatComesBackToAnotherLifeOfTheCoordinatorIsBackAllTheSame() {
     chain.balances.put(TestParties.CONSUMER.address(), BigInteger.valueOf(1_000));
-    OfferService desk = new OfferService(database, chain, () -> 7L);
-    TestParties.offers(chain, desk, 1, 10);
+    OfferService offerService = new OfferService(database, chain, () -> 7L);
+    TestParties.offers(chain, offerService, 1, 10);
     long job =
-        new OrderIntake(database, chain, desk, () -> 7L, () -> {})
+        new OrderIntake(database, chain, offerService, () -> 7L, () -> {})
             .submit(TestParties.submission(chain, TestParties.order(chain, 20, 5)))
             .jobId();
     database.transaction(tx ->

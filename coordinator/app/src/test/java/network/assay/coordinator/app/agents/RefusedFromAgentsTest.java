@@ -156,11 +156,11 @@ class RefusedFromAgentsTest {
   }
 
   private void refusedOffer(String name, Offer offer, Signature signature) {
-    OfferService desk = new OfferService(database, chain, () -> 7L);
-    assertThatThrownBy(() -> desk.put(offer, signature, "device", Set.of(TestParties.MODEL), 1))
+    OfferService offerService = new OfferService(database, chain, () -> 7L);
+    assertThatThrownBy(() -> offerService.put(offer, signature, "device", Set.of(TestParties.MODEL), 1))
         .as(name)
         .hasMessageContaining(name);
-    assertThat(desk.shown(10)).isEmpty();
+    assertThat(offerService.shown(10)).isEmpty();
   }
 
   @Test

@@ -37,7 +37,7 @@ public final class ApiApplication {
   public record Parts(
       Database database,
       Chain chain,
-      OfferService desk,
+      OfferService offerService,
       OrderIntake intake,
       QuoteService quotes,
       ChangeNotifier notifier,
@@ -50,7 +50,7 @@ public final class ApiApplication {
     public Parts(
         Database database,
         Chain chain,
-        OfferService desk,
+        OfferService offerService,
         OrderIntake intake,
         QuoteService quotes,
         ChangeNotifier notifier,
@@ -60,7 +60,7 @@ public final class ApiApplication {
       this(
           database,
           chain,
-          desk,
+          offerService,
           intake,
           quotes,
           notifier,
@@ -121,7 +121,7 @@ public final class ApiApplication {
             parts.database(),
             parts.chain(),
             parts.chain().deployment(),
-            parts.desk(),
+            parts.offerService(),
             parts.intake(),
             parts.quotes(),
             parts.notifier(),

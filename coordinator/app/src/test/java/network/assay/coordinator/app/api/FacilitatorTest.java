@@ -63,7 +63,7 @@ class FacilitatorTest {
   @TempDir private Path folder;
   private Database database;
   private OfferService offers;
-  private PaymentService desk;
+  private PaymentService paymentService;
   private ApiApplication.Running api;
   private boolean mining = true;
 
@@ -85,24 +85,24 @@ class FacilitatorTest {
             new QuoteService.Windows(600, 30, 60, 60),
             TestParties.COORDINATOR::sign);
     UnaryOperator<String> sentAs = key -> HASH;
-    desk =
+    paymentService =
         new PaymentService(
             database, chain, chain, quotes, Keccak.hashUtf8("secret"), () -> 7L, this::mine);
     PaidRequests paid =
         new PaidRequests(
-            desk,
+            paymentService,
             new PaymentFollower(
                 database,
                 chain,
                 chain,
                 intake,
-                desk,
+                paymentService,
                 new ResultChecks(
-                    database, new CommitteeViews(chain, Map::of), desk::heldSecret, () -> 7L),
+                    database, new CommitteeViews(chain, Map::of), paymentService::heldSecret, () -> 7L),
                 sentAs,
                 () -> 7L),
             Optional.empty(),
-            new Facilitator(database, chain, desk, sentAs, () -> 7L, this::mine, Duration.ZERO));
+            new Facilitator(database, chain, paymentService, sentAs, () -> 7L, this::mine, Duration.ZERO));
     api =
         ApiApplication.start(
             new ApiApplication.Parts(
@@ -352,8 +352,8 @@ class FacilitatorTest {
     byte[] header = JSON.writeValueAsBytes(payment.path("paymentPayload"));
     PaymentPayload paid = PaymentPayload.decode(Base64.getEncoder().encodeToString(header));
     Work work = Work.embeddings(TestParties.MODEL.hex(), List.of(text));
-    Bytes32 order = desk.take(paid, work, "somebody").orderHash();
-    assertThat(desk.take(paid, work, "somebody").orderHash()).as("the same again").isEqualTo(order);
+    Bytes32 order = paymentService.take(paid, work, "somebody").orderHash();
+    assertThat(paymentService.take(paid, work, "somebody").orderHash()).as("the same again").isEqualTo(order);
     return database
         .transaction(tx -> Outbox.find(tx, "pay/" + order.hex()))
         .flatMap(sent -> UptoPayment.moved(sent.call().data()))

@@ -34,7 +34,7 @@ public final class TestApi implements AutoCloseable {
   final FakeChain chain;
   final Database database = TestDatabase.empty();
   final StoredObjects objects;
-  private final OfferService desk;
+  private final OfferService offerService;
   private final HttpClient http = HttpClient.newHttpClient();
   private final ApiApplication.Running running;
 
@@ -49,21 +49,21 @@ public final class TestApi implements AutoCloseable {
 
   public TestApi(Path folder, Optional<Faucet> faucet, FakeChain chain) throws IOException {
     this.chain = chain;
-    desk = new OfferService(database, chain, () -> 7L);
+    offerService = new OfferService(database, chain, () -> 7L);
     objects = TestObjects.in(folder, database, OBJECT_BYTES_MAX);
-    running = ApiApplication.start(parts(database, chain, desk, objects), "127.0.0.1", 0, faucet);
+    running = ApiApplication.start(parts(database, chain, offerService, objects), "127.0.0.1", 0, faucet);
   }
 
   /** An interface that sells nothing over HTTP 402. */
   public static ApiApplication.Parts parts(
-      Database database, FakeChain chain, OfferService desk, StoredObjects objects) {
+      Database database, FakeChain chain, OfferService offerService, StoredObjects objects) {
     return new ApiApplication.Parts(
         database,
         chain,
-        desk,
-        new OrderIntake(database, chain, desk, () -> 7L, () -> {}),
+        offerService,
+        new OrderIntake(database, chain, offerService, () -> 7L, () -> {}),
         new QuoteService(
-            chain, desk, new QuoteService.Windows(600, 30, 60, 60), TestParties.COORDINATOR::sign),
+            chain, offerService, new QuoteService.Windows(600, 30, 60, 60), TestParties.COORDINATOR::sign),
         new ChangeNotifier(database),
         objects,
         false,
@@ -74,7 +74,7 @@ public final class TestApi implements AutoCloseable {
   public static TestApi selling(Path folder) throws IOException {
     TestApi api = new TestApi(folder, Optional.empty());
     api.chain.balances.put(TestParties.CONSUMER.address(), BigInteger.valueOf(1_000));
-    TestParties.offers(api.chain, api.desk, 1, 10);
+    TestParties.offers(api.chain, api.offerService, 1, 10);
     return api;
   }
 

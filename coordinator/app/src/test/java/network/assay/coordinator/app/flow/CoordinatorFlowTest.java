@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Test;
 class CoordinatorFlowTest {
   private final FakeChain chain = new PayingChain();
   private Database database;
-  private OfferService desk;
+  private OfferService offerService;
   private OrderIntake intake;
   private Placer placer;
   private JobKeeper keeper;
@@ -81,8 +81,8 @@ class CoordinatorFlowTest {
     database = TestDatabase.empty();
     restart();
     chain.balances.put(TestParties.CONSUMER.address(), BigInteger.valueOf(1_000));
-    TestParties.offers(chain, desk, 1, 10);
-    TestParties.offers(chain, desk, 2, 11);
+    TestParties.offers(chain, offerService, 1, 10);
+    TestParties.offers(chain, offerService, 2, 11);
   }
 
   /** What a new process has: the database and the chain. */
@@ -90,17 +90,17 @@ class CoordinatorFlowTest {
     lives++;
     database.transaction(
         tx -> tx.sql("UPDATE outbox SET claimed_until=now() - interval '1 s'").update());
-    desk = new OfferService(database, chain, () -> 7L);
-    desk.load();
-    placer = new Placer(database, chain, desk, () -> 7L, Agents.NONE);
+    offerService = new OfferService(database, chain, () -> 7L);
+    offerService.load();
+    placer = new Placer(database, chain, offerService, () -> 7L, Agents.NONE);
     intake =
         new OrderIntake(
-            database, chain, desk, () -> 7L, () -> {}, agents, OrderIntake.Storage.NONE);
-    keeper = new JobKeeper(database, chain, desk, placer, () -> 7L, () -> {}, 0);
+            database, chain, offerService, () -> 7L, () -> {}, agents, OrderIntake.Storage.NONE);
+    keeper = new JobKeeper(database, chain, offerService, placer, () -> 7L, () -> {}, 0);
   }
 
   private OutboxWorker worker() {
-    return new OutboxWorker(database, chain, chain, desk, placer, () -> 7L, "life " + lives);
+    return new OutboxWorker(database, chain, chain, offerService, placer, () -> 7L, "life " + lives);
   }
 
   private OrderIntake.Taken submit(long amount) {
@@ -353,7 +353,7 @@ class CoordinatorFlowTest {
     runUntilNothingIsDue(worker());
     assertThat(chain.executed)
         .containsExactly("open/" + JobIds.text(taken.jobId()) + "/" + TestParties.key(2).address());
-    assertThat(desk.size()).as("and is in nobody's way any more").isEqualTo(1);
+    assertThat(offerService.size()).as("and is in nobody's way any more").isEqualTo(1);
   }
 
   @Test
@@ -362,7 +362,7 @@ class CoordinatorFlowTest {
     assertThatThrownBy(() -> submit(20))
         .isInstanceOfSatisfying(
             RefusedException.class, r -> assertThat(r.reason()).isEqualTo("OPEN_WOULD_REVERT"));
-    assertThat(desk.size()).isEqualTo(2);
+    assertThat(offerService.size()).isEqualTo(2);
     assertThat(due()).isZero();
   }
 
@@ -387,7 +387,7 @@ class CoordinatorFlowTest {
 
   @Test
   void theNextAttemptAvoidsEverythingOfTheOwnerThatFailedWhileAnotherFits() throws Exception {
-    TestParties.offers(chain, desk, 3, 12, 0xb2);
+    TestParties.offers(chain, offerService, 3, 12, 0xb2);
     nextAttemptAfterSilenceJoins(3);
   }
 

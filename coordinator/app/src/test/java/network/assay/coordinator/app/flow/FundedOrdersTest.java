@@ -74,11 +74,11 @@ class FundedOrdersTest {
   @BeforeEach
   void aContractsOrder() {
     database = TestDatabase.empty();
-    OfferService desk = new OfferService(database, chain, () -> 7L);
-    Placer placer = new Placer(database, chain, desk, () -> 7L, Agents.NONE);
-    keeper = new JobKeeper(database, chain, desk, placer, () -> 7L, () -> {}, GAS);
-    intake = new OrderIntake(database, chain, desk, () -> 7L, () -> {});
-    TestParties.offers(chain, desk, 1, 10);
+    OfferService offerService = new OfferService(database, chain, () -> 7L);
+    Placer placer = new Placer(database, chain, offerService, () -> 7L, Agents.NONE);
+    keeper = new JobKeeper(database, chain, offerService, placer, () -> 7L, () -> {}, GAS);
+    intake = new OrderIntake(database, chain, offerService, () -> 7L, () -> {});
+    TestParties.offers(chain, offerService, 1, 10);
     order = order(CONTRACT, 0, GAS);
     hash = order.digest(chain.deployment().marketDomain());
     jobId = JobIds.of(hash, 1);

@@ -79,7 +79,7 @@ class MeteredFlowTest {
         }
       };
   private Database database;
-  private OfferService desk;
+  private OfferService offerService;
   private Placer placer;
   private OrderIntake intake;
   private TopUpService topUps;
@@ -88,14 +88,14 @@ class MeteredFlowTest {
   void start() {
     chain.seconds = Optional.of(market);
     database = TestDatabase.empty();
-    desk = new OfferService(database, chain, () -> 7L);
-    placer = new Placer(database, chain, desk, () -> 7L, agents);
+    offerService = new OfferService(database, chain, () -> 7L);
+    placer = new Placer(database, chain, offerService, () -> 7L, agents);
     intake =
         new OrderIntake(
-            database, chain, desk, () -> 7L, () -> {}, agents, OrderIntake.Storage.NONE);
+            database, chain, offerService, () -> 7L, () -> {}, agents, OrderIntake.Storage.NONE);
     topUps = new TopUpService(database, chain, () -> 7L, () -> {});
     chain.balances.put(TestParties.CONSUMER.address(), BigInteger.valueOf(1_000));
-    TestParties.offers(chain, desk, 1, 10);
+    TestParties.offers(chain, offerService, 1, 10);
     offersSeconds(1, 3);
     offersSeconds(2, 4);
   }
@@ -124,7 +124,7 @@ class MeteredFlowTest {
             Grade.ACCEPTED.bit(),
             1,
             o.expiry());
-    desk.put(
+    offerService.put(
         offer,
         offer.sign(terms(), TestParties.key(device)),
         "seconds " + device,
@@ -246,11 +246,11 @@ class MeteredFlowTest {
   }
 
   private void work() {
-    new OutboxWorker(database, chain, chain, desk, placer, () -> 7L, "one").step();
+    new OutboxWorker(database, chain, chain, offerService, placer, () -> 7L, "one").step();
   }
 
   private void workUntil(String what, BooleanSupplier done) {
-    OutboxWorker worker = new OutboxWorker(database, chain, chain, desk, placer, () -> 7L, "one");
+    OutboxWorker worker = new OutboxWorker(database, chain, chain, offerService, placer, () -> 7L, "one");
     Await.until(
         what,
         () -> {
@@ -281,9 +281,9 @@ class MeteredFlowTest {
       database.transaction(tx -> SessionRows.add(tx, session, 7));
     }
     market.active = 4; // The three sessions, and one job that is paid by the second.
-    TestParties.offers(chain, desk, 1, 9);
+    TestParties.offers(chain, offerService, 1, 9);
 
-    assertThat(desk.shown(10))
+    assertThat(offerService.shown(10))
         .filteredOn(shown -> shown.view().offer().unit() == Offer.FIXED)
         .extracting(shown -> shown.view().concurrentLeft())
         .containsExactly(3);
@@ -438,7 +438,7 @@ class MeteredFlowTest {
   void itIsClosedOnlyWhenNoVerdictIsTakenAnyMore() {
     long jobId = running();
     market.closesAt = chain.nowS + 130;
-    JobKeeper keeper = new JobKeeper(database, chain, desk, placer, () -> 7L, () -> {}, 0);
+    JobKeeper keeper = new JobKeeper(database, chain, offerService, placer, () -> 7L, () -> {}, 0);
     chain.nowS += 130;
     keeper.step();
     assertThat(owed(Outbox.Kind.EXPIRE)).isZero();
@@ -451,7 +451,7 @@ class MeteredFlowTest {
   @Test
   void aRestartKnowsBothOffersOfADeviceAndItsMeteredJobs() {
     long jobId = running();
-    assertThat(desk.size()).isEqualTo(1);
+    assertThat(offerService.size()).isEqualTo(1);
     OfferService fresh = new OfferService(database, chain, () -> 7L);
     fresh.load();
     assertThat(fresh.shown(9))

@@ -30,15 +30,15 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class QuotedRunWindowTest {
   private final FakeChain chain = new FakeChain();
-  private OfferService desk;
+  private OfferService offerService;
   private QuoteService quotes;
 
   @BeforeEach
   void start() {
-    desk = new OfferService(TestDatabase.empty(), chain, () -> 7L);
+    offerService = new OfferService(TestDatabase.empty(), chain, () -> 7L);
     quotes =
         new QuoteService(
-            chain, desk, new QuoteService.Windows(600, 30, 60, 60), TestParties.COORDINATOR::sign);
+            chain, offerService, new QuoteService.Windows(600, 30, 60, 60), TestParties.COORDINATOR::sign);
   }
 
   private void offer(int device, long durationMaxS) {
@@ -63,7 +63,7 @@ class QuotedRunWindowTest {
     Resources limits = Resources.NONE.with(Resource.GPUS, 1);
     Hardware hardware =
         new Hardware("", 1, true, 0, 0, Hardware.UNKNOWN.tee(), false, Set.of(), limits);
-    desk.put(
+    offerService.put(
         offer,
         offer.sign(chain.deployment().marketDomain(), key),
         "device " + device,

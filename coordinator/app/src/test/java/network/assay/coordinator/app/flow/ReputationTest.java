@@ -101,10 +101,10 @@ class ReputationTest {
 
   @Test
   void aDeviceThatNobodyKnowsGetsNoJobOfWhoAsksForARecord() {
-    OfferService desk = new OfferService(database, chain, () -> 7L);
-    TestParties.offers(chain, desk, 1, 10);
-    assertThat(desk.match(asking(500), chain.nowS)).isInstanceOf(Placement.NoMatch.class);
-    assertThat(desk.match(asking(0), chain.nowS)).isInstanceOf(Placement.Match.class);
+    OfferService offerService = new OfferService(database, chain, () -> 7L);
+    TestParties.offers(chain, offerService, 1, 10);
+    assertThat(offerService.match(asking(500), chain.nowS)).isInstanceOf(Placement.NoMatch.class);
+    assertThat(offerService.match(asking(0), chain.nowS)).isInstanceOf(Placement.Match.class);
     ended(10, JobState.REPORTED, VerdictCode.OK.code(), "JobReported");
     OfferService later = new OfferService(database, chain, () -> 7L);
     later.load();

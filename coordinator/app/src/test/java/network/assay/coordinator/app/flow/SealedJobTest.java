@@ -34,16 +34,16 @@ import org.junit.jupiter.api.Test;
 class SealedJobTest {
   private final FakeChain chain = new FakeChain();
   private Database database;
-  private OfferService desk;
+  private OfferService offerService;
   private QuoteService quotes;
 
   @BeforeEach
   void start() {
     database = TestDatabase.empty();
-    desk = new OfferService(database, chain, () -> 7L);
+    offerService = new OfferService(database, chain, () -> 7L);
     quotes =
         new QuoteService(
-            chain, desk, new QuoteService.Windows(600, 30, 60, 60), TestParties.COORDINATOR::sign);
+            chain, offerService, new QuoteService.Windows(600, 30, 60, 60), TestParties.COORDINATOR::sign);
     offers(1, 10, new ContainerNeeds(true, false, false));
     offers(2, 20, new ContainerNeeds(true, false, false));
   }
@@ -68,7 +68,7 @@ class SealedJobTest {
             t.nonce(),
             t.expiry());
     Signature signature = offer.sign(chain.deployment().marketDomain(), TestParties.key(device));
-    desk.put(
+    offerService.put(
         offer,
         signature,
         "device " + device,

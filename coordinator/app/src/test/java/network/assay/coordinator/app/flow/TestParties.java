@@ -71,17 +71,17 @@ public final class TestParties {
   }
 
   /** The device registers and puts its offer. */
-  public static void offers(FakeChain chain, OfferService desk, int device, long price) {
-    offers(chain, desk, device, price, 0xb1);
+  public static void offers(FakeChain chain, OfferService offerService, int device, long price) {
+    offers(chain, offerService, device, price, 0xb1);
   }
 
   /** The device of this owner registers and puts its offer. */
-  public static void offers(FakeChain chain, OfferService desk, int device, long price, int owner) {
+  public static void offers(FakeChain chain, OfferService offerService, int device, long price, int owner) {
     Address address = key(device).address();
     chain.devices.put(address, new Chain.Device(address(owner), true, DEVICE_CLASS));
     Offer offer = offer(device, price, chain.nowS + 10_000);
     Signature signature = offer.sign(chain.deployment().marketDomain(), key(device));
-    desk.put(offer, signature, "device " + device, Set.of(MODEL), 1);
+    offerService.put(offer, signature, "device " + device, Set.of(MODEL), 1);
   }
 
   public static Order order(FakeChain chain, long amount, long salt) {

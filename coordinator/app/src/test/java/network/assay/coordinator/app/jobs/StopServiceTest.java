@@ -40,7 +40,7 @@ class StopServiceTest {
   private final FakeChain chain = new FakeChain();
   private final JobProjection feed = new JobProjection((jobs, devices) -> {});
   private Database database;
-  private OfferService desk;
+  private OfferService offerService;
   private Placer placer;
   private JobKeeper keeper;
   private StopService stops;
@@ -50,14 +50,14 @@ class StopServiceTest {
   @BeforeEach
   void anOrderIsTaken() {
     database = TestDatabase.empty();
-    desk = new OfferService(database, chain, () -> 7L);
-    placer = new Placer(database, chain, desk, () -> 7L, Agents.NONE);
-    keeper = new JobKeeper(database, chain, desk, placer, () -> 7L, () -> {}, 0);
+    offerService = new OfferService(database, chain, () -> 7L);
+    placer = new Placer(database, chain, offerService, () -> 7L, Agents.NONE);
+    keeper = new JobKeeper(database, chain, offerService, placer, () -> 7L, () -> {}, 0);
     stops = new StopService(database, PayerSignatures.KEYS_ONLY, () -> 9L);
     chain.balances.put(TestParties.CONSUMER.address(), BigInteger.valueOf(1_000));
-    TestParties.offers(chain, desk, 1, 10);
+    TestParties.offers(chain, offerService, 1, 10);
     taken =
-        new OrderIntake(database, chain, desk, () -> 7L, () -> {})
+        new OrderIntake(database, chain, offerService, () -> 7L, () -> {})
             .submit(TestParties.submission(chain, TestParties.order(chain, 20, 5)));
   }
 

@@ -44,7 +44,7 @@ class DeviceConfirmationsTest {
 
   private final FakeChain chain = new FakeChain();
   private final Database database = TestDatabase.empty();
-  private OfferService desk;
+  private OfferService offerService;
   private DeviceConfirmations confirmations;
 
   private static ClassProfile profile(Bytes32 deviceClass) {
@@ -53,11 +53,11 @@ class DeviceConfirmationsTest {
 
   @BeforeEach
   void start() {
-    desk = new OfferService(database, chain, () -> 7L);
+    offerService = new OfferService(database, chain, () -> 7L);
     confirmations =
-        new DeviceConfirmations(database, chain, devices -> devices.forEach(desk::refresh));
-    TestParties.offers(chain, desk, 1, 90);
-    TestParties.offers(chain, desk, 2, 10);
+        new DeviceConfirmations(database, chain, devices -> devices.forEach(offerService::refresh));
+    TestParties.offers(chain, offerService, 1, 90);
+    TestParties.offers(chain, offerService, 2, 10);
   }
 
   private long slot() {
@@ -87,7 +87,7 @@ class DeviceConfirmationsTest {
   }
 
   private Placement match(HardwareAsk ask) {
-    return desk.match(
+    return offerService.match(
         new Request(
                 0,
                 Bytes32.ZERO,
@@ -212,6 +212,6 @@ class DeviceConfirmationsTest {
     }
     assertThat(isConfirmed()).as("its other GPUs meanwhile").isFalse();
     database.run(tx -> Jobs.vacate(tx, jobId));
-    desk.refresh(DEVICE);
+    offerService.refresh(DEVICE);
   }
 }

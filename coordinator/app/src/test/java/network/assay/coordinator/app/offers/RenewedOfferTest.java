@@ -30,11 +30,11 @@ class RenewedOfferTest {
         }
       };
   private final Database database = TestDatabase.empty();
-  private final OfferService desk = new OfferService(database, chain, () -> 1);
+  private final OfferService offerService = new OfferService(database, chain, () -> 1);
 
   @BeforeEach
   void offer() {
-    TestParties.offers(chain, desk, 1, 10);
+    TestParties.offers(chain, offerService, 1, 10);
   }
 
   private void renew(long nonce, long nowMs) {
@@ -54,7 +54,7 @@ class RenewedOfferTest {
             nonce,
             like.expiry());
     Signature signature = offer.sign(chain.deployment().marketDomain(), TestParties.key(1));
-    desk.put(offer, signature, "device", Set.of(), nowMs);
+    offerService.put(offer, signature, "device", Set.of(), nowMs);
   }
 
   @Test
@@ -73,7 +73,7 @@ class RenewedOfferTest {
   @Test
   void aRetiredDeviceIsRefusedAfterItsEvent() {
     chain.devices.remove(DEVICE);
-    desk.refresh(DEVICE);
+    offerService.refresh(DEVICE);
     assertThatThrownBy(() -> renew(2, 2)).hasMessageContaining("DEVICE_NOT_ACTIVE");
   }
 

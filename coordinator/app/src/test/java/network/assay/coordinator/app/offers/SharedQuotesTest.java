@@ -54,19 +54,19 @@ class SharedQuotesTest {
         0, Bytes32.ZERO, 0, Grade.SAMPLED, BigInteger.valueOf(20), 60, MODEL, Set.of());
   }
 
-  private Bytes32 quote(OfferService desk, String holder, int number) {
-    Match match = (Match) desk.quote(request(), holder, LIFE_MS, chain.nowS);
+  private Bytes32 quote(OfferService offerService, String holder, int number) {
+    Match match = (Match) offerService.quote(request(), holder, LIFE_MS, chain.nowS);
     Bytes32 digest = Keccak.hashUtf8("quote " + number);
-    desk.remember(Offer.FIXED, digest, match.hold().orElseThrow());
+    offerService.remember(Offer.FIXED, digest, match.hold().orElseThrow());
     return digest;
   }
 
-  private Placement ask(OfferService desk) {
-    return desk.match(request(), chain.nowS);
+  private Placement ask(OfferService offerService) {
+    return offerService.match(request(), chain.nowS);
   }
 
-  private static Placement pay(OfferService desk, Bytes32 quote, long nowS) {
-    return desk.matchAndTake(Address.ZERO, request(), quote, nowS, offer -> {});
+  private static Placement pay(OfferService offerService, Bytes32 quote, long nowS) {
+    return offerService.matchAndTake(Address.ZERO, request(), quote, nowS, offer -> {});
   }
 
   @Test

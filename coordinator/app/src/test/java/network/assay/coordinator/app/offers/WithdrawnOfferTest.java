@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class WithdrawnOfferTest {
   private final FakeChain chain = new FakeChain();
   private final Database database = TestDatabase.empty();
-  private final OfferService desk = new OfferService(database, chain, () -> 7L);
+  private final OfferService offerService = new OfferService(database, chain, () -> 7L);
 
   private void put(int concurrentMax, long nonce) {
     Offer like = TestParties.offer(1, 10, chain.nowS + 600);
@@ -36,24 +36,24 @@ class WithdrawnOfferTest {
             nonce,
             like.expiry());
     Signature signature = offer.sign(chain.deployment().marketDomain(), TestParties.key(1));
-    desk.put(offer, signature, "device", Set.of(), 1);
+    offerService.put(offer, signature, "device", Set.of(), 1);
   }
 
   @Test
   void anOfferForNoJobsWithdrawsTheDeviceUntilItsNextOffer() {
-    TestParties.offers(chain, desk, 1, 10);
+    TestParties.offers(chain, offerService, 1, 10);
     OfferService other = new OfferService(database, chain, () -> 7L);
     other.load();
 
     put(0, 2);
     other.reload(TestParties.key(1).address());
-    assertThat(desk.size()).isZero();
+    assertThat(offerService.size()).isZero();
     assertThat(other.size()).as("at another coordinator").isZero();
-    desk.load();
-    assertThat(desk.size()).as("after a restart").isZero();
+    offerService.load();
+    assertThat(offerService.size()).as("after a restart").isZero();
     assertThatThrownBy(() -> put(4, 1)).hasMessageContaining("STALE_NONCE");
 
     put(4, 3);
-    assertThat(desk.size()).isOne();
+    assertThat(offerService.size()).isOne();
   }
 }

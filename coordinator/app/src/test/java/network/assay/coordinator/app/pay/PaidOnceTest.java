@@ -72,7 +72,7 @@ class PaidOnceTest {
             offers,
             new QuoteService.Windows(600, 30, 60, 60),
             TestParties.COORDINATOR::sign);
-    PaymentService desk =
+    PaymentService paymentService =
         new PaymentService(
             database, chain, chain, quotes, Keccak.hashUtf8("secret"), () -> 7L, () -> {});
     PaymentSessionService sessions =
@@ -90,18 +90,18 @@ class PaidOnceTest {
             chain,
             chain,
             intake,
-            desk,
+            paymentService,
             new ResultChecks(
-                database, new CommitteeViews(chain, Map::of), desk::heldSecret, () -> 7L),
+                database, new CommitteeViews(chain, Map::of), paymentService::heldSecret, () -> 7L),
             _ -> HASH,
             () -> 7L);
     paid =
         new PaidRequests(
-            desk,
+            paymentService,
             follower,
             Optional.of(
                 new PaidSessions(sessions, new SessionCounter(database, sessions, () -> 7L))),
-            new Facilitator(database, chain, desk, _ -> HASH, () -> 7L, () -> {}, Duration.ZERO),
+            new Facilitator(database, chain, paymentService, _ -> HASH, () -> 7L, () -> {}, Duration.ZERO),
             new PaidRequests.Timeouts(Duration.ZERO, Duration.ZERO));
   }
 

@@ -43,7 +43,7 @@ class AcceptRequestsTest {
   private final List<Address> asked = Collections.synchronizedList(new ArrayList<>());
   private final Set<Address> lookedUp = Collections.synchronizedSet(new HashSet<>());
   private Database database;
-  private OfferService desk;
+  private OfferService offerService;
   private Placer placer;
 
   private final Agents agents =
@@ -63,11 +63,11 @@ class AcceptRequestsTest {
   @BeforeEach
   void twoDevicesOffer() {
     database = TestDatabase.empty();
-    desk = new OfferService(database, chain, () -> 7L);
-    placer = new Placer(database, chain, desk, () -> 7L, Agents.NONE);
+    offerService = new OfferService(database, chain, () -> 7L);
+    placer = new Placer(database, chain, offerService, () -> 7L, Agents.NONE);
     chain.balances.put(TestParties.CONSUMER.address(), java.math.BigInteger.valueOf(1_000));
-    TestParties.offers(chain, desk, 1, 10);
-    TestParties.offers(chain, desk, 2, 11);
+    TestParties.offers(chain, offerService, 1, 10);
+    TestParties.offers(chain, offerService, 2, 11);
     connected.addAll(List.of(FIRST, SECOND));
   }
 
@@ -77,7 +77,7 @@ class AcceptRequestsTest {
 
   private OrderIntake.Taken submit(AcceptRequests devices) {
     return new OrderIntake(
-            database, chain, desk, () -> 7L, () -> {}, devices, OrderIntake.Storage.NONE)
+            database, chain, offerService, () -> 7L, () -> {}, devices, OrderIntake.Storage.NONE)
         .submit(TestParties.submission(chain, TestParties.order(chain, 20, 5)));
   }
 
@@ -87,7 +87,7 @@ class AcceptRequestsTest {
 
   /** A row that somebody looks at in that moment is skipped, and sent by the next step. */
   private void sendAll() throws InterruptedException {
-    OutboxWorker worker = new OutboxWorker(database, chain, chain, desk, placer, () -> 7L, "us");
+    OutboxWorker worker = new OutboxWorker(database, chain, chain, offerService, placer, () -> 7L, "us");
     Await.until(
         "a step that sends the request",
         () -> {
@@ -116,7 +116,7 @@ class AcceptRequestsTest {
     assertThat(asked).containsExactly(FIRST);
     devices.answered(taken.jobId(), FIRST, false);
     Await.until("both devices to be asked", () -> asked.equals(List.of(FIRST, SECOND)));
-    TestParties.offers(chain, desk, 3, 12);
+    TestParties.offers(chain, offerService, 3, 12);
     connected.add(TestParties.key(3).address());
     devices.hungUp(SECOND);
     Await.until("a third request", () -> asked.size() == 3);
@@ -157,12 +157,12 @@ class AcceptRequestsTest {
     awaitUnfunded(jobId, "this agent is being drained");
     Await.until(
         "both devices to be free",
-        () -> desk.shown(10).stream().allMatch(shown -> shown.view().concurrentLeft() == 4));
+        () -> offerService.shown(10).stream().allMatch(shown -> shown.view().concurrentLeft() == 4));
   }
 
   @Test
   void aDeclineAfterTheSilenceStillKeepsTheOrderUnfunded() throws Exception {
-    desk.hungUp(SECOND);
+    offerService.hungUp(SECOND);
     long jobId = submit(devices(LONG)).jobId();
     devices(LONG).declined(jobId, FIRST, "UNUSABLE_INPUT: NOT_UTF8"); // It follows no round.
     awaitUnfunded(jobId, "NOT_UTF8");
@@ -182,7 +182,7 @@ class AcceptRequestsTest {
 
   @Test
   void aFailedCallIsNoDecline() throws Exception {
-    desk.hungUp(SECOND);
+    offerService.hungUp(SECOND);
     long jobId = submit(devices(LONG)).jobId();
     devices(LONG).declined(jobId, FIRST, "coordinator: UNAVAILABLE the database is not responding");
     sendAll();
@@ -215,19 +215,19 @@ class AcceptRequestsTest {
 
   @Test
   void aMachineThatHungUpGetsNothingUntilItIsHeardOf() {
-    desk.hungUp(FIRST);
-    desk.refresh(FIRST); // whatever the chain says of it
+    offerService.hungUp(FIRST);
+    offerService.refresh(FIRST); // whatever the chain says of it
     assertThat(deviceOf(submit(devices(LONG)).jobId())).isEqualTo(SECOND);
-    desk.hungUp(SECOND);
+    offerService.hungUp(SECOND);
     assertThatThrownBy(() ->
-            new OrderIntake(database, chain, desk, () -> 7L, () -> {})
+            new OrderIntake(database, chain, offerService, () -> 7L, () -> {})
                 .submit(TestParties.submission(chain, TestParties.order(chain, 20, 6))))
         .isInstanceOfSatisfying(
             RefusedException.class, r -> assertThat(r.reason()).isEqualTo("NO_OFFER"));
-    assertThat(desk.heard(FIRST)).isTrue();
-    assertThat(desk.heard(FIRST)).isFalse();
+    assertThat(offerService.heard(FIRST)).isTrue();
+    assertThat(offerService.heard(FIRST)).isFalse();
     long again =
-        new OrderIntake(database, chain, desk, () -> 7L, () -> {})
+        new OrderIntake(database, chain, offerService, () -> 7L, () -> {})
             .submit(TestParties.submission(chain, TestParties.order(chain, 20, 7)))
             .jobId();
     assertThat(deviceOf(again)).isEqualTo(FIRST);

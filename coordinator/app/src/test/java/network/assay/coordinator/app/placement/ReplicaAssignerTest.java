@@ -65,20 +65,20 @@ class ReplicaAssignerTest {
   @BeforeEach
   void start() {
     database = TestDatabase.empty();
-    OfferService desk = new OfferService(database, chain, () -> 7L);
-    Placer placer = new Placer(database, chain, desk, () -> 7L, Agents.NONE);
-    keeper = new JobKeeper(database, chain, desk, placer, () -> 7L, () -> {}, 0);
-    intake = new OrderIntake(database, chain, desk, () -> 7L, () -> {});
+    OfferService offerService = new OfferService(database, chain, () -> 7L);
+    Placer placer = new Placer(database, chain, offerService, () -> 7L, Agents.NONE);
+    keeper = new JobKeeper(database, chain, offerService, placer, () -> 7L, () -> {}, 0);
+    intake = new OrderIntake(database, chain, offerService, () -> 7L, () -> {});
     quotes =
         new QuoteService(
-            chain, desk, new QuoteService.Windows(600, 30, 60, 60), TestParties.COORDINATOR::sign);
+            chain, offerService, new QuoteService.Windows(600, 30, 60, 60), TestParties.COORDINATOR::sign);
     chain.balances.put(TestParties.CONSUMER.address(), BigInteger.valueOf(1_000));
     for (int device = 1; device <= OWNERS + 1; device++) {
-      offers(desk, device, Math.min(device, OWNERS)); // the last owner has two devices
+      offers(offerService, device, Math.min(device, OWNERS)); // the last owner has two devices
     }
   }
 
-  private void offers(OfferService desk, int device, int owner) {
+  private void offers(OfferService offerService, int device, int owner) {
     Address address = TestParties.key(device).address();
     chain.devices.put(
         address, new Chain.Device(TestParties.address(owner), true, TestParties.DEVICE_CLASS));
@@ -97,7 +97,7 @@ class ReplicaAssignerTest {
             Grade.REPLICATED.bit(),
             t.nonce(),
             t.expiry());
-    desk.put(
+    offerService.put(
         offer,
         offer.sign(market, TestParties.key(device)),
         "device " + device,

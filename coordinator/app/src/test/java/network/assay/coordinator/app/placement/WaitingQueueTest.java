@@ -36,7 +36,7 @@ class WaitingQueueTest {
   private final FakeChain chain = new FakeChain();
   private final JobProjection feed = new JobProjection((jobs, devices) -> {});
   private Database database;
-  private OfferService desk;
+  private OfferService offerService;
   private JobKeeper keeper;
   private long ms = 1_000_000;
   private int logIndex;
@@ -44,9 +44,9 @@ class WaitingQueueTest {
   @BeforeEach
   void start() {
     database = TestDatabase.empty();
-    desk = new OfferService(database, chain, () -> ms);
-    Placer placer = new Placer(database, chain, desk, () -> ms, Agents.NONE);
-    keeper = new JobKeeper(database, chain, desk, placer, () -> ms, () -> {}, 0);
+    offerService = new OfferService(database, chain, () -> ms);
+    Placer placer = new Placer(database, chain, offerService, () -> ms, Agents.NONE);
+    keeper = new JobKeeper(database, chain, offerService, placer, () -> ms, () -> {}, 0);
   }
 
   private Bytes32 submit(OrderIntake intake, Secp256k1.PrivateKey consumer, long salt) {
@@ -134,8 +134,8 @@ class WaitingQueueTest {
 
   /** Three orders of one consumer, then one of another; all four wait, no node is there. */
   private Map<String, Long> fourWait() {
-    TestParties.offers(chain, desk, 1, 10);
-    OrderIntake intake = new OrderIntake(database, chain, desk, () -> ms, () -> {});
+    TestParties.offers(chain, offerService, 1, 10);
+    OrderIntake intake = new OrderIntake(database, chain, offerService, () -> ms, () -> {});
     Map<String, Bytes32> orders = new LinkedHashMap<>();
     orders.put("a1", submit(intake, TestParties.key(201), 1));
     orders.put("a2", submit(intake, TestParties.key(201), 2));
@@ -169,7 +169,7 @@ class WaitingQueueTest {
     Map<String, Long> jobs = fourWait();
     List<String> turns = told(jobs);
     chain.active.put(TestParties.key(2).address(), 2); // of four
-    TestParties.offers(chain, desk, 2, 11, 0xb2);
+    TestParties.offers(chain, offerService, 2, 11, 0xb2);
     keeper.step();
     assertThat(joining()).containsExactlyInAnyOrder(jobs.get(turns.get(0)), jobs.get(turns.get(1)));
     assertThat(place(jobs.get(turns.get(2))).position()).isZero();
@@ -188,7 +188,7 @@ class WaitingQueueTest {
     });
     keeper.step();
     assertThat(place(jobs.get("a1")).position()).isZero();
-    TestParties.offers(chain, desk, 2, 11, 0xb2);
+    TestParties.offers(chain, offerService, 2, 11, 0xb2);
     keeper.step();
     assertThat(joining()).hasSize(3).doesNotContain(jobs.get("b1"));
   }

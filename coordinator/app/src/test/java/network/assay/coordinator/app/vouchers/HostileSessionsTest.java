@@ -156,13 +156,13 @@ class HostileSessionsTest {
     FakeChain chain = new FakeChain();
     chain.seconds = Optional.of(new FakeMetered());
     Device device = new Device(seed);
-    PaymentSessionService desk =
+    PaymentSessionService sessionService =
         new PaymentSessionService(
             database, chain, device, BigInteger.ZERO, (_, _) -> {}, () -> 0, () -> {});
     List<SessionCounter> coordinators =
         List.of(
-            new SessionCounter(database, desk, () -> 0),
-            new SessionCounter(database, desk, () -> 0));
+            new SessionCounter(database, sessionService, () -> 0),
+            new SessionCounter(database, sessionService, () -> 0));
     for (int i = 0; i < SESSIONS; i++) {
       Session session = session(i);
       database.transaction(tx -> SessionRows.add(tx, session, 0));

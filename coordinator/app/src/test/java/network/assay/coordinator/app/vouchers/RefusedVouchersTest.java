@@ -71,10 +71,10 @@ class RefusedVouchersTest {
   void open() {
     database = TestDatabase.empty();
     chain.seconds = Optional.of(new FakeMetered());
-    PaymentSessionService desk =
+    PaymentSessionService sessionService =
         new PaymentSessionService(
             database, chain, new Device(), BigInteger.ZERO, (_, _) -> {}, () -> 0, () -> {});
-    counter = new SessionCounter(database, desk, () -> nowS);
+    counter = new SessionCounter(database, sessionService, () -> nowS);
     Session session =
         new Session(
             JOB,

@@ -59,7 +59,7 @@ public class SmallSessionsTest {
     Database database = TestDatabase.empty();
     FakeChain chain = new FakeChain();
     chain.seconds = Optional.of(new FakeMetered());
-    PaymentSessionService desk =
+    PaymentSessionService sessionService =
         new PaymentSessionService(
             database,
             chain,
@@ -71,7 +71,7 @@ public class SmallSessionsTest {
             () -> 0,
             () -> {});
     Requirements terms =
-        desk.price(TestParties.CONSUMER.address(), TestParties.MODEL).orElseThrow();
+        sessionService.price(TestParties.CONSUMER.address(), TestParties.MODEL).orElseThrow();
     assertThat(terms.extra("minDeposit")).isEqualTo(LEAST.toString());
     Order offered =
         Order.fromWords(Hex.decode(terms.extra("order"), 32 * Order.TYPE.fields().size()));
@@ -82,7 +82,7 @@ public class SmallSessionsTest {
     Order small = Order.fromWords(Order.TYPE.wordsFromText(members));
     SessionPayment payment =
         new SessionPayment(
-            JobIds.metered(small.digest(desk.domain()), 1),
+            JobIds.metered(small.digest(sessionService.domain()), 1),
             BigInteger.valueOf(PRICE),
             Signature.NONE,
             Optional.of(
@@ -91,7 +91,7 @@ public class SmallSessionsTest {
                     BigInteger.valueOf(small.orderDeadline()),
                     Signature.NONE,
                     Optional.empty())));
-    assertThatThrownBy(() -> desk.open(payment, TestParties.MODEL))
+    assertThatThrownBy(() -> sessionService.open(payment, TestParties.MODEL))
         .isInstanceOf(Unpaid.class)
         .hasMessageContaining("expected at least 80000 in escrow, got 79999");
     List<Outbox.Entry> owed = database.transaction(tx -> DueEntries.of(tx, 10));

@@ -37,11 +37,11 @@ class OverturnedVerdictTest {
   @BeforeEach
   void report() {
     database = TestDatabase.empty();
-    OfferService desk = new OfferService(database, chain, () -> 7L);
-    TestParties.offers(chain, desk, 1, 800_000);
+    OfferService offerService = new OfferService(database, chain, () -> 7L);
+    TestParties.offers(chain, offerService, 1, 800_000);
     chain.balances.put(TestParties.CONSUMER.address(), BigInteger.valueOf(1_000_000));
     job =
-        new OrderIntake(database, chain, desk, () -> 7L, () -> {})
+        new OrderIntake(database, chain, offerService, () -> 7L, () -> {})
             .submit(TestParties.submission(chain, TestParties.order(chain, 800_000, 5)));
     happens(
         "JobFunded",

@@ -39,7 +39,7 @@ record MergedModel(Manifest manifest, BaseDistance distance, double band) {
   /** Writes the merged files to {@code folder}, and converts them to GGUF. */
   static MergedModel converted(
       FineTuning tuning, Path adapter, Path folder, Consumer<String> progress) throws IOException {
-    ModelImport models = new ModelImport(ModelStore.standard());
+    ModelImport models = new ModelImport(ModelStore.defaults());
     LocalModel base = models.run(tuning.base(), Optional.empty(), progress);
     Manifest.Source source = base.manifest().source();
     Hub hub = new Hub(System.getenv());
@@ -70,7 +70,7 @@ record MergedModel(Manifest manifest, BaseDistance distance, double band) {
       ListingOptions options,
       Consumer<String> progress)
       throws IOException {
-    CheckpointListing listing = ModelStore.standard().checkpoints();
+    CheckpointListing listing = ModelStore.defaults().checkpoints();
     PublishedFiles base = PublishedFiles.of(listing.hub(), tuning.base(), progress);
     merge(base.download(listing.hub(), progress), adapter, folder, progress);
     Manifest manifest = listing.calibrate(folder.toString(), options, progress).manifest();

@@ -63,7 +63,7 @@ public record TunedModels(ProgramMarket market, OwnTransaction wallet) {
   private boolean staysCheckpoint(FineTuning tuning, Consumer<String> progress) {
     return listedBase(tuning)
         .map(base -> base.modelKind().isUsedAsPublished())
-        .orElseGet(() -> !new ModelImport(ModelStore.standard()).converts(tuning.base(), progress));
+        .orElseGet(() -> !new ModelImport(ModelStore.defaults()).converts(tuning.base(), progress));
   }
 
   private Optional<Manifest> listedBase(FineTuning tuning) {

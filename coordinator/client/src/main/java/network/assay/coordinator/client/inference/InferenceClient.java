@@ -386,7 +386,7 @@ public final class InferenceClient implements AutoCloseable {
     InstantSource clock = InstantSource.system();
     List<Workload> workloads = Workloads.all();
     Function<Manifest, LocalModel> tokenizers =
-        manifest -> ModelStore.standard().loadTokenizer(manifest, _ -> {});
+        manifest -> ModelStore.defaults().loadTokenizer(manifest, _ -> {});
 
     private Builder(URI coordinator, Deployment deployment, EcdsaSigner wallet, Path folder) {
       this.coordinator = coordinator;

@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 /** The deployed contracts, read and written for one provider. */
 public final class ContractsChain implements Chain {
   private static final Logger LOG = LoggerFactory.getLogger(ContractsChain.class);
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(1);
 
   private final RpcEndpoints rpc;
   private final AssayContracts contracts;
@@ -78,7 +78,7 @@ public final class ContractsChain implements Chain {
     this.escrowCovered =
         rpc.watch(List.of(contracts.deployment().stake()), () -> contracts.escrowCovered(provider));
     this.waitingPauseS = WaitingPause.of(contracts);
-    this.transactions = new ChainTransactions(sender, PATIENCE);
+    this.transactions = new ChainTransactions(sender, TRANSACTION_TIMEOUT);
     this.metered =
         contracts
             .deployment()

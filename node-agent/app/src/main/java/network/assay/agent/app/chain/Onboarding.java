@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /** Registers a device and stakes for it. A restart with the same settings sends nothing. */
 public final class Onboarding {
   private static final Logger LOG = LoggerFactory.getLogger(Onboarding.class);
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(2);
   private static final long REGISTRATION_VALID_S = 3_600;
 
   private final AssayContracts contracts;
@@ -37,7 +37,7 @@ public final class Onboarding {
     this.contracts = contracts;
     this.provider = provider;
     this.deviceKey = deviceKey;
-    this.transactions = new ChainTransactions(sender, PATIENCE);
+    this.transactions = new ChainTransactions(sender, TRANSACTION_TIMEOUT);
   }
 
   /**

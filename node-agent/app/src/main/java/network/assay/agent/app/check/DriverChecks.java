@@ -147,7 +147,7 @@ public final class DriverChecks {
   public static boolean machineHasGpu() {
     try {
       return GpuDriver.hasNvidiaCard(Path.of("/sys/bus/pci/devices"))
-          || Cdi.standard().names().stream().anyMatch(name -> name.startsWith("nvidia.com/gpu="));
+          || Cdi.defaults().names().stream().anyMatch(name -> name.startsWith("nvidia.com/gpu="));
     } catch (IOException _) {
       return false;
     }

@@ -89,7 +89,7 @@ public record EngineChecks(
     progress.accept("Testing the " + check + ".");
     EngineOptions options = config.engine().with(gpus.assign(chat));
     try {
-      LocalModel model = ModelStore.standard().load(manifest, progress);
+      LocalModel model = ModelStore.defaults().load(manifest, progress);
       try (Engine engine = Engines.open(model, options)) {
         if (!(engine instanceof ChatEngine started)) {
           return Finding.good(check, "it starts on " + engine.hardware());

@@ -53,7 +53,7 @@ public final class VendorCollateral {
 
   private List<String> fetch(Set<Need> needs, Instant now) {
     List<String> problems = new ArrayList<>();
-    try (ServiceHttp http = new ServiceHttp(Backoff.standard())) {
+    try (ServiceHttp http = new ServiceHttp(Backoff.defaults())) {
       List<Question> questions = new ArrayList<>();
       new EvidenceQuestions(http, vendors, () -> now).of(needs, "this machine", questions);
       for (Question question : questions) {

@@ -36,7 +36,7 @@ public final class AgentLoop implements AutoCloseable {
    * @param retry the interval at which the other tasks repeat or retry
    */
   public record Rhythm(Duration tick, Duration look, Duration retry) {
-    public static Rhythm standard() {
+    public static Rhythm defaults() {
       return new Rhythm(Duration.ofMillis(100), Duration.ofMillis(500), Duration.ofSeconds(1));
     }
   }

@@ -48,9 +48,9 @@ public final class GrpcChallenges {
   }
 
   private OracleChallengeGrpc.OracleChallengeBlockingV2Stub stub(
-      Committee committee, Address oracle, int patienceS) throws PortException {
+      Committee committee, Address oracle, int timeoutS) throws PortException {
     return OracleChallengeGrpc.newBlockingV2Stub(oracles.channel(committee, oracle))
-        .withDeadlineAfter(patienceS, TimeUnit.SECONDS);
+        .withDeadlineAfter(timeoutS, TimeUnit.SECONDS);
   }
 
   /** Waits until the oracle challenges this device, and throws if it does not in time. */

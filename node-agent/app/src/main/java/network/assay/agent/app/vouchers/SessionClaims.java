@@ -18,7 +18,7 @@ final class SessionClaims {
   private static final Logger LOG = LoggerFactory.getLogger(SessionClaims.class);
 
   /** The agent leaves the first 1/2 of the claim period to the coordinator. */
-  private static final int PATIENCE = 2;
+  private static final int CLAIM_PERIOD_DIVISOR = 2;
 
   private final SessionBook book;
   private final RateCalls market;
@@ -45,7 +45,7 @@ final class SessionClaims {
         }
         continue;
       }
-      if (nowS > job.runUntil() + (job.closesAt() - job.runUntil()) / PATIENCE) {
+      if (nowS > job.runUntil() + (job.closesAt() - job.runUntil()) / CLAIM_PERIOD_DIVISOR) {
         claim(owed);
       }
     }

@@ -49,16 +49,16 @@ class DrainedOfferTest {
 
   @Test
   void drainingWithdrawsTheOfferOnceAStartAndUndoingPublishesANewOne() throws PortException {
-    OfferPublisher desk = started();
-    desk.renew(FakeNet.START_S);
+    OfferPublisher publisher = started();
+    publisher.renew(FakeNet.START_S);
     draining.set(true);
-    desk.renew(FakeNet.START_S);
-    desk.renew(FakeNet.START_S);
-    assertThat(desk.standing(FakeNet.START_S)).isEmpty();
+    publisher.renew(FakeNet.START_S);
+    publisher.renew(FakeNet.START_S);
+    assertThat(publisher.standing(FakeNet.START_S)).isEmpty();
 
     started().renew(FakeNet.START_S);
     draining.set(false);
-    desk.renew(FakeNet.START_S);
+    publisher.renew(FakeNet.START_S);
 
     assertThat(net.offers)
         .extracting(offer -> offer.message().concurrentMax())

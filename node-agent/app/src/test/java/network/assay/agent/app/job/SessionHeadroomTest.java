@@ -34,7 +34,7 @@ class SessionHeadroomTest {
             Offer.FIXED,
             Optional.empty(),
             Optional.empty());
-    OfferPublisher desk =
+    OfferPublisher publisher =
         new OfferPublisher(
                 terms,
                 new DeviceSigner(net.deviceKey, net.market, (_, _) -> {}),
@@ -51,7 +51,7 @@ class SessionHeadroomTest {
     for (long[] round : rounds) {
       net.meteredJobs = round[0];
       running.set(round[1]);
-      desk.renew(FakeNet.START_S);
+      publisher.renew(FakeNet.START_S);
     }
     assertThat(net.offers)
         .extracting(offer -> offer.message().concurrentMax())

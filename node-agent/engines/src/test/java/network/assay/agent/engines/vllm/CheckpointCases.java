@@ -93,7 +93,7 @@ abstract class CheckpointCases {
         CheckpointListing.Report.read(Path.of("src/test/resources/granite-calibration.json"))
             .manifest();
     try {
-      model = ModelStore.standard().load(manifest, System.out::println);
+      model = ModelStore.defaults().load(manifest, System.out::println);
     } catch (ModelException e) {
       Assumptions.abort("The model hub is not available: " + e.getMessage());
     }
@@ -102,7 +102,7 @@ abstract class CheckpointCases {
     engine = Engines.chat(model, options(HONEST));
     auditor = new CheckpointAuditor(model, server(REFERENCE), _ -> {});
     coordinator =
-        Workloads.of(manifest).openCodec(ModelStore.standard().loadTokenizer(manifest, _ -> {}));
+        Workloads.of(manifest).openCodec(ModelStore.defaults().loadTokenizer(manifest, _ -> {}));
   }
 
   @BeforeEach

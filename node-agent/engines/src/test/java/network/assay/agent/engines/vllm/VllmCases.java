@@ -79,7 +79,7 @@ abstract class VllmCases {
     assumeTrue(LlamaInstallation.find().isPresent(), "llama.cpp is not installed");
     try {
       model =
-          new ModelImport(ModelStore.standard())
+          new ModelImport(ModelStore.defaults())
               .run(Recording.MODEL + "@" + REVISION, Optional.empty(), _ -> {});
     } catch (ModelException e) {
       assumeTrue(

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** Compiles kernels by running NVIDIA's nvcc as a separate process. */
 record Nvcc(Path program) implements PtxCompiler {
-  private static final int PATIENCE_S = 120;
+  private static final int TIMEOUT_S = 120;
 
   static Optional<PtxCompiler> find() {
     String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
@@ -49,8 +49,8 @@ record Nvcc(Path program) implements PtxCompiler {
     Process process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
-      if (!process.waitFor(PATIENCE_S, TimeUnit.SECONDS)) {
-        throw new EngineException(program + " timed out after " + PATIENCE_S + " s.");
+      if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
+        throw new EngineException(program + " timed out after " + TIMEOUT_S + " s.");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -37,7 +37,7 @@ public final class Sandboxes {
 
   private static Sandbox podman(
       ContainerHome home, PodmanSetup setup, Optional<EgressPolicy> egress) throws IOException {
-    return new ContainerRuns(home, new PodmanEngine(home, setup, Cdi.standard()), egress);
+    return new ContainerRuns(home, new PodmanEngine(home, setup, Cdi.defaults()), egress);
   }
 
   /** Whether podman is installed, and this process may use it. */
@@ -62,7 +62,7 @@ public final class Sandboxes {
   }
 
   static Sandbox docker(ContainerHome home, DockerSetup setup) {
-    return new ContainerRuns(home, new DockerEngine(home, setup, Cdi.standard()));
+    return new ContainerRuns(home, new DockerEngine(home, setup, Cdi.defaults()));
   }
 
   /**

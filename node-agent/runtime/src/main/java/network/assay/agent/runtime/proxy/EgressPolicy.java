@@ -35,7 +35,7 @@ public record EgressPolicy(
   }
 
   /** Returns the default: 64 concurrent connections, 10 GiB, and public addresses only. */
-  public static EgressPolicy standard() {
+  public static EgressPolicy defaults() {
     return new EgressPolicy(
         CONNECTIONS_MAX, BYTES_MAX, Set.of(), host -> List.of(InetAddress.getAllByName(host)));
   }

@@ -20,13 +20,13 @@ import network.assay.agent.execute.container.NetworkRule;
  */
 public final class EgressProxy implements AutoCloseable {
   private static final int HEAD_MS = 30_000;
-  private static final long LOOPBACK_PATIENCE_NS = 5_000_000_000L;
+  private static final long LOOPBACK_TIMEOUT_NS = 5_000_000_000L;
 
-  private final EgressFilter door;
+  private final EgressFilter egressFilter;
   private final Relay relay;
 
   private EgressProxy(NetworkRule.Egress rule, EgressPolicy policy) {
-    this.door = new EgressFilter(rule, policy);
+    this.egressFilter = new EgressFilter(rule, policy);
     this.relay = new Relay(policy.connectionsMax(), policy.bytesMax());
   }
 
@@ -55,7 +55,7 @@ public final class EgressProxy implements AutoCloseable {
   /** Binds a listener with retries, because loopback comes up shortly after its namespace. */
   private static ServerSocketChannel listener(NetNamespace inside, String address, int port)
       throws IOException, InterruptedException {
-    long endNs = System.nanoTime() + LOOPBACK_PATIENCE_NS;
+    long endNs = System.nanoTime() + LOOPBACK_TIMEOUT_NS;
     while (true) {
       ServerSocketChannel channel = inside.listener();
       try {
@@ -72,7 +72,7 @@ public final class EgressProxy implements AutoCloseable {
 
   /** Returns a summary of failed and refused connections, or an empty string if none. */
   public String complaint() {
-    return Stream.of(relay.trouble(), door.complaint())
+    return Stream.of(relay.trouble(), egressFilter.complaint())
         .filter(part -> !part.isEmpty())
         .collect(Collectors.joining("; "));
   }
@@ -84,7 +84,7 @@ public final class EgressProxy implements AutoCloseable {
     client.setSoTimeout(0);
     Socket server;
     try {
-      server = door.connect(request.host(), request.port());
+      server = egressFilter.connect(request.host(), request.port());
     } catch (EgressFilter.RefusedException e) {
       answer(client, "403 Forbidden", String.valueOf(e.getMessage()));
       return;
@@ -104,7 +104,7 @@ public final class EgressProxy implements AutoCloseable {
 
   private void lead(Socket client, String host, int port)
       throws IOException, EgressFilter.RefusedException, InterruptedException {
-    try (Socket server = door.connect(host, port)) {
+    try (Socket server = egressFilter.connect(host, port)) {
       relay.join(client, client.getInputStream(), server);
     }
   }

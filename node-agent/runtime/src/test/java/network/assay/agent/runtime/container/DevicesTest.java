@@ -96,7 +96,7 @@ class DevicesTest {
     Files.createDirectories(file.getParent());
     Files.writeString(file, SPEC.replace("/dev/full", node.toString()));
     try {
-      Sandbox sandbox = new ContainerRuns(home, new PodmanEngine(home, setup, Cdi.standard()));
+      Sandbox sandbox = new ContainerRuns(home, new PodmanEngine(home, setup, Cdi.defaults()));
       ContainerSpec spec =
           card(image, "a", "ls -l /dev/assay-card0; echo x >/dev/assay-card0; true");
       ContainerOutcome outcome = sandbox.run(spec, Sandbox.InputSource.none());

@@ -11,7 +11,7 @@ import java.time.Duration;
  */
 public record Backoff(int triesMax, Duration first, Duration waitMax) {
   /** Returns the defaults, chosen for AMD's rate limit of one request per ten seconds. */
-  public static Backoff standard() {
+  public static Backoff defaults() {
     return new Backoff(4, Duration.ofSeconds(2), Duration.ofSeconds(30));
   }
 

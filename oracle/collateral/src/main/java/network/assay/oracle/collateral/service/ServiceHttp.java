@@ -91,7 +91,7 @@ public final class ServiceHttp implements AutoCloseable {
     String host = request.uri().getAuthority();
     String last = "nothing";
     for (int tries = 1; tries <= backoff.triesMax(); tries++) {
-      keepQuiet(host);
+      awaitBackoff(host);
       Duration wait = backoff.after(tries);
       try {
         Answer answer = exchange(request);
@@ -113,7 +113,7 @@ public final class ServiceHttp implements AutoCloseable {
       } catch (IOException e) {
         last = String.valueOf(e.getMessage());
       }
-      hush(host, wait);
+      deferHost(host, wait);
     }
     throw new CollateralException(
         "SERVICE_UNREACHABLE",
@@ -129,11 +129,11 @@ public final class ServiceHttp implements AutoCloseable {
         .map(text -> Duration.ofSeconds(Long.parseLong(text)));
   }
 
-  private synchronized void hush(String host, Duration wait) {
+  private synchronized void deferHost(String host, Duration wait) {
     quietUntilNs.put(host, System.nanoTime() + wait.toNanos());
   }
 
-  private void keepQuiet(String host) {
+  private void awaitBackoff(String host) {
     long waitNs;
     synchronized (this) {
       Long until = quietUntilNs.remove(host);

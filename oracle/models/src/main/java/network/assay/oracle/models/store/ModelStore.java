@@ -58,7 +58,7 @@ public final class ModelStore {
   }
 
   /** The store in {@code ASSAY_MODELS}, by default {@code ~/.cache/assay/models}. */
-  public static ModelStore standard() {
+  public static ModelStore defaults() {
     return STANDARD;
   }
 

@@ -52,7 +52,7 @@ class RerankTest {
 
   private static LocalModel published() {
     try {
-      return new ModelImport(ModelStore.standard()).run(MODEL, Optional.empty(), _ -> {});
+      return new ModelImport(ModelStore.defaults()).run(MODEL, Optional.empty(), _ -> {});
     } catch (ModelException e) {
       return abort("The hub is not available: " + e.getMessage());
     }

@@ -40,7 +40,7 @@ public final class CanaryRun {
   private final RpcEndpoints rpc;
   private final AssayContracts contracts;
   private final ModelRunner models;
-  private final CanaryWallet purse;
+  private final CanaryWallet canaryWallet;
   private final Map<Address, Listen> oracles;
   private final Consumer<String> progress;
   private final SecureRandom random = new SecureRandom();
@@ -57,13 +57,13 @@ public final class CanaryRun {
       RpcEndpoints rpc,
       AssayContracts contracts,
       ModelRunner models,
-      CanaryWallet purse,
+      CanaryWallet canaryWallet,
       Map<Address, Listen> oracles,
       Consumer<String> progress) {
     this.rpc = rpc;
     this.contracts = contracts;
     this.models = models;
-    this.purse = purse;
+    this.canaryWallet = canaryWallet;
     this.oracles = oracles;
     this.progress = progress;
   }
@@ -81,7 +81,7 @@ public final class CanaryRun {
     try (EvidenceSubmitter courier =
         new EvidenceSubmitter(committee, domains.ofCommittee(), oracles)) {
       progress.accept("depositing the funds");
-      purse.prepare(parties, DEVICE_CLASS, nowS() + windowS);
+      canaryWallet.prepare(parties, DEVICE_CLASS, nowS() + windowS);
       for (ModelId weights : inAnyOrder()) {
         CanaryJob job =
             new CanaryJob(
@@ -89,13 +89,13 @@ public final class CanaryRun {
                 new CanaryJob.Terms(
                     domains.ofMarket(),
                     DEVICE_CLASS,
-                    purse.price(),
+                    canaryWallet.price(),
                     params.feeBps(),
                     nowS(),
                     windowS),
                 models.model(weights.modelHash()).orElseThrow(),
                 random);
-        purse.open(job, parties.consumer());
+        canaryWallet.open(job, parties.consumer());
         progress.accept("uploading the evidence of job " + JobIds.text(job.id()));
         courier.deliver(job);
         awaitReport(job.id(), windowS, () -> courier.openRemaining(job));
@@ -114,14 +114,14 @@ public final class CanaryRun {
     return rpc.read("the head", node -> node.head()).timestampS();
   }
 
-  private void awaitReport(long jobId, long patienceS, Runnable meanwhile) {
-    Instant until = Instant.now().plusSeconds(patienceS);
+  private void awaitReport(long jobId, long timeoutS, Runnable meanwhile) {
+    Instant until = Instant.now().plusSeconds(timeoutS);
     while (!isReported(contracts.market().job(jobId).state())) {
       if (Instant.now().isAfter(until)) {
         throw new OracleProblem(
             ("The committee did not report job %s within %s s. More than f of its oracles are"
                     + " offline or disagree.")
-                .formatted(JobIds.text(jobId), patienceS));
+                .formatted(JobIds.text(jobId), timeoutS));
       }
       try {
         Thread.sleep(PAUSE);

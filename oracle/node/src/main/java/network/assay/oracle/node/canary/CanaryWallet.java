@@ -30,7 +30,7 @@ public final class CanaryWallet {
   /** The base units set aside because each job's lock is rounded up. */
   private static final BigInteger ROUNDED = BigInteger.valueOf(JOBS);
 
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(3);
 
   private final AssayContracts contracts;
   private final TransactionSender sender;
@@ -137,6 +137,6 @@ public final class CanaryWallet {
   }
 
   private void send(TxIntent intent) {
-    BondService.await(sender, intent, PATIENCE);
+    BondService.await(sender, intent, TRANSACTION_TIMEOUT);
   }
 }

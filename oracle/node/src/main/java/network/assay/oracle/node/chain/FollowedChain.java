@@ -81,7 +81,7 @@ public final class FollowedChain implements Chain, ChainHandler {
   private final TransactionSender sender;
   private final int confirmations;
   private final Duration confirmationTime;
-  private final GasAllowance purse;
+  private final GasAllowance gasAllowance;
   private final ReportGas gas;
   private final long overlapS;
   private final Map<Long, Committee> committees = new ConcurrentHashMap<>();
@@ -101,8 +101,8 @@ public final class FollowedChain implements Chain, ChainHandler {
       RpcEndpoints rpc,
       TransactionSender sender,
       int confirmations,
-      GasAllowance purse) {
-    this(contracts, store, rpc, sender, confirmations, Duration.ZERO, purse);
+      GasAllowance gasAllowance) {
+    this(contracts, store, rpc, sender, confirmations, Duration.ZERO, gasAllowance);
   }
 
   /** On a fast chain, a confirmation also takes {@code confirmationTime}. */
@@ -113,7 +113,7 @@ public final class FollowedChain implements Chain, ChainHandler {
       TransactionSender sender,
       int confirmations,
       Duration confirmationTime,
-      GasAllowance purse) {
+      GasAllowance gasAllowance) {
     this.confirmationTime = confirmationTime;
     this.contracts = contracts;
     this.table =
@@ -127,7 +127,7 @@ public final class FollowedChain implements Chain, ChainHandler {
     this.rpc = rpc;
     this.sender = sender;
     this.confirmations = confirmations;
-    this.purse = purse;
+    this.gasAllowance = gasAllowance;
     this.gas = new ReportGas(new GasEstimator(rpc, sender.address()));
     store.migrate(ChainTable.COMPONENT, ChainTable.STEPS);
     head =
@@ -536,7 +536,7 @@ public final class FollowedChain implements Chain, ChainHandler {
    */
   @Override
   public void transmit(QuorumReport report) {
-    Optional<String> closed = purse.closed();
+    Optional<String> closed = gasAllowance.closed();
     if (closed.isPresent()) {
       throw new ChainException(closed.get());
     }

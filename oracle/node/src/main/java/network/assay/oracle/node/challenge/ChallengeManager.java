@@ -94,7 +94,7 @@ public final class ChallengeManager {
    *
    * @throws Refusal on a timeout, or if the device is inactive or its class has no profile
    */
-  Attempt await(Address device, long patienceMs) throws InterruptedException {
+  Attempt await(Address device, long timeoutMs) throws InterruptedException {
     Bytes32 deviceClass =
         chain
             .deviceClass(device)
@@ -107,12 +107,12 @@ public final class ChallengeManager {
             .orElseThrow(() ->
                 Refusal.notNow(
                     "UNKNOWN_CLASS", "This oracle has no profile of class " + deviceClass + "."));
-    return await(device, profile, patienceMs);
+    return await(device, profile, timeoutMs);
   }
 
-  private synchronized Attempt await(Address device, ClassProfile profile, long patienceMs)
+  private synchronized Attempt await(Address device, ClassProfile profile, long timeoutMs)
       throws InterruptedException {
-    long untilMs = clockMs.getAsLong() + patienceMs;
+    long untilMs = clockMs.getAsLong() + timeoutMs;
     long seen = number(profile);
     while (number(profile) == seen || !isDrawn(profile, device)) {
       seen = number(profile);

@@ -31,9 +31,9 @@ import network.assay.oracle.node.error.Refusal;
 
 /** The gRPC service for registered devices' GPU challenges. Calls block on virtual threads. */
 public final class ChallengeService extends OracleChallengeGrpc.OracleChallengeImplBase {
-  private static final long PATIENCE_MS = 20_000;
+  private static final long WAIT_TIMEOUT_MS = 20_000;
 
-  private final ChallengeManager desk;
+  private final ChallengeManager challengeManager;
   private final Domains domains;
   private final EcdsaSigner key;
   private final LongSupplier clockMs;
@@ -42,8 +42,8 @@ public final class ChallengeService extends OracleChallengeGrpc.OracleChallengeI
    * @param clockMs the same monotonic clock that the {@code ChallengeManager} uses
    */
   public ChallengeService(
-      ChallengeManager desk, Domains domains, EcdsaSigner key, LongSupplier clockMs) {
-    this.desk = desk;
+      ChallengeManager challengeManager, Domains domains, EcdsaSigner key, LongSupplier clockMs) {
+    this.challengeManager = challengeManager;
     this.domains = domains;
     this.key = key;
     this.clockMs = clockMs;
@@ -54,7 +54,7 @@ public final class ChallengeService extends OracleChallengeGrpc.OracleChallengeI
     try {
       AgentHello hello = read(request.getHello(), AgentHello.TYPE, AgentHello::fromWords);
       requireSigner(request.getHello(), hello, domains.ofMarket(), hello.device());
-      Attempt attempt = desk.await(hello.device(), PATIENCE_MS);
+      Attempt attempt = challengeManager.await(hello.device(), WAIT_TIMEOUT_MS);
       answer.onNext(
           Challenge.newBuilder()
               .setNonce(signed(attempt.nonce(), attempt.signature()))
@@ -78,7 +78,7 @@ public final class ChallengeService extends OracleChallengeGrpc.OracleChallengeI
       requireSigner(message.getCommit(), commit, domains.ofMarket(), commit.device());
       Map<Address, ChallengeNonce> nonces =
           byOracle(message.getNoncesList(), ChallengeNonce.TYPE, ChallengeNonce::fromWords);
-      ChallengeReveal reveal = desk.commit(commit, nonces, cameMs);
+      ChallengeReveal reveal = challengeManager.commit(commit, nonces, cameMs);
       answer.onNext(signed(reveal, key.sign(reveal.digest(domains.ofCommittee()))));
       answer.onCompleted();
     } catch (RuntimeException e) {
@@ -88,7 +88,7 @@ public final class ChallengeService extends OracleChallengeGrpc.OracleChallengeI
 
   @Override
   public StreamObserver<ChallengeChunk> putChallengeOpening(StreamObserver<SignedStruct> answer) {
-    return new OpeningUpload(this, desk, (ServerCallStreamObserver<SignedStruct>) answer);
+    return new OpeningUpload(this, challengeManager, (ServerCallStreamObserver<SignedStruct>) answer);
   }
 
   SignedStruct signed(TypedStruct own) {

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * device cannot send faster than this oracle reads.
  */
 final class OpeningStream extends InputStream {
-  private static final long PATIENCE_S = 30;
+  private static final long CHUNK_TIMEOUT_S = 30;
   private static final byte[] END = {};
 
   private final BlockingQueue<byte[]> chunks = new ArrayBlockingQueue<>(2);
@@ -67,9 +67,9 @@ final class OpeningStream extends InputStream {
       return false;
     }
     try {
-      byte[] taken = chunks.poll(PATIENCE_S, TimeUnit.SECONDS);
+      byte[] taken = chunks.poll(CHUNK_TIMEOUT_S, TimeUnit.SECONDS);
       if (taken == null) {
-        throw new IOException("The upload of the opening timed out after " + PATIENCE_S + " s.");
+        throw new IOException("The upload of the opening timed out after " + CHUNK_TIMEOUT_S + " s.");
       }
       ended = taken.length == 0; // END is the only empty chunk that is queued.
       chunk = taken;

@@ -19,7 +19,7 @@ final class OpeningUpload implements StreamObserver<ChallengeChunk> {
   private static final int CHUNK_BYTES_MAX = 256 * 1024;
 
   private final ChallengeService service;
-  private final ChallengeManager desk;
+  private final ChallengeManager challengeManager;
   private final ServerCallStreamObserver<SignedStruct> answer;
   private final OpeningStream stream;
   private final AtomicBoolean answered = new AtomicBoolean();
@@ -27,10 +27,10 @@ final class OpeningUpload implements StreamObserver<ChallengeChunk> {
 
   OpeningUpload(
       ChallengeService service,
-      ChallengeManager desk,
+      ChallengeManager challengeManager,
       ServerCallStreamObserver<SignedStruct> answer) {
     this.service = service;
-    this.desk = desk;
+    this.challengeManager = challengeManager;
     this.answer = answer;
     this.stream = new OpeningStream(() -> answer.request(1));
     answer.disableAutoRequest();
@@ -61,7 +61,7 @@ final class OpeningUpload implements StreamObserver<ChallengeChunk> {
 
   private void judge(Address device, Map<Address, ChallengeReveal> reveals) {
     try {
-      SignedStruct result = service.signed(desk.judge(device, reveals, stream));
+      SignedStruct result = service.signed(challengeManager.judge(device, reveals, stream));
       if (answered.compareAndSet(false, true)) {
         answer.onNext(result);
         answer.onCompleted();

@@ -140,8 +140,8 @@ public final class CanaryCommand implements Runnable {
                 chain, signer, store, SenderConfig.standard(), AssayErrors.reasons())) {
       sender.start();
       AssayContracts contracts = new AssayContracts(chain, target.deployment());
-      CanaryWallet purse = new CanaryWallet(contracts, sender, most);
-      return answer(new CanaryRun(chain, contracts, models, purse, at, this::progress));
+      CanaryWallet canaryWallet = new CanaryWallet(contracts, sender, most);
+      return answer(new CanaryRun(chain, contracts, models, canaryWallet, at, this::progress));
     } finally {
       delete(journal);
     }

@@ -58,7 +58,7 @@ public final class Disputes implements AutoCloseable {
       AssayContracts contracts,
       RpcEndpoints rpc,
       Retries sender,
-      GasAllowance purse,
+      GasAllowance gasAllowance,
       Bytes32 pin) {}
 
   /**
@@ -89,7 +89,7 @@ public final class Disputes implements AutoCloseable {
     PanelRule rule =
         new PanelRule(
             steps.voteWindowS(), parts.config().evidenceWindowS(), chain.liabilityWindowS() > 0);
-    due = new DueTransactions(parts.sender(), parts.purse(), chain, self);
+    due = new DueTransactions(parts.sender(), parts.gasAllowance(), chain, self);
     equivocations = new Equivocations(contracts, parts.rpc(), chain, self);
     member = new PanelMember(tools, contracts, parts.sender(), rule, parts.sources());
     keeper = new CaseKeeper(tools, contracts, due, policy, member);

@@ -57,7 +57,7 @@ public final class EvidenceIntake {
   private static final long ANSWER_MS_MAX = 15_000;
 
   private final EventLoop loop;
-  private final EvidenceHandler desk;
+  private final EvidenceHandler evidenceHandler;
   private final Rounds rounds;
   private final Cases cases;
   private final Chain chain;
@@ -73,7 +73,7 @@ public final class EvidenceIntake {
 
   public EvidenceIntake(
       EventLoop loop,
-      EvidenceHandler desk,
+      EvidenceHandler evidenceHandler,
       Rounds rounds,
       Cases cases,
       Chain chain,
@@ -85,7 +85,7 @@ public final class EvidenceIntake {
     this.reruns = reruns;
     this.hardware = hardware;
     this.loop = loop;
-    this.desk = desk;
+    this.evidenceHandler = evidenceHandler;
     this.rounds = rounds;
     this.cases = cases;
     this.chain = chain;
@@ -173,7 +173,7 @@ public final class EvidenceIntake {
     CheckedBatch batch = EvidenceChecks.batch(signed, job.job().device(), domains);
     await(
         loop.call(turn -> {
-          desk.batch(turn, job.job().epoch(), batch);
+          evidenceHandler.batch(turn, job.job().epoch(), batch);
           return true;
         }));
   }
@@ -190,7 +190,7 @@ public final class EvidenceIntake {
     }
     CaseFacts facts = CaseFacts.of(job.job().epoch(), EvidenceBundle.hash(bytes), usable.bundle());
     List<CheckedBatch> telemetry = batchesOf(usable.bundle(), job.job().device());
-    return await(loop.call(turn -> desk.acknowledge(turn, facts, bytes, telemetry)));
+    return await(loop.call(turn -> evidenceHandler.acknowledge(turn, facts, bytes, telemetry)));
   }
 
   private @Nullable AttestedJobs attested(JobOnChain job) {
@@ -270,7 +270,7 @@ public final class EvidenceIntake {
   private EvidenceHandler.Certified certify(AckCertificate certificate) {
     try {
       Set<Long> awaited = cases.facts(certificate.getJobId()).map(rounds::awaited).orElse(Set.of());
-      return await(loop.call(turn -> desk.certify(turn, certificate, awaited)));
+      return await(loop.call(turn -> evidenceHandler.certify(turn, certificate, awaited)));
     } catch (ChainException e) {
       throw Refusal.unavailable(
           "CHAIN_UNAVAILABLE", "this oracle cannot read the chain at the moment");
@@ -338,7 +338,7 @@ public final class EvidenceIntake {
 
   /** The signed reveals of a job for which this node has no opening. */
   public List<SignedStruct> unopened(long jobId) {
-    return await(loop.call(_ -> desk.unopened(jobId))).orElseGet(() -> late.unopened(jobId));
+    return await(loop.call(_ -> evidenceHandler.unopened(jobId))).orElseGet(() -> late.unopened(jobId));
   }
 
   private void adopt(JobOnChain job, Bytes32 bundleHash) {
@@ -357,7 +357,7 @@ public final class EvidenceIntake {
     List<CheckedBatch> telemetry = batchesOf(bundle, job.job().device());
     await(
         loop.call(turn -> {
-          desk.adopt(turn, facts, bytes, telemetry);
+          evidenceHandler.adopt(turn, facts, bytes, telemetry);
           return true;
         }));
   }
@@ -375,7 +375,7 @@ public final class EvidenceIntake {
       // The device is asked for this sample until it has sent the files.
       return !fromDevice;
     }
-    return await(loop.call(turn -> desk.opening(turn, facts, opening, members, fromDevice)));
+    return await(loop.call(turn -> evidenceHandler.opening(turn, facts, opening, members, fromDevice)));
   }
 
   private boolean hasFiles(CaseFacts facts, OpeningMessage message) {
@@ -397,7 +397,7 @@ public final class EvidenceIntake {
     int index = EvidenceChecks.member(reveal, signed.signature(), committee, domains);
     return await(
         loop.call(turn -> {
-          desk.reveal(turn, reveal.jobId(), committee.keys().get(index), signed);
+          evidenceHandler.reveal(turn, reveal.jobId(), committee.keys().get(index), signed);
           return true;
         }));
   }
@@ -416,7 +416,7 @@ public final class EvidenceIntake {
     }
     await(
         loop.call(turn -> {
-          desk.conflict(turn, jobId, job.job().epoch(), message);
+          evidenceHandler.conflict(turn, jobId, job.job().epoch(), message);
           return true;
         }));
   }

@@ -66,7 +66,7 @@ public final class Keeper implements ChainObserver, AutoCloseable {
       AssayContracts contracts,
       RpcEndpoints rpc,
       Retries sender,
-      GasAllowance purse) {}
+      GasAllowance gasAllowance) {}
 
   /**
    * Migrates the store and observes the chain, which must not have been started yet. Empty for an
@@ -192,7 +192,7 @@ public final class Keeper implements ChainObserver, AutoCloseable {
   }
 
   private boolean maySend(long nowS) {
-    return turns.maySend(parts.self(), members.keys(), nowS) && parts.purse().closed().isEmpty();
+    return turns.maySend(parts.self(), members.keys(), nowS) && parts.gasAllowance().closed().isEmpty();
   }
 
   @Override

@@ -82,7 +82,7 @@ public final class AccountMonitor implements GasAllowance {
   /** The snapshot of one poll. Amounts of stake are in token base units. */
   public record Look(long atMs, Gas gas, Bond bond, OracleParams params, boolean removed) {}
 
-  private final Eye eye;
+  private final Eye queries;
   private final Transactions store;
   private final Address payer;
   private final Optional<BigInteger> perDayMaxWei;
@@ -98,13 +98,13 @@ public final class AccountMonitor implements GasAllowance {
    * @param sender the health of this node's transaction sender
    */
   public AccountMonitor(
-      Eye eye,
+      Eye queries,
       Transactions store,
       Address payer,
       Optional<BigInteger> perDayMaxWei,
       Supplier<HealthReading> sender,
       Supplier<Optional<GasOutlook>> outlook) {
-    this.eye = eye;
+    this.queries = queries;
     this.store = store;
     this.payer = payer;
     this.perDayMaxWei = perDayMaxWei;
@@ -115,7 +115,7 @@ public final class AccountMonitor implements GasAllowance {
   @Scheduled(fixedDelay = 30_000)
   void look() {
     try {
-      BigInteger balance = outlook().map(GasOutlook::balanceWei).orElseGet(eye::coinsWei);
+      BigInteger balance = outlook().map(GasOutlook::balanceWei).orElseGet(queries::coinsWei);
       long nowS = System.currentTimeMillis() / 1_000;
       GasStore.Spent spent =
           store.inTransaction(tx -> {
@@ -127,9 +127,9 @@ public final class AccountMonitor implements GasAllowance {
               new Look(
                   System.currentTimeMillis(),
                   Gas.of(balance, spent),
-                  eye.bond(),
-                  eye.params(),
-                  eye.removed()));
+                  queries.bond(),
+                  queries.params(),
+                  queries.removed()));
     } catch (RuntimeException e) {
       LOG.debug("this node's account could not be read: {}", e.getMessage());
     }
@@ -152,7 +152,7 @@ public final class AccountMonitor implements GasAllowance {
       return last()
           .map(look -> look.bond().operator())
           .filter(operator -> !operator.isZero())
-          .map(eye::credit);
+          .map(queries::credit);
     } catch (RuntimeException e) {
       LOG.debug("The operator's credit could not be read: {}", e.getMessage());
       return Optional.empty();
@@ -198,7 +198,7 @@ public final class AccountMonitor implements GasAllowance {
   /** Like {@link #share}, but reads the current balance from the chain, and so may throw. */
   public boolean isWithinShareNow(int percent) {
     return share(percent).closed().isEmpty()
-        && last().filter(look -> exceeds(percent, look.gas(), eye.coinsWei())).isEmpty();
+        && last().filter(look -> exceeds(percent, look.gas(), queries.coinsWei())).isEmpty();
   }
 
   private boolean exceeds(int percent, Gas gas, BigInteger balanceNowWei) {

@@ -35,7 +35,7 @@ public final class PeerService extends OraclePeerGrpc.OraclePeerImplBase {
   private static final long ANSWER_MS_MAX = 15_000;
 
   private final EvidenceIntake intake;
-  private final CommitteeManager desk;
+  private final CommitteeManager committeeManager;
   private final EventLoop loop;
   private final Chain chain;
   private final Directory directory;
@@ -45,7 +45,7 @@ public final class PeerService extends OraclePeerGrpc.OraclePeerImplBase {
 
   public PeerService(
       EvidenceIntake intake,
-      CommitteeManager desk,
+      CommitteeManager committeeManager,
       EventLoop loop,
       Chain chain,
       Directory directory,
@@ -53,7 +53,7 @@ public final class PeerService extends OraclePeerGrpc.OraclePeerImplBase {
       Address self,
       PeerProgress sight) {
     this.intake = intake;
-    this.desk = desk;
+    this.committeeManager = committeeManager;
     this.loop = loop;
     this.chain = chain;
     this.directory = directory;
@@ -93,7 +93,7 @@ public final class PeerService extends OraclePeerGrpc.OraclePeerImplBase {
       boolean done =
           loop.<Boolean>call(
                   turn -> {
-                    desk.message(turn, committee, from, addressed.message());
+                    committeeManager.message(turn, committee, from, addressed.message());
                     return true;
                   })
               .get(ANSWER_MS_MAX, TimeUnit.MILLISECONDS);

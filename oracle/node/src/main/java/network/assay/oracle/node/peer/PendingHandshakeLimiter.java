@@ -74,10 +74,10 @@ final class PendingHandshakeLimiter extends ChannelInboundHandlerAdapter {
   }
 
   private ServerChannel open() {
-    ServerChannel door =
+    ServerChannel listener =
         Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-    door.pipeline().addLast(this);
-    return door;
+    listener.pipeline().addLast(this);
+    return listener;
   }
 
   /** On a listening channel, each message that is read is a newly accepted connection. */

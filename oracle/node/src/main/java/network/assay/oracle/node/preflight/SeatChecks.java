@@ -74,7 +74,7 @@ final class SeatChecks {
     found.add(seat());
     found.add(tls(pin));
     found.add(stake());
-    found.add(coins());
+    found.add(gasBalance());
     return found;
   }
 
@@ -139,7 +139,7 @@ final class SeatChecks {
                 + " from the committee");
   }
 
-  private Finding coins() {
+  private Finding gasBalance() {
     BigInteger has = rpc.compareBalance(payer.hex());
     BigInteger perGas =
         rpc.read("the base fee", node -> node.head())

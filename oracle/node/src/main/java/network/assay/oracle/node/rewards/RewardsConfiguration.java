@@ -54,7 +54,7 @@ public class RewardsConfiguration implements SchedulingConfigurer {
                 () -> followed.committee(followed.currentEpoch()),
                 signer::collect,
                 (purpose, intent) -> {
-                  if (parts.purse().closed().isPresent()) {
+                  if (parts.gasAllowance().closed().isPresent()) {
                     throw new IllegalStateException("This oracle's account is short of gas.");
                   }
                   parts.sender().send(purpose, intent);

@@ -110,7 +110,7 @@ public final class SharedStore implements Store {
   }
 
   private static SharedStore open(Connection connection, long takeoverMs) throws SQLException {
-    refuseForgetful(connection);
+    requireDurableCommits(connection);
     // Ends a paused node's session, so that its row locks cannot block the takeover.
     sql(connection, "SET idle_in_transaction_session_timeout=" + takeoverMs).update();
     connection.setAutoCommit(false);
@@ -123,7 +123,7 @@ public final class SharedStore implements Store {
     return store;
   }
 
-  private static void refuseForgetful(Connection connection) {
+  private static void requireDurableCommits(Connection connection) {
     String query = "SELECT current_setting(?)";
     String fsync = sql(connection, query, "fsync").query(String.class).single();
     String commit = sql(connection, query, "synchronous_commit").query(String.class).single();

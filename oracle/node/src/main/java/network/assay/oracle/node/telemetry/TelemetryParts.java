@@ -18,7 +18,7 @@ public record TelemetryParts(
     ReportCalls reports,
     JobLedger ledger,
     Retries sender,
-    GasAllowance purse) {
+    GasAllowance gasAllowance) {
   private static final Logger LOG = LoggerFactory.getLogger(TelemetryParts.class);
 
   /** Empty if telemetry is off, which is logged with its reason. */
@@ -27,7 +27,7 @@ public record TelemetryParts(
       AssayContracts contracts,
       LogArchive archive,
       Retries sender,
-      GasAllowance purse) {
+      GasAllowance gasAllowance) {
     Optional<ReportCalls> reports = ReportCalls.of(contracts);
     if (reports.isEmpty()) {
       LOG.info("Telemetry is off, because the address book has no NetworkReports.");
@@ -45,6 +45,6 @@ public record TelemetryParts(
                 reports.get(),
                 new JobLedger(contracts, archive),
                 sender,
-                purse));
+                gasAllowance));
   }
 }

@@ -36,7 +36,7 @@ import network.assay.contracts.protocol.Keccak;
 public final class OtlpSpans implements JobSpans, AutoCloseable {
   private static final int WAITING_MAX = 8_192;
   private static final Duration PAUSE = Duration.ofSeconds(1);
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration EXPORT_TIMEOUT = Duration.ofSeconds(5);
   private static final AttributeKey<String> JOB = AttributeKey.stringKey("assay.job");
   private static final AttributeKey<String> NOTE = AttributeKey.stringKey("assay.note");
 
@@ -57,7 +57,7 @@ public final class OtlpSpans implements JobSpans, AutoCloseable {
     SpanExporter collector =
         OtlpHttpSpanExporter.builder()
             .setEndpoint(url.toString())
-            .setTimeout(PATIENCE)
+            .setTimeout(EXPORT_TIMEOUT)
             .setRetryPolicy(null)
             .build();
     this.sdk =
@@ -74,7 +74,7 @@ public final class OtlpSpans implements JobSpans, AutoCloseable {
                 BatchSpanProcessor.builder(new Counted(collector))
                     .setMaxQueueSize(WAITING_MAX)
                     .setScheduleDelay(PAUSE)
-                    .setExporterTimeout(PATIENCE)
+                    .setExporterTimeout(EXPORT_TIMEOUT)
                     .build())
             .build();
     this.tracer = sdk.get("network.assay.oracle");
@@ -168,6 +168,6 @@ public final class OtlpSpans implements JobSpans, AutoCloseable {
   /** Flushes the pending spans, with a timeout in case the collector is unreachable. */
   @Override
   public void close() {
-    var _ = sdk.shutdown().join(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    var _ = sdk.shutdown().join(EXPORT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 }

@@ -87,7 +87,7 @@ class ChallengeManagerTest {
       block++;
       Bytes32 hash = Keccak.hashUtf8("block " + block);
       Chain.Head head = new Chain.Head(block, block * PROFILE.slotS(), hash);
-      desks.forEach(desk -> desk.block(head));
+      desks.forEach(challengeManager -> challengeManager.block(head));
       if (block > 3 && ChallengeDraws.isDrawn(hash, block, DEVICE)) {
         return;
       }
@@ -106,12 +106,12 @@ class ChallengeManagerTest {
 
   private Map<Address, ChallengeNonce> awaited() throws Exception {
     List<CompletableFuture<Attempt>> waiting = new ArrayList<>();
-    for (ChallengeManager desk : desks) {
+    for (ChallengeManager challengeManager : desks) {
       waiting.add(
           CompletableFuture.supplyAsync(
               () -> {
                 try {
-                  return desk.await(DEVICE, 600_000);
+                  return challengeManager.await(DEVICE, 600_000);
                 } catch (InterruptedException e) {
                   throw new IllegalStateException(e);
                 }

@@ -81,7 +81,7 @@ class EventLoopTest {
   private SqliteStore store;
   private Disk disk;
   private EventLoop loop;
-  private CommitteeManager desk;
+  private CommitteeManager committeeManager;
 
   @BeforeEach
   void open() {
@@ -94,14 +94,14 @@ class EventLoopTest {
             1,
             KEYS.stream().map(Secp256k1.PrivateKey::address).toList(),
             KEYS.stream().map(key -> Keccak.hash(key.address().toArray())).toList()));
-    desk = desk(60_000);
+    committeeManager = committeeManager(60_000);
     loop.start();
   }
 
   /**
    * @param gatherMs until more is said of other jobs
    */
-  private CommitteeManager desk(long gatherMs) {
+  private CommitteeManager committeeManager(long gatherMs) {
     PeerOut peers =
         new PeerOut() {
           @Override
@@ -154,7 +154,7 @@ class EventLoopTest {
 
   private CompletableFuture<Boolean> observes(long job) {
     return loop.call(turn -> {
-      desk.observe(turn, 1, new PackedVerdict(job, VerdictCode.OK, BigInteger.ONE, LEAF), LEAF);
+      committeeManager.observe(turn, 1, new PackedVerdict(job, VerdictCode.OK, BigInteger.ONE, LEAF), LEAF);
       return true;
     });
   }
@@ -196,7 +196,7 @@ class EventLoopTest {
   void whoIsNotHeardInTimeGathersMoreForItsNextWord() throws InterruptedException {
     disk.commits.release(1_000_000);
     heard = false;
-    desk = desk(500);
+    committeeManager = committeeManager(500);
     observes(7).join();
     observes(8).join();
     Await.polling("one message, and no second while the first is not heard", 10)

@@ -41,7 +41,7 @@ final class CacheOptions {
   /** Runs an action on the open cache and returns the exit code. */
   int withCache(ToIntFunction<CollateralCache> action) {
     try (CollateralCache opened =
-        CollateralCache.open(folder(), CollateralCache.Limits.standard())) {
+        CollateralCache.open(folder(), CollateralCache.Limits.defaults())) {
       return action.applyAsInt(opened);
     } catch (CollateralException e) {
       spec.commandLine().getErr().println("unusable: " + e.getMessage());

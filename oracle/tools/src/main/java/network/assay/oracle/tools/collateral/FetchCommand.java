@@ -142,7 +142,7 @@ final class FetchCommand implements Callable<Integer> {
       throw new CommandLine.ParameterException(
           spec.commandLine(), String.valueOf(e.getMessage()), e);
     }
-    try (ServiceHttp http = new ServiceHttp(Backoff.standard())) {
+    try (ServiceHttp http = new ServiceHttp(Backoff.defaults())) {
       return options.withCache(cache -> fetch(questions(http, at), cache));
     }
   }

@@ -125,7 +125,7 @@ class InferenceUpgradeTest {
     release = Release.get(shell, commit);
     // The bands that release 0.2.0 calibrates for these weights.
     var model =
-        new ModelImport(ModelStore.standard())
+        new ModelImport(ModelStore.defaults())
             .run(HubModels.CHAT, Optional.of("Q8_0"), System.out::println)
             .manifest()
             .calibrated(Map.of("distance", 0.26, "margin", 0.16), Map.of());

@@ -212,7 +212,7 @@ class SharedCardTest {
   private void list(String file, ByteModel.Layout layout) throws IOException {
     Path source = ByteModel.publish(folder.resolve(file), layout);
     Manifest manifest =
-        new ModelImport(ModelStore.standard())
+        new ModelImport(ModelStore.defaults())
             .run(source.toString(), Optional.empty(), _ -> {})
             .manifest();
     devnet.list(manifest);

@@ -79,7 +79,7 @@ final class CheckpointTrials implements AutoCloseable {
   CheckpointTrials(
       String label, Manifest manifest, Folders folders, Results results, Progress progress) {
     this.label = label;
-    this.model = ModelStore.standard().load(manifest, progress::say);
+    this.model = ModelStore.defaults().load(manifest, progress::say);
     this.folders = folders;
     this.results = results;
     this.progress = progress;

@@ -159,7 +159,7 @@ public final class CheckpointsBenchCommand extends BenchmarkCommand {
     if (parts.contains(Part.RENDERING)) {
       try (RenderingCodec codec =
           new RenderingCodec(
-              ModelStore.standard().load(calibrated(GRANITE, progress), progress::say),
+              ModelStore.defaults().load(calibrated(GRANITE, progress), progress::say),
               Optional.empty(),
               Duration.ofMinutes(1),
               progress::say)) {
@@ -188,7 +188,7 @@ public final class CheckpointsBenchCommand extends BenchmarkCommand {
   }
 
   private static Manifest calibrated(String hubId, Progress progress) {
-    return ModelStore.standard()
+    return ModelStore.defaults()
         .checkpoints()
         .calibrate(hubId, DevnetCheckpoint.options(), progress::say)
         .manifest();

@@ -57,7 +57,7 @@ public final class EmbeddingAccuracy {
   /** Measures a calibrated model from the hub. */
   public static Result measure(LocalModel model) throws IOException, InterruptedException {
     return measure(
-        model, model.manifest().source().repository(), SentenceTransformers.standard().python());
+        model, model.manifest().source().repository(), SentenceTransformers.defaults().python());
   }
 
   /** The peer loads {@code peerModel}, a hub id or a folder. */

@@ -37,7 +37,7 @@ record LimitedMemory(LocalModel model, long weightBytes, Results results, Progre
     ReferenceOptions options = new ReferenceOptions(Optional.of("cpu"), Optional.of(limitMb), 0);
     AtomicLong peakBytes = new AtomicLong();
     try (ReferenceServer server =
-            ModelStore.standard()
+            ModelStore.defaults()
                 .startReference(model.manifest(), options, VllmProcess.ANY_PORT, progress::say);
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
       var _ =

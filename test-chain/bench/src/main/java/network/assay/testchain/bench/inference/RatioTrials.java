@@ -68,7 +68,7 @@ final class RatioTrials implements AutoCloseable {
       Progress progress)
       throws IOException {
     this.label = label;
-    this.model = ModelStore.standard().load(manifest, progress::say);
+    this.model = ModelStore.defaults().load(manifest, progress::say);
     this.folders = folders;
     this.results = results;
     this.progress = progress;
@@ -94,7 +94,7 @@ final class RatioTrials implements AutoCloseable {
 
   private RecordedServer.Engine startReference() {
     ReferenceServer server =
-        ModelStore.standard()
+        ModelStore.defaults()
             .startReference(
                 model.manifest(), ReferenceOptions.DEFAULT, VllmProcess.ANY_PORT, progress::say);
     return new RecordedServer.Engine(server.url(), server::close);

@@ -161,7 +161,7 @@ final class RerankAccuracy {
     long band = Math.round(model.manifest().band(Manifest.DISTANCE) * BILLION);
     Manifest.Source source = model.manifest().source();
     List<List<String>> pairs = calls.stream().flatMap(RerankAccuracy::pairs).toList();
-    SentenceTransformers library = SentenceTransformers.standard();
+    SentenceTransformers library = SentenceTransformers.defaults();
     Optional<JsonNode> peer =
         library.run(
             "reference_scores.py",

@@ -17,7 +17,7 @@ record SentenceTransformers(String python) {
   private static final int TIMEOUT_MINUTES = 15;
 
   /** In the Python that {@code ASSAY_PYTHON} names, or else in {@code python3}. */
-  static SentenceTransformers standard() {
+  static SentenceTransformers defaults() {
     return new SentenceTransformers(System.getenv().getOrDefault("ASSAY_PYTHON", "python3"));
   }
 

@@ -207,7 +207,7 @@ final class BenchedCommittee implements AutoCloseable {
   private Timings timings() {
     return isCrowded()
         ? new Timings(20_000, 60_000, 5_000, 60_000, 600_000, 5_000, 20_000, 500)
-        : Timings.standard();
+        : Timings.defaults();
   }
 
   /** Stops the last {@code count} running nodes without notifying the others. */

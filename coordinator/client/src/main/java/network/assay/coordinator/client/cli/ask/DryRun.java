@@ -50,7 +50,7 @@ final class DryRun implements AutoCloseable {
   static DryRun listed(
       Manifest manifest, Route route, Optional<ChatServing.Vllm> vllm, Consumer<String> progress) {
     requireEngine(manifest.modelKind().needsOwnEngine(), vllm);
-    LocalModel local = ModelStore.standard().load(manifest, progress);
+    LocalModel local = ModelStore.defaults().load(manifest, progress);
     progress.accept("Loading " + Shown.line(manifest.name()) + ".");
     LocalOracle oracle =
         vllm.map(server -> LocalOracle.onVllm(local, server, progress))
@@ -68,7 +68,7 @@ final class DryRun implements AutoCloseable {
     }
     requireEngine(false, vllm);
     LocalModel local =
-        new ModelImport(ModelStore.standard()).run(source, Optional.empty(), progress);
+        new ModelImport(ModelStore.defaults()).run(source, Optional.empty(), progress);
     if (!local.manifest().modelKind().isChat()) {
       throw new ConsumerException("UNKNOWN_MODEL", source + " is not a chat model.");
     }

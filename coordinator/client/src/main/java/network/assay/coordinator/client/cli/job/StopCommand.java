@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
           + "Your wallet pays the gas."
     })
 final class StopCommand implements Callable<Integer> {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -173,7 +173,7 @@ final class StopCommand implements Callable<Integer> {
 
   /** Stops an order. One in flight cannot be cancelled on chain yet, so this waits for it. */
   private WalletOrders.Stop stop(WalletOrders wallet, Bytes32 order) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + STOP_TIMEOUT.toNanos();
     WalletOrders.Stop stopped = wallet.stop(order);
     while (!rpc.isEmpty() && stopped.money().equals("IN_FLIGHT") && System.nanoTime() < end) {
       LockSupport.parkNanos(PAUSE.toNanos());

@@ -165,7 +165,7 @@ final class ModelAddCommand implements Callable<Integer> {
   }
 
   private Manifest manifest(String chosen, Consumer<String> progress) {
-    ModelStore store = ModelStore.standard();
+    ModelStore store = ModelStore.defaults();
     if (sealed.isSealedOnly()) {
       return sealed.manifest(source, checkpoint.listing(), progress).named(chosen);
     }

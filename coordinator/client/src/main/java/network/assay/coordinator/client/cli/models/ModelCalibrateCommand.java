@@ -98,7 +98,7 @@ final class ModelCalibrateCommand implements Callable<Integer> {
     List<CheckpointListing.Report> merged =
         others.stream().map(CheckpointListing.Report::read).toList();
     CheckpointListing.Report own =
-        ModelStore.standard()
+        ModelStore.defaults()
             .checkpoints()
             .calibrate(model, checkpoint.listing(), Output.progress(spec));
     CheckpointListing.Report report = merged.stream().reduce(own, CheckpointListing.Report::merged);
@@ -181,7 +181,7 @@ final class ModelCalibrateCommand implements Callable<Integer> {
           "UNKNOWN_MODEL",
           model + " is not a checkpoint. Each oracle checks the bands of other models itself.");
     }
-    ModelStore store = ModelStore.standard();
+    ModelStore store = ModelStore.defaults();
     Consumer<String> progress = Output.progress(spec);
     Reproduction found =
         listed.source().repository().isEmpty()

@@ -237,7 +237,7 @@ public final class ModelCommands implements Runnable {
                   "Local copy of the model's source or converted files. Default: download from the hub.")
           Optional<Path> from) {
     ListedModel model = listed(options, endpoint, name);
-    ModelStore store = ModelStore.standard();
+    ModelStore store = ModelStore.defaults();
     if (model.manifest().modelKind().isUsedAsPublished()
         && model.manifest().source().repository().isEmpty()) {
       String folder =
@@ -280,7 +280,7 @@ public final class ModelCommands implements Runnable {
           String source,
       @Option(names = "--json", description = "Print the result as JSON.") boolean json) {
     Manifest manifest =
-        new ModelImport(ModelStore.standard())
+        new ModelImport(ModelStore.defaults())
             .runOrCalibrate(
                 source, Optional.empty(), ListingOptions.defaults(), Output.progress(spec));
     ModelCalls.Terms terms = ModelRegistration.terms(manifest);

@@ -64,7 +64,7 @@ final class ModelReferenceCommand implements Callable<Integer> {
     }
     Consumer<String> progress = Output.progress(spec);
     try (ReferenceServer server =
-        ModelStore.standard().startReference(manifest, resources, port, progress)) {
+        ModelStore.defaults().startReference(manifest, resources, port, progress)) {
       Output.print(
           spec,
           options.json(),

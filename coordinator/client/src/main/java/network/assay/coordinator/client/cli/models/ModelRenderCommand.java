@@ -46,7 +46,7 @@ final class ModelRenderCommand implements Callable<Integer> {
     }
     Consumer<String> progress = Output.progress(spec);
     RendererSetup setup =
-        CheckpointSettings.of(manifest).rendererOf(ModelStore.standard().load(manifest, progress));
+        CheckpointSettings.of(manifest).rendererOf(ModelStore.defaults().load(manifest, progress));
     setup.serve(
         port,
         progress,

@@ -51,7 +51,7 @@ final class SealedOptions {
 
   Manifest manifest(String source, ListingOptions listing, Consumer<String> progress) {
     Manifest manifest =
-        ModelStore.standard()
+        ModelStore.defaults()
             .checkpoints()
             .sealedOnly(
                 source,

@@ -49,7 +49,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class BubblewrapEngine implements Engine {
   private static final int OWNER = ContainerUser.OWNER;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
   private static final String CONFIGURATION = "assay-image.json";
   private static final Pattern CHILD = Pattern.compile("\"child-pid\"\\s*:\\s*(\\d+)");
 
@@ -115,7 +115,7 @@ public final class BubblewrapEngine implements Engine {
       Commands.Answer answer =
           Commands.run(
               Map.of(),
-              PATIENCE,
+              COMMAND_TIMEOUT,
               List.of(
                   "setpriv",
                   "--reuid=" + OWNER,
@@ -293,7 +293,7 @@ public final class BubblewrapEngine implements Engine {
   /** Waits until bubblewrap has created the container. Earlier failures are not the job's. */
   private static void awaitBegin(RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
-    long endNs = System.nanoTime() + PATIENCE.toNanos();
+    long endNs = System.nanoTime() + COMMAND_TIMEOUT.toNanos();
     while (!StateFiles.read(statusFile(folder)).orElse("").contains("child-pid")) {
       boolean ended = Files.exists(exitFile(folder));
       boolean begun = StateFiles.read(statusFile(folder)).orElse("").contains("child-pid");

@@ -39,7 +39,7 @@ public final class Cdi {
   }
 
   /** Returns an instance for the directories that container engines read by default. */
-  public static Cdi standard() {
+  public static Cdi defaults() {
     return new Cdi(STANDARD);
   }
 

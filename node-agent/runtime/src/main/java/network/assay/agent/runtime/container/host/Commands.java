@@ -54,7 +54,7 @@ public final class Commands {
    * Runs a command and reads all its output. A nonzero exit code is returned, but incomplete output
    * throws. A daemon that the command starts must not keep its stdout or stderr open.
    */
-  public static Answer run(Map<String, String> env, Duration patience, List<String> command)
+  public static Answer run(Map<String, String> env, Duration timeout, List<String> command)
       throws SandboxException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(inUtf8(command));
     builder.environment().putAll(env);
@@ -64,11 +64,11 @@ public final class Commands {
     } catch (IOException e) {
       throw new SandboxException(command.getFirst() + " cannot be run: " + e.getMessage(), e);
     }
-    long deadlineNs = System.nanoTime() + patience.toNanos();
+    long deadlineNs = System.nanoTime() + timeout.toNanos();
     Future<byte[]> out = collect(process.getInputStream());
     Future<byte[]> err = collect(process.getErrorStream());
     try {
-      if (!process.waitFor(patience)) {
+      if (!process.waitFor(timeout)) {
         throw new TimeoutException();
       }
       byte[] stdout = out.get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -78,7 +78,7 @@ public final class Commands {
       }
       return new Answer(process.exitValue(), new String(stdout, UTF_8), new String(stderr, UTF_8));
     } catch (TimeoutException e) {
-      throw new SandboxException(shown(command) + " timed out after " + patience + ".", e);
+      throw new SandboxException(shown(command) + " timed out after " + timeout + ".", e);
     } catch (ExecutionException e) {
       throw new SandboxException("Cannot read the output of " + shown(command) + ".", e);
     } finally {
@@ -107,10 +107,10 @@ public final class Commands {
   }
 
   /** Runs a command and returns its stdout. Throws unless the exit code is 0. */
-  public static String must(Duration patience, String... command)
+  public static String must(Duration timeout, String... command)
       throws SandboxException, InterruptedException {
     List<String> words = Arrays.asList(command);
-    Answer answer = run(Map.of(), patience, words);
+    Answer answer = run(Map.of(), timeout, words);
     if (!answer.ok()) {
       throw new SandboxException(
           shown(words) + " failed with " + answer.exitCode() + ": " + answer.complaint());

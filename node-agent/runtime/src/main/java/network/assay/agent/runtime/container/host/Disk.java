@@ -18,7 +18,7 @@ import network.assay.contracts.support.AtomicWriter;
  * limits.
  */
 public final class Disk {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(1);
   private static final int INODES_RESERVED = 16;
   private static final long METADATA_BYTES = 1 << 20;
   private static final int INODE_BYTES = 256;
@@ -40,7 +40,7 @@ public final class Disk {
               .formatted(limits.diskBytes(), limits.filesMax() + INODES_RESERVED);
       String _ =
           Commands.must(
-              PATIENCE, "mount", "-t", "tmpfs", "-o", options, "assay", folder.disk().toString());
+              COMMAND_TIMEOUT, "mount", "-t", "tmpfs", "-o", options, "assay", folder.disk().toString());
     }
     for (Path inner : List.of(folder.out(), folder.tmp())) {
       share(inner, owner);
@@ -55,10 +55,10 @@ public final class Disk {
     // Add room for the file system's metadata, so that the container can use its whole limit.
     long bytes = limits.diskBytes() + METADATA_BYTES + inodes * INODE_BYTES;
     // Preallocate the file, so that the run cannot fail later because the host's disk is full.
-    String _ = Commands.must(PATIENCE, "fallocate", "-l", Long.toString(bytes), image);
+    String _ = Commands.must(COMMAND_TIMEOUT, "fallocate", "-l", Long.toString(bytes), image);
     String _ =
         Commands.must(
-            PATIENCE,
+            COMMAND_TIMEOUT,
             program("mkfs.ext4"),
             "-q",
             "-F",
@@ -75,7 +75,7 @@ public final class Disk {
             image);
     String _ =
         Commands.must(
-            PATIENCE, "mount", "-o", "loop,nosuid,nodev", image, folder.disk().toString());
+            COMMAND_TIMEOUT, "mount", "-o", "loop,nosuid,nodev", image, folder.disk().toString());
   }
 
   /**
@@ -86,13 +86,13 @@ public final class Disk {
       throws SandboxException, InterruptedException, IOException {
     String image = folder.diskImage().toString();
     if (!isMounted(folder.disk())
-        && Commands.run(Map.of("LC_ALL", "C"), PATIENCE, List.of(program("dumpe2fs"), "-h", image))
+        && Commands.run(Map.of("LC_ALL", "C"), COMMAND_TIMEOUT, List.of(program("dumpe2fs"), "-h", image))
             .out()
             .lines()
             .anyMatch(line -> line.matches("Filesystem state: +clean"))) {
       String _ =
           Commands.must(
-              PATIENCE, "mount", "-o", "loop,nosuid,nodev", image, folder.disk().toString());
+              COMMAND_TIMEOUT, "mount", "-o", "loop,nosuid,nodev", image, folder.disk().toString());
     }
     return isMounted(folder.disk());
   }
@@ -116,7 +116,7 @@ public final class Disk {
   public static boolean isFull(RunFolder folder) throws SandboxException, InterruptedException {
     Commands.Answer inodes =
         Commands.run(
-            Map.of(), PATIENCE, List.of("stat", "-f", "-c", "%d", folder.disk().toString()));
+            Map.of(), COMMAND_TIMEOUT, List.of("stat", "-f", "-c", "%d", folder.disk().toString()));
     return lacksBytes(folder) || (inodes.ok() && inodes.out().strip().equals("0"));
   }
 
@@ -155,12 +155,12 @@ public final class Disk {
   /** Unmounts whatever is mounted at this path. */
   public static void unmount(Path path) throws SandboxException, InterruptedException, IOException {
     if (isMounted(path)
-        && !Commands.run(Map.of(), PATIENCE, List.of("umount", path.toString())).ok()) {
-      String _ = Commands.must(PATIENCE, "umount", "-l", path.toString());
+        && !Commands.run(Map.of(), COMMAND_TIMEOUT, List.of("umount", path.toString())).ok()) {
+      String _ = Commands.must(COMMAND_TIMEOUT, "umount", "-l", path.toString());
     }
   }
 
   public static void bind(Path source, Path target) throws SandboxException, InterruptedException {
-    String _ = Commands.must(PATIENCE, "mount", "--bind", source.toString(), target.toString());
+    String _ = Commands.must(COMMAND_TIMEOUT, "mount", "--bind", source.toString(), target.toString());
   }
 }

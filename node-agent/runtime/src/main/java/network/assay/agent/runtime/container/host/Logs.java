@@ -25,7 +25,7 @@ import network.assay.contracts.protocol.content.ContentHasher;
 public final class Logs {
   public static final Duration END_TIMEOUT = Duration.ofMinutes(1);
   private static final int COMPLAINT_BYTES_MAX = 2_000;
-  private static final long DROP_PATIENCE_NS = 20_000_000_000L;
+  private static final long DROP_TIMEOUT_NS = 20_000_000_000L;
 
   /** Changes to the run's folder first, because conmon leaves files in its working directory. */
   private static final String START = "cd \"${pipe%/*}\" && exec \"$@\" >\"$pipe\" 2>&1 </dev/null";
@@ -89,7 +89,7 @@ public final class Logs {
 
   /** Waits for the engine's own output of this length, and clears it before the job starts. */
   public static void drop(Path log, int bytes) throws IOException, InterruptedException {
-    long endNs = System.nanoTime() + DROP_PATIENCE_NS;
+    long endNs = System.nanoTime() + DROP_TIMEOUT_NS;
     while (!Files.exists(log) || Files.size(log) < bytes) {
       if (System.nanoTime() > endNs) {
         throw new IOException(

@@ -55,7 +55,7 @@ public final class KubernetesEngine implements Engine {
     this.node = new ClusterNode(cluster.node(settings.node()), cards.cards().size());
     this.pods = new JobPods(settings, home.journalId());
     this.images = new ContainerdImages(home, settings.containerdSocket());
-    this.gpus = new PodGpus(cards, Cdi.standard());
+    this.gpus = new PodGpus(cards, Cdi.defaults());
   }
 
   /** Fails, with the reason, unless this cluster and this machine can isolate a job. */

@@ -427,7 +427,7 @@ public final class PodmanEngine implements Engine {
       // The container was created but never started, so the job has not run.
       case "created", "configured", "initialized" -> new State.Absent();
       default ->
-          isThere(id.get(), parts) || hasChanged(id.get(), parts[0])
+          hasLiveProcess(id.get(), parts) || hasChanged(id.get(), parts[0])
               ? new State.Running()
               : new State.Absent();
     };
@@ -442,7 +442,7 @@ public final class PodmanEngine implements Engine {
   /** Podman records no end for a container that never started, but the wrapper of runc does. */
   private State holderState(RunFolder folder, String id, String[] state)
       throws SandboxException, IOException, InterruptedException {
-    if (isThere(id, state)) {
+    if (hasLiveProcess(id, state)) {
       return new State.Running();
     }
     if (state[0].equals("initialized")) {
@@ -460,7 +460,7 @@ public final class PodmanEngine implements Engine {
    * Checks that the container's processes still exist. If its conmon was killed, podman never
    * learns of the exit and reports the container as running forever.
    */
-  private static boolean isThere(String id, String[] state) throws IOException {
+  private static boolean hasLiveProcess(String id, String[] state) throws IOException {
     return isOf(id, state[3], "cmdline") || isOf(id, state[2], "cgroup");
   }
 

@@ -124,7 +124,7 @@ public final class ModelLoader implements Auditors, AutoCloseable {
                 () -> couldSelect(catalog.published(), wanted),
                 () -> contracts.inference().params().lifeS()),
             (manifest, progress) -> {
-              LocalModel model = ModelStore.standard().load(manifest, progress);
+              LocalModel model = ModelStore.defaults().load(manifest, progress);
               return auditors.open(model, new ConfiguredEngines(pool, config, progress));
             },
             InstantSource.system());

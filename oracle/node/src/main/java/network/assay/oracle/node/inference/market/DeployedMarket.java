@@ -50,7 +50,7 @@ public final class DeployedMarket implements Market {
   private final LogArchive archive;
   private final InferenceCalls calls;
   private final TransactionSender sender;
-  private final IntFunction<GasAllowance> purse;
+  private final IntFunction<GasAllowance> gasAllowance;
   private final Supplier<InferenceParams> params;
 
   public DeployedMarket(
@@ -58,12 +58,12 @@ public final class DeployedMarket implements Market {
       LogArchive archive,
       InferenceCalls calls,
       TransactionSender sender,
-      IntFunction<GasAllowance> purse) {
+      IntFunction<GasAllowance> gasAllowance) {
     this.contracts = contracts;
     this.archive = archive;
     this.calls = calls;
     this.sender = sender;
-    this.purse = purse;
+    this.gasAllowance = gasAllowance;
     this.params = SingletonSupplier.of(calls::params)::obtain;
   }
 
@@ -115,12 +115,12 @@ public final class DeployedMarket implements Market {
 
   @Override
   public boolean hasGas() {
-    return purse.apply(SEND_PERCENT).closed().isEmpty();
+    return gasAllowance.apply(SEND_PERCENT).closed().isEmpty();
   }
 
   @Override
   public boolean hasSpareGas() {
-    return purse.apply(SPARE_PERCENT).closed().isEmpty();
+    return gasAllowance.apply(SPARE_PERCENT).closed().isEmpty();
   }
 
   @Override
@@ -218,7 +218,7 @@ public final class DeployedMarket implements Market {
 
   /** An attempt that was refused or reverted is followed by one with another id. */
   private void send(String name, Function<String, TxIntent> intent) {
-    Optional<String> closed = purse.apply(SEND_PERCENT).closed();
+    Optional<String> closed = gasAllowance.apply(SEND_PERCENT).closed();
     if (closed.isPresent()) {
       throw new ChainException(closed.get());
     }

@@ -116,11 +116,11 @@ final class AnswerVotes {
     if (verdicts.size() < committee.quorum()) {
       return Optional.empty();
     }
-    boolean isPatient =
+    boolean waitsForFirst =
         verdicts.size() < committee.n()
             && System.nanoTime() - startedNs < VERDICT_TIMEOUT.toNanos();
     return accepted.answers().stream()
-        .limit(isPatient ? 1 : Long.MAX_VALUE)
+        .limit(waitsForFirst ? 1 : Long.MAX_VALUE)
         .flatMap(answer -> quorumFor(answer, removed).stream())
         .findFirst();
   }

@@ -40,7 +40,7 @@ public final class PodmanSetup {
   public static final String GID_MAP = "--gidmap=0:" + ContainerUser.OWNER + ":65536";
 
   public static final Path SECCOMP = Path.of("/usr/share/containers/seccomp.json");
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(1);
   public static final long FILES_MAX = 1 << 20;
   public static final long PROCESSES_MAX = 32_768;
   private static final Set<String> CONTROLLERS = Set.of("cpu", "memory", "pids");
@@ -110,10 +110,10 @@ public final class PodmanSetup {
 
   private PodmanSetup judged() throws SandboxException, IOException, InterruptedException {
     List<String> ask = command(List.of("info", "--format=json"));
-    Commands.Answer answer = Commands.run(environment(), PATIENCE, ask);
+    Commands.Answer answer = Commands.run(environment(), COMMAND_TIMEOUT, ask);
     if (answer.err().contains("database configuration mismatch")) {
       forgetOldPath();
-      answer = Commands.run(environment(), PATIENCE, ask);
+      answer = Commands.run(environment(), COMMAND_TIMEOUT, ask);
     }
     if (!answer.ok()) {
       throw new SandboxException(answer.complaint());
