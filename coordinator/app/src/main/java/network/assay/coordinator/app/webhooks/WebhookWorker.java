@@ -32,7 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class WebhookWorker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WebhookWorker.class);
   private static final int AT_ONCE = 16;
-  private static final int ANSWER_BYTES_MAX = 4_096;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration CLAIM = Duration.ofSeconds(60);
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
@@ -110,9 +109,8 @@ public final class WebhookWorker implements AutoCloseable {
             .build();
     HttpResponse<InputStream> answer =
         http.send(request, HttpResponse.BodyHandlers.ofInputStream());
-    try (InputStream body = answer.body()) {
-      body.readNBytes(ANSWER_BYTES_MAX); // lets the connection be reused
-    }
+    // The timeout ends with the headers, so reading the body could block all deliveries.
+    answer.body().close();
     return answer.statusCode();
   }
 

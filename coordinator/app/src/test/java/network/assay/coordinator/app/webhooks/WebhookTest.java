@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
+import org.junit.jupiter.api.Timeout;
 
 /** A consumer is told what happens to a job: signed, at least once, and never our own network. */
 @Tag("integration")
@@ -122,6 +123,19 @@ class WebhookTest {
 
   private void dueNow() {
     database.transaction(tx -> tx.sql("UPDATE deliveries SET next_at=now()").update());
+  }
+
+  @Test
+  @Timeout(30)
+  void aReceiverThatNeverSendsItsBodyHoldsUpNoDelivery() {
+    server.createContext("/hook", exchange -> {
+      exchange.sendResponseHeaders(200, 10);
+      exchange.getResponseBody().flush();
+    });
+
+    round(true);
+
+    assertThat(state()).isEqualTo("DONE 1 HTTP 200");
   }
 
   @Test
