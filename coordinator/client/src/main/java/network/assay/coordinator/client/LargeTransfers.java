@@ -71,7 +71,7 @@ final class LargeTransfers {
     UploadGrant grant = new UploadGrant(coordinator, root, bytes, until);
     String path = "/v1/uploads/%s?bytes=%d&until=%d".formatted(root, bytes, until);
     String authorization = "Assay " + signer.sign(grant.digest()).hex();
-    long before = -1;
+    long furthest = -1;
     for (int tries = 0; ; tries++) {
       try {
         long received =
@@ -79,12 +79,15 @@ final class LargeTransfers {
                 HttpRequest.newBuilder(base.resolve(path)).POST(BodyPublishers.noBody()),
                 authorization);
         while (received < bytes) {
-          if (received <= before) {
+          if (received > furthest) {
+            furthest = received;
+            tries = 0;
+          }
+          long from = received;
+          received = part(large, path, from, bytes, authorization);
+          if (received <= from) {
             throw new IOException("it stays at " + received + " bytes");
           }
-          tries = 0;
-          before = received;
-          received = part(large, path, received, bytes, authorization);
         }
         return;
       } catch (IOException e) {

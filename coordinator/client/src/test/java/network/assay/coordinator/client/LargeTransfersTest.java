@@ -47,6 +47,7 @@ class LargeTransfersTest {
   private InputFiles.Large large;
   private LargeTransfers transfers;
   private boolean lies;
+  private int partsToDrop;
 
   @BeforeEach
   void start() throws IOException {
@@ -94,6 +95,10 @@ class LargeTransfersTest {
   private void take(HttpExchange exchange) throws IOException {
     asked.add(exchange.getRequestMethod() + " " + kept.size());
     assertThat(exchange.getRequestHeaders().getFirst("authorization")).startsWith("Assay 0x");
+    if (exchange.getRequestMethod().equals("PUT") && partsToDrop-- > 0) {
+      exchange.close();
+      return;
+    }
     if (exchange.getRequestMethod().equals("PUT")) {
       assertThat(exchange.getRequestURI().getQuery()).endsWith("&from=" + kept.size());
       try (InputStream in = exchange.getRequestBody()) {
@@ -130,6 +135,15 @@ class LargeTransfersTest {
   private void send() {
     Secp256k1.PrivateKey key = Secp256k1.PrivateKey.of(Keccak.hashUtf8("consumer").toArray());
     transfers.send(large, Address.ZERO, KeySigner.of(key));
+  }
+
+  @Test
+  void aPartThatWasLostWholeIsSentAgain() {
+    partsToDrop = 1;
+
+    send();
+
+    assertThat(ContentRoot.of(kept.toByteArray())).isEqualTo(large.stored().sealedRoot());
   }
 
   @Test
