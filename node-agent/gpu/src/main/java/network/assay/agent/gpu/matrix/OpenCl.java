@@ -72,7 +72,8 @@ final class OpenCl implements Accelerator {
       if (cl.call("clGetPlatformIDs", NAMES_MAX, platforms, count) != 0) {
         return List.of(); // the loader returns an error if no driver is installed
       }
-      for (int p = 0; p < Math.min(count.get(JAVA_INT, 0), NAMES_MAX); p++) {
+      int platformCount = Math.min(count.get(JAVA_INT, 0), NAMES_MAX);
+      for (int p = 0; p < platformCount; p++) {
         MemorySegment platform = platforms.getAtIndex(ADDRESS, p);
         MemorySegment ids = arena.allocate(ADDRESS, NAMES_MAX);
         int code = cl.call("clGetDeviceIDs", platform, DEVICE_TYPE_ALL, NAMES_MAX, ids, count);

@@ -28,6 +28,7 @@ class SignalChainingTest {
 
     public static void main(String[] none) throws InterruptedException {
       System.out.println("devices: " + !OpenCl.devices().isEmpty());
+      System.out.println("repeated: " + (OpenCl.devices().size() - OpenCl.devices().stream().map(device -> device.id().address()).distinct().count()));
       System.out.println(Engines.whyNoOpenClCard());
       Thread.sleep(300); // -Xcheck:jni looks at the handlers a hundred times a second
     }
@@ -51,6 +52,7 @@ class SignalChainingTest {
             System.getProperty("java.class.path"),
             Agent.class.getName());
     java.environment().put("LD_PRELOAD", preloaded);
+    java.environment().put("POCL_DEVICES", "pthread basic");
     Process process = java.redirectErrorStream(true).redirectOutput(said.toFile()).start();
     try {
       assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
@@ -66,6 +68,11 @@ class SignalChainingTest {
     assertThat(started(""))
         .doesNotContain("handler modified")
         .contains("devices: false", "LD_PRELOAD");
+  }
+
+  @Test
+  void aPlatformWithTwoDevicesListsEachOnce() throws Exception {
+    assertThat(started(JDK.resolve("lib/libjsig.so").toString())).contains("repeated: 0");
   }
 
   @Test
