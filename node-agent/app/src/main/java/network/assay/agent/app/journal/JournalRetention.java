@@ -30,7 +30,7 @@ public final class JournalRetention {
         AND (SELECT max(signed_at_ms) FROM tx_attempt WHERE turn=i.turn) < ?
         AND (id GLOB 'inference/commit/*' OR id GLOB 'inference/release/*'
           OR substr(id, 1, instr(id, '/') - 1) IN
-            ('accept','commit','fail','expire','release','answer','stop','close','claim','voucher'))
+            ('accept','commit','fail','expire','release','answer','stop','close','claim','voucher','redeem'))
       LIMIT ?
       """;
 

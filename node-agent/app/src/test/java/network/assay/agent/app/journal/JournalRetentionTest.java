@@ -142,6 +142,7 @@ class JournalRetentionTest {
       transaction(nonce, "accept/" + nonce + "/1", "FINAL", 0);
     }
     transaction(nonce++, "inference/commit/0x1/1", "FINAL", 0);
+    transaction(nonce++, "redeem/1/500", "FINAL", 0);
     transaction(nonce++, kept.get(0), "FINAL", 0);
     transaction(nonce++, kept.get(1), "FINAL", 0);
     transaction(nonce++, kept.get(2), "MINED", 0);
