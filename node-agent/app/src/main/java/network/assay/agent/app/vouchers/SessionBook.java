@@ -52,7 +52,7 @@ final class SessionBook {
     BigInteger funded = BigInteger.ZERO; // 0 until the chain has been read
     long runUntil;
     long served;
-    BigInteger owed = BigInteger.ZERO;
+    volatile BigInteger owed = BigInteger.ZERO;
     Signature voucher = Signature.NONE;
 
     Session(Order order, Offer offer) {
@@ -102,11 +102,21 @@ final class SessionBook {
     long jobId = JobIds.metered(orderHash, 1);
     synchronized (sessions) {
       if (!sessions.containsKey(jobId) && sessions.size() >= SESSIONS_MAX) {
-        sessions.remove(sessions.keySet().iterator().next()); // Evict the oldest session.
+        sessions.remove(toEvict());
       }
       var _ = sessions.putIfAbsent(jobId, new Session(order, offer.message()));
     }
     return signer.accept(new Accept(jobId, orderHash, offerHash, Bytes32.ZERO)).signature();
+  }
+
+  /** Returns the oldest session, preferring one without a voucher, since opening one is free. */
+  private long toEvict() {
+    for (Map.Entry<Long, Session> entry : sessions.entrySet()) {
+      if (entry.getValue().owed.signum() == 0) {
+        return entry.getKey();
+      }
+    }
+    return sessions.keySet().iterator().next();
   }
 
   /**

@@ -77,6 +77,10 @@ class SessionBookTest {
   }
 
   private Order order(Bytes32 model, Bytes32 offerHash) {
+    return order(model, offerHash, 7);
+  }
+
+  private Order order(Bytes32 model, Bytes32 offerHash, long salt) {
     return new Order(
         CONSUMER.address(),
         Sessions.specHash(model),
@@ -97,7 +101,7 @@ class SessionBookTest {
         Bytes32.ZERO,
         Address.ZERO,
         0,
-        7);
+        salt);
   }
 
   @BeforeEach
@@ -126,6 +130,16 @@ class SessionBookTest {
     assertThatThrownBy(asked::run)
         .isInstanceOfSatisfying(
             ProtocolException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+  }
+
+  @Test
+  void unpaidOrdersEvictNoSessionWithAVoucher() {
+    pay(1);
+    for (int i = 0; i < SessionBook.SESSIONS_MAX; i++) {
+      Signature _ = book.open(order(MODEL, offer.message().digest(DOMAIN), 100 + i), offer);
+    }
+
+    assertThat(book.owed()).extracting(SessionBook.Owed::jobId).containsExactly(jobId);
   }
 
   @Test
