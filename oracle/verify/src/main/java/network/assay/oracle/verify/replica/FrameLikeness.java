@@ -30,7 +30,8 @@ public record FrameLikeness(int meanMin, int worstMin) implements BiPredicate<Fr
 
   @Override
   public boolean test(Frame one, Frame other) {
-    if (one.width() != other.width() || one.height() != other.height()) {
+    boolean isTooSmall = one.width() < WINDOW || one.height() < WINDOW;
+    if (isTooSmall || one.width() != other.width() || one.height() != other.height()) {
       return false;
     }
     Similarity got = similarity(one, other);

@@ -58,6 +58,13 @@ class FrameLikenessTest {
   }
 
   @Test
+  void imagesSmallerThanAWindowAreNotAlike() {
+    Frame tiny = new Frame(4, 4, new float[16]);
+
+    assertThat(TOLERANCE.test(tiny, tiny)).isFalse();
+  }
+
+  @Test
   void whatTwoCardsRenderIsAlike() throws IOException {
     Frame one = frame(scene(1, 3, true));
     Frame other = frame(scene(2, 3, true));
