@@ -107,6 +107,10 @@ public final class EarJwt {
     return Ear.parse(parts(jwt).payload);
   }
 
+  static byte[] payload(byte[] jwt) {
+    return parts(jwt).payload;
+  }
+
   private record Parts(String algorithm, String signed, byte[] payload, byte[] signature) {}
 
   private static Parts parts(byte[] jwt) {

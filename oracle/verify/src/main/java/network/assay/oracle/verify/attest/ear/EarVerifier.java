@@ -16,6 +16,8 @@ import network.assay.oracle.verify.attest.Hashes;
 import network.assay.oracle.verify.attest.Policy;
 import network.assay.oracle.verify.attest.TrustAnchors;
 import network.assay.oracle.verify.attest.x509.VerifyKey;
+import tools.jackson.databind.JsonNode;
+import network.assay.oracle.verify.attest.json.StrictJson;
 
 /**
  * Verifies an EAR that another verifier issued. No vendor pins such keys, so the caller supplies
@@ -81,6 +83,7 @@ public final class EarVerifier implements FamilyVerifier {
         !ear.issuedAt().isAfter(at.plusSeconds(SKEW_SECONDS)),
         ear.issuedAt().toString(),
         "at most " + SKEW_SECONDS + " s after " + at);
+    validity(claims, signed ? EarJwt.payload(raw) : raw, at);
     nonce(claims, ear, expectations);
     Facts.Builder facts = new Facts.Builder();
     facts.identity("status", ear.status().label());
@@ -109,6 +112,18 @@ public final class EarVerifier implements FamilyVerifier {
       }
     }
     claims.fails("ear.signature", "by none of " + trusted.size() + " keys", "by a trusted one");
+  }
+
+  /** Checks the optional claims "nbf" and "exp". */
+  private static void validity(Claims claims, byte[] json, Instant at) {
+    JsonNode root = StrictJson.parse(json, Ear.BYTES_MAX, Ear.REASON);
+    if (root.has("nbf") || root.has("exp")) {
+      long fromS = root.has("nbf") ? root.get("nbf").asLong(Long.MAX_VALUE) : 0;
+      long untilS = root.has("exp") ? root.get("exp").asLong(0) : Long.MAX_VALUE;
+      long nowS = at.getEpochSecond();
+      boolean isValid = fromS <= nowS + SKEW_SECONDS && nowS - SKEW_SECONDS < untilS;
+      claims.check("ear.valid", isValid, "from " + fromS + " until " + untilS, "valid at " + nowS);
+    }
   }
 
   private static void nonce(Claims claims, Ear ear, Expectations expectations) {

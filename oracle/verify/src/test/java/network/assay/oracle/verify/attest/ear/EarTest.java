@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EarTest {
   private static final Instant AT = Instant.ofEpochSecond(1_767_225_600L);
@@ -171,6 +172,16 @@ class EarTest {
     assertThat(appraise(good, ours.key()).reason()).isEqualTo("OK");
     assertThat(appraise(good, pair(Curve.P384, 6).key()).reason()).isEqualTo("EAR_SIGNATURE");
     assertThat(appraise(ear(true).toJson(), ours.key()).reason()).isEqualTo("MISSING");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"exp,-3600,EAR_VALID", "nbf,3600,EAR_VALID", "exp,3600,MISSING", "nbf,-3600,MISSING"})
+  void aResultCountsOnlyWithinItsStatedValidity(String claim, long offsetS, String reason) {
+    String claims =
+        new String(ear(true).toJson(), UTF_8)
+            .replaceFirst("\\{", "{\"%s\":%d,".formatted(claim, AT.getEpochSecond() + offsetS));
+
+    assertThat(appraise(claims.getBytes(UTF_8), pair(Curve.P256, 1).key()).reason()).isEqualTo(reason);
   }
 
   private static Appraisal appraise(byte[] raw, VerifyKey trusted) {
