@@ -75,7 +75,7 @@ public record DevnetState(
   }
 
   /**
-   * Returns the Anvil or Besu process if it is still running, as it is after the network's process
+   * Returns the chain's process if it is still running, as it is after the network's process
    * was killed.
    */
   Optional<ProcessHandle> chainProcess() {
@@ -84,7 +84,7 @@ public record DevnetState(
         .filter(p ->
             p.info()
                 .commandLine()
-                .filter(c -> c.contains("anvil") || c.contains("besu"))
+                .filter(c -> c.contains("anvil") || c.contains("besu") || c.contains("hardhat"))
                 .filter(c -> c.contains(rpc.substring(rpc.lastIndexOf(':') + 1)))
                 .isPresent());
   }

@@ -7,6 +7,18 @@ import org.junit.jupiter.api.Test;
 
 class DevnetStateTest {
   @Test
+  void aHardhatChainThatOutlivedItsNetworkIsFound() throws Exception {
+    Process chain = new ProcessBuilder("sh", "-c", "read line", "hardhat", "--port=18545").start();
+    try {
+      String url = "http://127.0.0.1:18545";
+      var state = new DevnetState(1, 1, chain.pid(), "hardhat", url, url, "book", "key");
+      assertThat(state.chainProcess()).isPresent();
+    } finally {
+      chain.destroyForcibly();
+    }
+  }
+
+  @Test
   void aShellReadsTheExportLineWhateverTheFolderIsCalled() throws Exception {
     String url = "http://127.0.0.1:1";
     String key = "/home/O'Brien/my $work/consumer.key";
