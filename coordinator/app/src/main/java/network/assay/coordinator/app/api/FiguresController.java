@@ -26,6 +26,8 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.RestController;
+import jakarta.servlet.http.HttpServletRequest;
+import org.springframework.web.util.UriComponentsBuilder;
 
 /**
  * {@code /v1/network/…}: the network's sales statistics and the settled jobs behind them, as JSON
@@ -153,7 +155,7 @@ public class FiguresController {
   @Csv.Response
   @GetMapping("/v1/network/jobs.csv")
   ResponseEntity<byte[]> jobsCsv(
-      @ModelAttribute Period period, @ModelAttribute Selection selection) {
+      @ModelAttribute Period period, @ModelAttribute Selection selection, HttpServletRequest request) {
     List<JobLine> jobs = lines(period, selection);
     Csv csv =
         new Csv(
@@ -189,8 +191,15 @@ public class FiguresController {
             job.slashedTx(),
             job.work()));
     ResponseEntity.BodyBuilder response = ResponseEntity.ok();
-    next(jobs).ifPresent(next -> response.header("Link", "<?after=" + next + ">; rel=\"next\""));
+    next(jobs).ifPresent(next -> response.header("Link", nextLink(request.getQueryString(), next)));
     return csv.answer("assay-jobs.csv", response);
+  }
+
+  /** The next page keeps the filters of this one. */
+  static String nextLink(@Nullable String query, String after) {
+    String next =
+        UriComponentsBuilder.newInstance().query(query).replaceQueryParam("after", after).build().toString();
+    return "<" + next + ">; rel=\"next\"";
   }
 
   private static List<String> columns(List<String> first, List<String> last) {
