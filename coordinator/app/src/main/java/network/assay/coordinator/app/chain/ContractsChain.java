@@ -278,7 +278,10 @@ public final class ContractsChain implements Chain, PaymentCalls {
 
   @Override
   public boolean hasCode(Address at) {
-    return contractsSeen.contains(at) || (!code(at).equals("0x") && contractsSeen.add(at));
+    if (!contractsSeen.contains(at) && !code(at).equals("0x")) {
+      contractsSeen.add(at);
+    }
+    return contractsSeen.contains(at);
   }
 
   private String code(Address at) {

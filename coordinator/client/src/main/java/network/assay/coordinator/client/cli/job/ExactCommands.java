@@ -171,7 +171,7 @@ final class ExactCommands {
     @Option(
         names = "--learning-rate",
         defaultValue = "0.01",
-        description = "Weight decay. Default: ${DEFAULT-VALUE}.")
+        description = "Learning rate. Default: ${DEFAULT-VALUE}.")
     private float learningRate;
 
     @Option(
