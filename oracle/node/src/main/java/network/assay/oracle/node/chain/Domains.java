@@ -37,7 +37,6 @@ public record Domains(
     return Eip712Domain.assay(chainId, market);
   }
 
-  /** Returns the domains that the verifier needs. */
   public network.assay.oracle.verify.Domains forVerifier() {
     return network.assay.oracle.verify.Domains.of(markets, ofCommittee());
   }

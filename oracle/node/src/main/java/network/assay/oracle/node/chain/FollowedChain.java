@@ -105,7 +105,11 @@ public final class FollowedChain implements Chain, ChainHandler {
     this(contracts, store, rpc, sender, confirmations, Duration.ZERO, gasAllowance);
   }
 
-  /** On a fast chain, a confirmation also takes {@code confirmationTime}. */
+  /**
+   * Creates a chain view with a minimum duration for confirmations.
+   *
+   * @param confirmationTime on a fast chain, the least time that the confirmation blocks must span
+   */
   public FollowedChain(
       AssayContracts contracts,
       Store store,
@@ -149,7 +153,7 @@ public final class FollowedChain implements Chain, ChainHandler {
         : Long.parseLong(at.argument("RateMarket", "closeWindowS"));
   }
 
-  /** The address book of a market without a liability window has no such argument. */
+  /** Returns the market's liability window, or 0 if the address book lists none. */
   private static long liabilityWindowS(Deployment at) {
     try {
       return Long.parseLong(at.argument("JobMarket", "liabilityWindowS"));
@@ -163,7 +167,10 @@ public final class FollowedChain implements Chain, ChainHandler {
     return liabilityWindowS(contracts.deployment());
   }
 
-  /** A handwritten address book lacks the overlap. Committees then never expire. */
+  /**
+   * Returns how long an old committee can still act after a rotation. A handwritten address book
+   * lacks this value, and committees then never expire.
+   */
   private static long overlapS(Deployment at) {
     return at.find("OracleCommittee").isEmpty()
         ? Integer.MAX_VALUE
@@ -333,7 +340,8 @@ public final class FollowedChain implements Chain, ChainHandler {
     long newest =
         ChainTable.committees(tx).stream().mapToLong(s -> s.committee().epoch()).max().orElse(0);
     newestEpoch.set(newest);
-    seatedAtS.keySet().removeIf(epoch -> epoch > newest); // Restores the old committee's term.
+    // The rolled-back rotations no longer end the previous committee's term.
+    seatedAtS.keySet().removeIf(epoch -> epoch > newest);
     unconfirmed.removeIf(seen -> seen.block() > toBlock);
   }
 
@@ -372,7 +380,7 @@ public final class FollowedChain implements Chain, ChainHandler {
     return read(tx -> said(tx, jobId));
   }
 
-  /** Returns a job's events to an observer, which runs inside the follower's transaction. */
+  /** Returns a job's events. Observers call this inside the follower's transaction. */
   public List<Said> said(Connection tx, long jobId) {
     return table.said(tx, jobId);
   }
@@ -420,7 +428,10 @@ public final class FollowedChain implements Chain, ChainHandler {
     periodsS.add(periodS);
   }
 
-  /** Returns nothing while polling is idle: a device that waits for a slot prevents idling. */
+  /**
+   * Fetches the blocks between two heads that polling skipped on a fast chain. Returns an empty
+   * list while polling is idle, because no device is then waiting for a GPU challenge's slot.
+   */
   @Override
   public List<Head> skipped(Head after, Head before) {
     if (!rpc.heads().isFast()
@@ -489,14 +500,16 @@ public final class FollowedChain implements Chain, ChainHandler {
 
   @Override
   public boolean reported(long epoch, long seq) {
-    Head followed = head; // Read before the table, so that the two lookups miss no block.
+    // Read the head before the table, so that the two lookups together miss no block.
+    Head followed = head;
     return read(tx -> ChainTable.reported(tx, epoch, seq))
         || reportedAfter(followed == null ? BEFORE_ALL : followed.block(), epoch, seq);
   }
 
   /**
-   * Searches the blocks that this node has not processed yet. Otherwise a lagging node would send
-   * duplicate reports, whose events would slow all nodes until each pays gas for every report.
+   * Searches for a report in the blocks that this node has not processed yet. Without this search,
+   * a lagging node would send duplicate reports. Their events would slow the other nodes too, until
+   * every node pays gas for every report.
    */
   private boolean reportedAfter(long block, long epoch, long seq) {
     try {
@@ -563,8 +576,9 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   /**
-   * Builds the transaction of one attempt. Its id includes the attempt number and the signatures,
-   * so that a refusal (this node may be ahead of the endpoint) does not block later attempts.
+   * Builds the transaction for one attempt to send a report. The transaction id includes the
+   * attempt number and the signatures, so that a refused attempt does not block later ones. An
+   * attempt can be refused because this node is ahead of the RPC endpoint.
    */
   private TxIntent settle(QuorumReport report, List<JobCard> cards, int attempt) {
     String id =
@@ -580,8 +594,9 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   /**
-   * Returns the cards of the report's jobs, with a placeholder if this node missed a job's funding.
-   * Such a job's verdict takes effect only when a node that has the card sends the report.
+   * Returns the job records (cards) that the contract needs with the report. If this node missed a
+   * job's funding, it uses a placeholder. That job's verdict then takes effect only when a node
+   * that has the record sends the report.
    */
   private List<JobCard> cards(QuorumReport report) {
     List<Long> jobs = report.outcome().jobIds();

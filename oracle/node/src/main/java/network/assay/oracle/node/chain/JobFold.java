@@ -116,7 +116,7 @@ final class JobFold {
     deadlineS = atS + closeWindowS;
   }
 
-  /** Returns the job card that market calls require, or empty before the job is funded. */
+  /** Returns the job's record that market calls require, or empty before the job is funded. */
   Optional<JobCard> card() {
     return cards.card();
   }

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param liableUntilS the last chain time at which FRAUD is accepted, or 0 if it no longer is
  */
 public record JobOnChain(ChainJob job, long deadlineS, long liableUntilS) {
-  /** Creates a job for a market that has no liability window. */
   public JobOnChain(ChainJob job, long deadlineS) {
     this(job, deadlineS, 0);
   }
@@ -47,7 +46,7 @@ public record JobOnChain(ChainJob job, long deadlineS, long liableUntilS) {
     return judged;
   }
 
-  /** The job after these of its events, which must include its acceptance. */
+  /** Rebuilds a job's state from the given events, which must include the job's acceptance. */
   public static ChainJob after(long jobId, List<ChainRecord.Said> events) {
     JobFold fold = new JobFold(jobId, 0, 0);
     events.forEach(said ->

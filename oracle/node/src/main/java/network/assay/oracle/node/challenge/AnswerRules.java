@@ -16,7 +16,6 @@ import network.assay.oracle.node.error.Refusal;
 final class AnswerRules {
   private AnswerRules() {}
 
-  /** Extracts one field from each oracle's message. */
   static <T> Map<Address, Bytes32> each(Map<Address, T> of, Function<T, Bytes32> part) {
     Map<Address, Bytes32> parts = new HashMap<>();
     of.forEach((oracle, one) -> parts.put(oracle, part.apply(one)));

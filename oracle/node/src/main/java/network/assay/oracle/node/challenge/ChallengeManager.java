@@ -35,10 +35,10 @@ import org.slf4j.LoggerFactory;
 public final class ChallengeManager {
   private static final Logger LOG = LoggerFactory.getLogger(ChallengeManager.class);
 
-  /** The limit per slot. Further devices must wait for another slot. */
+  /** The most attempts in one slot. Further devices must wait for another slot. */
   private static final int ATTEMPTS_MAX = 10_000;
 
-  /** Allows retries after a broken connection, but few: each check takes one or two seconds. */
+  /** Lets a device retry a broken upload, but only twice, because each check is expensive. */
   private static final int OPENINGS_MAX = 3;
 
   private final Chain chain;
@@ -234,7 +234,7 @@ public final class ChallengeManager {
         attempt
             .answer()
             .orElseThrow(() -> Refusal.notNow("NOT_COMMITTED", "Send the commitment first."));
-    // Only the device has the reveals, so this authenticates it.
+    // Only the device has all the reveals, so this check authenticates the caller.
     AnswerRules.requireReveals(answer, reveals);
     countOpening(device);
     Bytes32 randomness =

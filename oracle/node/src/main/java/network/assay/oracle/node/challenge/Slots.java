@@ -9,8 +9,8 @@ import network.assay.contracts.protocol.ClassProfile;
 import network.assay.oracle.node.chain.Chain;
 
 /**
- * Tracks each device class's current slot and its beacon, the hash of its first block. If this node
- * missed that block (after a start or a gap), it challenges no device in that slot.
+ * Tracks each device class's current challenge slot and the slot's beacon (its first block's hash).
+ * If this node missed that block, it challenges no device in that slot.
  */
 final class Slots {
   /** A current slot. {@code beacon} is empty if this node missed the slot's first block. */

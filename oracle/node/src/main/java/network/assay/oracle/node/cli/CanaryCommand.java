@@ -78,7 +78,7 @@ public final class CanaryCommand implements Runnable {
       description = "Print the result and its evidence as JSON.")
   private boolean json;
 
-  /** Accepts the network's options before and after the subcommand. */
+  /** Makes the network options valid both before and after the subcommand. */
   static final class InheritNetwork implements CommandLine.IModelTransformer {
     @Override
     public CommandSpec transform(CommandSpec command) {
@@ -272,7 +272,7 @@ public final class CanaryCommand implements Runnable {
             });
   }
 
-  /** Returns the exit code. A member counts as heard if it was right on at least one job. */
+  /** Returns the exit code: 4 for any wrong verdict, else 5 if a member was never right, else 0. */
   public static int code(List<Canary> canaries) {
     Map<Address, Set<Standing>> standings =
         canaries.stream()

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Shows how a job or a height was decided, and what each oracle observed. */
+/** Shows how a job or a consensus height was decided, and what each oracle observed. */
 @Command(
     name = "explain",
     mixinStandardHelpOptions = true,

@@ -57,7 +57,6 @@ public final class NodeClient implements AutoCloseable {
     }
   }
 
-  /** Sends the body as JSON. */
   public <T> T post(String path, Object body, Class<T> type) {
     return post(path, HttpRequest.BodyPublishers.ofString(Json.write(body)), type);
   }

@@ -29,7 +29,7 @@ import network.assay.oracle.node.config.OracleConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the chain connection and the two keys that the stake commands need.
+ * Opens the chain connection, the oracle's key and the operator's key for the stake commands.
  *
  * @param operatorKey the operator's key file, or null for read-only use
  * @param timeoutS the timeout for each transaction
@@ -62,7 +62,6 @@ record OperatorAccess(
   /**
    * The open resources of a command.
    *
-   * @param config the node's configuration
    * @param key the oracle's signing key
    * @param operator the operator's address, or zero if no operator key was given
    */
@@ -82,7 +81,6 @@ record OperatorAccess(
     }
   }
 
-  /** Runs an action with a session and a sender for the operator's transactions. */
   <T> T act(BiFunction<Session, TransactionSender, T> deed) {
     OracleConfig settings = settings();
     EcdsaSigner oracle = ConfiguredFiles.key(settings);

@@ -104,7 +104,7 @@ public final class PanelCommand implements Runnable {
     Ruling rule(OperatorAccess.Session session, ManualVotes votes, Appeal appeal);
   }
 
-  /** Obtains a ruling on a job and sends the vote. */
+  /** Lets {@code member} decide the job's appeal, then sends and prints the vote. */
   void vote(PanelOptions options, String job, Member member) {
     Ruling ruling =
         options

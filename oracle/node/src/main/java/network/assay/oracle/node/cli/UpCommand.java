@@ -96,7 +96,7 @@ public final class UpCommand implements Callable<Integer> {
     out.flush();
   }
 
-  /** Exits with an error. The shutdown has a timeout, as the failure may also block it. */
+  /** Exits with an error. The exit is forced after a timeout, in case the shutdown hangs. */
   private static void exit(String reason, CountDownLatch closed) {
     String message =
         "The node cannot go on, and must be restarted (systemd: Restart=always). " + reason;
@@ -144,7 +144,7 @@ public final class UpCommand implements Callable<Integer> {
     logging.beforeInitialize();
     logging.initialize(new LoggingInitializationContext(new StandardEnvironment()), null, null);
     logging.setLogLevel("ROOT", LogLevel.WARN);
-    // Any client of the public API could fill the log with unknown paths.
+    // Mute the 404 warnings, with which any client of the public API could fill the log.
     logging.setLogLevel(DispatcherServlet.PAGE_NOT_FOUND_LOG_CATEGORY, LogLevel.ERROR);
     logging.setLogLevel("network.assay", LogLevel.INFO);
     return logging;

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one {@link Seat} for each epoch in which this node is a committee member, and applies the
- * seats' effects to the rest of the node. Runs on the event loop.
+ * Keeps one {@link Seat} (a consensus instance) for each epoch in which this node is a committee
+ * member, and applies the seats' effects to the rest of the node. Runs on the event loop.
  */
 public final class CommitteeManager {
   private static final Logger LOG = LoggerFactory.getLogger(CommitteeManager.class);
@@ -176,8 +176,8 @@ public final class CommitteeManager {
   }
 
   /**
-   * Records that a height's report is final on chain. If this node has not received the decision
-   * yet, it finds the report when the decision arrives.
+   * Records that a consensus height's report is final on chain. If the height's decision has not
+   * arrived yet, the report is looked up again when the decision arrives.
    */
   public void reported(Turn turn, long ofEpoch, long seq) {
     CommitteeStore.markReported(turn.tx(), ofEpoch, seq);
@@ -187,7 +187,6 @@ public final class CommitteeManager {
     }
   }
 
-  /** Sets the listener for decisions that arrive after their report is on chain. */
   public void onLateDecision(LateDecision listener) {
     this.lateDecision = listener;
   }
@@ -214,7 +213,7 @@ public final class CommitteeManager {
         });
   }
 
-  /** Carries out an effect that concerns the node outside the seat. */
+  /** Applies a consensus effect that the seat does not handle itself, such as sending a report. */
   private void outward(Turn turn, Committee committee, Effect effect) {
     long ofEpoch = committee.epoch();
     switch (effect) {
@@ -301,7 +300,7 @@ public final class CommitteeManager {
               parts.metrics().count("reports_sent");
             }
           } catch (ChainException e) {
-            // The state machine schedules the retry. This attempt only counts as unsent.
+            // Only count and log the failure: the state machine schedules the retry.
             parts.metrics().count("reports_unsent");
             LOG.warn(
                 "report {} of epoch {} not sent: {}",
@@ -317,7 +316,6 @@ public final class CommitteeManager {
     return new HaltException(what + ": " + cause.getMessage(), cause);
   }
 
-  /** The outcome of a stored decision. */
   public static Outcome outcome(byte[] stored) {
     return decision(stored).outcome();
   }

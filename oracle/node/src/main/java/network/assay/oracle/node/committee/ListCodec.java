@@ -20,7 +20,7 @@ import network.assay.oracle.report.ListPart;
 import network.assay.oracle.report.Listed;
 import network.assay.oracle.report.PeerMessage;
 
-/** Converts entries of signed lists to and from the list parts that are sent to peers. */
+/** Converts an oracle's signed commitments and observations to and from their wire format. */
 final class ListCodec {
   /** The maximum size of an observation sent alone, with Merkle path, signature and framing. */
   static final int ENTRY_BYTES_MAX = Observation.SIZE + 8 * Bytes32.SIZE + Signature.SIZE + 48;

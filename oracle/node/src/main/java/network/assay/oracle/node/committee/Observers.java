@@ -44,13 +44,13 @@ public final class Observers {
     }
   }
 
-  /** Extracts one job's observations for export. Each keeps its proof and list signature. */
+  /** Extracts one job's observations for export, each with its Merkle proof and signature. */
   public static ObservationLists about(byte[] kept, long jobId) {
     return ListCodec.encode(
         ListCodec.kept(parse(kept)).stream().filter(one -> one.entry().jobId() == jobId).toList());
   }
 
-  /** The signers of these messages. */
+  /** Recovers the messages' signers, and skips invalid signatures. */
   public static List<Address> of(
       Eip712Domain domain, List<? extends Signed<? extends TypedStruct>> messages) {
     return messages.stream()

@@ -28,12 +28,12 @@ import network.assay.oracle.report.TimerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs this node's {@link CommitteeMember} state machine for one epoch. Its writes go into the
- * current turn's transaction, and its messages are sent only after the commit. The node therefore
- * never sends anything that it would forget in a restart.
+ * Runs this node's {@link CommitteeMember} state machine for one epoch. Writes go into the event
+ * loop's current transaction, and messages are sent only after the commit. The node therefore never
+ * sends anything that it would forget in a restart.
  */
 final class Seat {
-  /** Handles the effects that concern the rest of the node. */
+  /** Applies the consensus effects that a seat does not handle itself. */
   @FunctionalInterface
   interface Outward {
     void carryOut(Turn turn, Committee committee, Effect effect);
@@ -48,7 +48,7 @@ final class Seat {
 
   private Set<Address> removedKeys = Set.of();
 
-  /** The turn that the state machine is processing. Claims are written in its transaction. */
+  /** The event loop's current turn, whose transaction the state machine's callbacks use. */
   private @Nullable Turn current;
 
   Seat(CommitteeView view, CommitteeManager.Parts parts, Turn turn, Outward outward) {
@@ -86,8 +86,8 @@ final class Seat {
   }
 
   /**
-   * Reserves a height for one digest in the turn's transaction. Signatures are sent only after the
-   * commit, and a failed commit stops the node, so no signature leaves without its claim.
+   * Records the only digest that this node may sign at a height. Signatures are sent only after
+   * this record is committed, and a failed commit stops the node.
    */
   private SignOnce.Claim claim(long epoch, long seq, Bytes32 digest) {
     Bytes32 owner = CommitteeStore.claim(current().tx(), epoch, seq, digest);
@@ -134,7 +134,6 @@ final class Seat {
     }
   }
 
-  /** Cancels all timers of this seat. */
   void end() {
     timers.clear();
   }

@@ -11,14 +11,14 @@ import network.assay.oracle.node.loop.Turn;
 import network.assay.oracle.report.TimerId;
 
 /**
- * The timers of one {@link Seat}. Setting a timer again reschedules it. Timers that one turn sets
- * to the same time share one loop event, as each job has several. Runs on the event loop.
+ * The timers of one {@link Seat}. Setting a timer again reschedules it. Each job has several
+ * timers, so timers with the same start and delay share one event. Runs on the event loop.
  */
 final class SeatTimers {
   /**
-   * How often a batch of commitments or reveals is postponed, at most, while a quorum has not
-   * received the previous messages. Without this backpressure, a busy committee would be too loaded
-   * with messages to decide.
+   * The most times that a batch of commitments or reveals is postponed because a quorum has not
+   * received the previous messages. Without this backpressure, message load could keep a busy
+   * committee from deciding.
    */
   private static final int UNHEARD_MAX = 20;
 
@@ -65,7 +65,6 @@ final class SeatTimers {
     }
   }
 
-  /** Cancels all timers. */
   void clear() {
     newest.clear();
   }

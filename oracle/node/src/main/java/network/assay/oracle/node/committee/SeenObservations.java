@@ -18,7 +18,7 @@ final class SeenObservations {
   /** Beyond this number of undecided jobs, the oldest are evicted. */
   private static final int JOBS_MAX = 20_000;
 
-  /** Enough for two attempts by the largest committee. */
+  /** The most observations kept for a job: enough for two attempts by the largest committee. */
   private static final int PER_JOB_MAX = 64;
 
   private final Map<Long, OfJob> byJob = BoundedMap.fifo(JOBS_MAX);
@@ -36,7 +36,7 @@ final class SeenObservations {
   private static final class OfJob {
     final List<Listed<Observation>> all = new ArrayList<>();
 
-    /** A 64-bit filter of the salts' hashes. An unset bit skips the search for duplicates. */
+    /** A Bloom filter of the salts seen. If a salt's bit is unset, the salt is new. */
     private long salts;
 
     void add(Listed<Observation> one) {
@@ -50,7 +50,7 @@ final class SeenObservations {
     }
   }
 
-  /** Removes the observations of the outcome's jobs, encoded for {@link Observers#read}. */
+  /** Removes and returns the decided jobs' observations, encoded for {@link Observers#read}. */
   byte[] take(Outcome outcome) {
     List<Listed<Observation>> out = new ArrayList<>();
     for (Outcome.Entry entry : outcome.entries()) {
