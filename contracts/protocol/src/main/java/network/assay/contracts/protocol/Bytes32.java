@@ -8,7 +8,8 @@ public final class Bytes32 implements Comparable<Bytes32> {
   public static final int SIZE = 32;
   public static final Bytes32 ZERO = of(new byte[SIZE]);
 
-  // Four big-endian longs instead of an array, because an oracle holds and compares millions.
+  // The value is stored as four big-endian longs instead of an array, to save memory and time: an
+  // oracle holds and compares millions of these values.
   private final long w0;
   private final long w1;
   private final long w2;
@@ -22,7 +23,6 @@ public final class Bytes32 implements Comparable<Bytes32> {
     w3 = in.getLong(offset + 24);
   }
 
-  /** Copies exactly 32 bytes. */
   public static Bytes32 of(byte[] bytes) {
     if (bytes.length != SIZE) {
       throw new ProtocolException("WRONG_LENGTH", "32 bytes", bytes.length);

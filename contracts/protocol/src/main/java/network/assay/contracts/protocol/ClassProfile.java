@@ -9,7 +9,8 @@ package network.assay.contracts.protocol;
  * @param memoryWidth the number of 32 KiB columns of memory to fill, or 0 for no memory test
  * @param workMs the median duration of honest runs, including the memory fill
  * @param roundTripMs the allowance for network latency to the oracles (95th percentile)
- * @param openMs the time allowed for sending the sampled memory labels, from the reveal
+ * @param openMs the time in which the device must send the sampled memory values, after the oracle
+ *     has revealed which values it samples
  * @param slotS the interval between challenges of this class, in seconds
  */
 public record ClassProfile(

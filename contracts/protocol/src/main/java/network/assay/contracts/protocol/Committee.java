@@ -46,7 +46,7 @@ public record Committee(long epoch, List<Address> keys, List<Bytes32> pins) {
     return keys.indexOf(key);
   }
 
-  /** {@code keys ‖ pins}, as stored in contract code. */
+  /** Returns all keys followed by all pins, the form in which the committee is stored on chain. */
   public byte[] blob() {
     Bytes out = Bytes.start();
     keys.forEach(out::raw);
@@ -72,7 +72,10 @@ public record Committee(long epoch, List<Address> keys, List<Bytes32> pins) {
     return new Committee(epoch, keys, pins);
   }
 
-  /** {@code H("assay/committee/v1" ‖ chainId u256 ‖ contract ‖ epoch u64 ‖ n u8 ‖ q u8 ‖ blob)}. */
+  /**
+   * Returns the hash that identifies this committee on one chain and contract: {@code
+   * H("assay/committee/v1" ‖ chainId u256 ‖ contract ‖ epoch u64 ‖ n u8 ‖ q u8 ‖ blob)}.
+   */
   public Bytes32 digest(long chainId, Address contract) {
     return Keccak.hash(
         Bytes.start()

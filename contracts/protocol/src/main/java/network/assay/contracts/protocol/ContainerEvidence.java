@@ -57,7 +57,7 @@ public record ContainerEvidence(
    */
   public record Blind(long jobId, Bytes32 salt) {}
 
-  /** Creates evidence without blinding, for a job that reveals it with the commitment. */
+  /** Creates evidence without a {@link Blind}, for a job that is not replicated. */
   public ContainerEvidence(
       Bytes32 image,
       int exitCode,
@@ -84,7 +84,7 @@ public record ContainerEvidence(
   /**
    * One file of the result.
    *
-   * @param root content root
+   * @param root the Merkle root of the file's content
    */
   public record File(String path, long bytes, Bytes32 root) {
     public File {
@@ -156,7 +156,10 @@ public record ContainerEvidence(
     return exitCode == ENDED;
   }
 
-  /** The exit code that this evidence must have for the job to be paid. */
+  /**
+   * Returns the exit code that this evidence must have for the job to be paid. That is 0, unless
+   * the job also pays for failures, or is metered and was stopped because its time ran out.
+   */
   public int payableExitCode(ContainerJob job, boolean metered) {
     return job.paysForFailure() || (metered && wasEnded()) ? exitCode : 0;
   }

@@ -43,7 +43,10 @@ public record ContainerJob(
   /** The id that an offer lists in place of a model id to show that it runs containers. */
   public static final Bytes32 CAPABILITY = Keccak.hashUtf8("assay/workload/container/v1");
 
-  /** The environment variable that holds the id of a replayed job's program. */
+  /**
+   * The environment variable that holds the id of the program, for jobs that oracles verify by
+   * re-running parts of that program.
+   */
   public static final String PROGRAM = "ASSAY_PROGRAM";
 
   public static final int OUTPUTS_MAX = 64;
@@ -161,7 +164,6 @@ public record ContainerJob(
         features);
   }
 
-  /** Returns a copy that serves the given ports. */
   public ContainerJob withServe(List<Integer> ports) {
     return new ContainerJob(
         image,
@@ -288,7 +290,7 @@ public record ContainerJob(
     }
   }
 
-  /** A job with only the features that its outputs need. */
+  /** Creates a job with no features, except file-names if an output's path needs it. */
   public ContainerJob(
       String image,
       String imageName,
@@ -318,7 +320,6 @@ public record ContainerJob(
             : Set.of(ContainerFeature.FILE_NAMES));
   }
 
-  /** Returns a copy with the given feature added. */
   public ContainerJob with(ContainerFeature feature) {
     Set<ContainerFeature> more = new TreeSet<>(features);
     more.add(feature);

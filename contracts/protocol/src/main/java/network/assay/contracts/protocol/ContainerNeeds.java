@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param egress the device lets containers connect to the hosts that their jobs list
  * @param serve the device forwards outside connections to the ports that containers serve
  * @param extended the device understands every {@link ContainerFeature}
- * @param attested the hardware that the device's TEE quotes for containers cover
+ * @param attested the hardware that the device must attest when it runs the container
  */
 public record ContainerNeeds(
     boolean sealed, boolean egress, boolean serve, boolean extended, Attested attested) {
@@ -44,7 +44,10 @@ public record ContainerNeeds(
     this(sealed, egress, serve, false);
   }
 
-  /** Returns a job's requirements, omitting sealing because the input key fixes the device. */
+  /**
+   * Returns the capabilities that the job requires. {@code sealed} is always false, because an
+   * encrypted input already binds the job to the device that has the key.
+   */
   public static ContainerNeeds of(ContainerJob job) {
     ContainerNeeds plain =
         new ContainerNeeds(
@@ -75,7 +78,10 @@ public record ContainerNeeds(
             + "/v1");
   }
 
-  /** Returns every combination that a device with these capabilities meets, simplest first. */
+  /**
+   * Returns every combination of requirements that a device with these capabilities can satisfy,
+   * simplest first.
+   */
   public List<ContainerNeeds> met() {
     List<ContainerNeeds> met = new ArrayList<>();
     for (boolean withSeal : values(sealed)) {
@@ -87,7 +93,7 @@ public record ContainerNeeds(
         }
       }
     }
-    // An attested job has a feature, so it always needs the extended format.
+    // Attestation is itself a feature, so only extended combinations can include it.
     List<ContainerNeeds> withFeatures = met.stream().filter(ContainerNeeds::extended).toList();
     EnumSet.range(Attested.NONE, attested).stream()
         .skip(1)

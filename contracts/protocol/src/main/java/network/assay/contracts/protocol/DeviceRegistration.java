@@ -1,6 +1,8 @@
 package network.assay.contracts.protocol;
 
-/** Proof of possession with which a provider registers a device key. */
+/**
+ * A device's signed consent to be registered by a provider. It proves possession of the device key.
+ */
 public record DeviceRegistration(
     Address provider, Address device, Bytes32 deviceClass, Bytes32 descriptorHash, long expiry)
     implements TypedStruct {

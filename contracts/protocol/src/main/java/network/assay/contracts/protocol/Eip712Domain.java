@@ -13,7 +13,7 @@ public final class Eip712Domain {
   private final BigInteger chainId;
   private final Address verifyingContract;
 
-  /** Cached, because computing it costs more than the rest of a digest. */
+  /** The domain separator is cached, because computing it costs more than the rest of a digest. */
   private final Bytes32 separator;
 
   public Eip712Domain(String name, String version, BigInteger chainId, Address verifyingContract) {

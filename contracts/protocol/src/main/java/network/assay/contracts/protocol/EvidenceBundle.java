@@ -43,7 +43,10 @@ public record EvidenceBundle(
   /** A telemetry batch with its signature and the samples that its Merkle root commits to. */
   public record SignedBatch(TelemetryBatch batch, Signature signature, byte[] samples) {}
 
-  /** An oracle's signed nonce. The signed epoch, job and device are taken from the bundle. */
+  /**
+   * An oracle's signed nonce. The signature also covers the epoch, job and device, which are stored
+   * elsewhere in the bundle.
+   */
   public record SignedNonce(Address oracle, Bytes32 nonce, long issuedAt, Signature signature) {}
 
   /** Creates a bundle without container evidence. */

@@ -22,7 +22,7 @@ public record EvidenceLeaf(
   /** The digest for unusable telemetry: missing, invalid, or with a repeated sequence number. */
   public static final Bytes32 TELEMETRY_VOID = Keccak.hashUtf8("assay/telemetry/void");
 
-  /** The leaf's data, without the leaf prefix. */
+  /** Returns the encoded fields, without the prefix that Merkle hashing adds to a leaf. */
   public byte[] data() {
     return Bytes.start()
         .u64(jobId)

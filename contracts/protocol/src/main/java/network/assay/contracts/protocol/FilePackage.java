@@ -39,7 +39,6 @@ public final class FilePackage {
     }
   }
 
-  /** Encodes an input that has only inline files. */
   public static byte[] input(SortedMap<String, byte[]> files) {
     return input(new Input(files, Collections.emptySortedMap()));
   }
@@ -170,7 +169,6 @@ public final class FilePackage {
       ContainerEvidence evidence,
       SortedMap<String, byte[]> files,
       SortedMap<String, StoredFile> stored) {
-    /** Creates a result that has only inline files. */
     public Result(ContainerEvidence evidence, SortedMap<String, byte[]> files) {
       this(evidence, files, Collections.emptySortedMap());
     }

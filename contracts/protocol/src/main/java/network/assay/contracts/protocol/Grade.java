@@ -1,6 +1,9 @@
 package network.assay.contracts.protocol;
 
-/** How a job's result is verified. Offers carry a bit set, bit {@code 1 << code}. */
+/**
+ * How a job's result is verified. An offer lists its supported grades as a bit set, in which each
+ * grade is the bit {@code 1 << code}.
+ */
 public enum Grade {
   ATTESTED(1),
   PROVED(2),

@@ -16,7 +16,7 @@ public final class Hex {
    * Decodes {@code 0x…} hex of at most {@code bytesMax} bytes. Only lower case is accepted, so that
    * each value has one encoding.
    *
-   * @throws ProtocolException named MALFORMED_HEX
+   * @throws ProtocolException with the code MALFORMED_HEX if the text is invalid
    */
   public static byte[] decode(String text, int bytesMax) {
     if (!text.startsWith("0x") || text.length() % 2 != 0) {
@@ -39,7 +39,7 @@ public final class Hex {
   /** Whether the text contains an upper-case hex digit, A to F. */
   public static boolean hasCapital(String text) {
     for (int i = 0; i < text.length(); i++) {
-      // One range check is rarely true. Two comparisons would cause branch mispredictions.
+      // A single unsigned comparison is faster than two, which would often be mispredicted.
       if ((char) (text.charAt(i) - 'A') <= 'F' - 'A') {
         return true;
       }

@@ -9,11 +9,10 @@ import java.math.BigInteger;
  * @param terms H(orderHash ‖ offerHash), with a zero offerHash until an offer is matched
  * @param provider zero until an offer is matched
  * @param deviceIndex 40 bits, zero until an offer is matched
- * @param amount the escrow in token base units, which equals the price from ASSIGNED on
+ * @param amount the escrow in token base units. Once the job is ASSIGNED, it equals the price.
  */
 public record JobCard(
     Bytes32 terms, Address consumer, Address provider, long deviceIndex, BigInteger amount) {
-  /** The length in bytes of the result of {@link #pack}. */
   public static final int SIZE = 89;
 
   private static final int BINDING_BITS = 176;
@@ -25,7 +24,7 @@ public record JobCard(
     return Keccak.hash(Bytes.start().raw(orderHash).raw(offerHash).toArray());
   }
 
-  /** {@code terms 32 | consumer 20 | provider 20 | deviceIndex u40 | amount u96}. */
+  /** Encodes as {@code terms 32 | consumer 20 | provider 20 | deviceIndex u40 | amount u96}. */
   public byte[] pack() {
     return Bytes.start()
         .raw(terms)
@@ -36,12 +35,18 @@ public record JobCard(
         .toArray();
   }
 
-  /** Returns the low 176 bits of the card's hash, which the market stores before REPORTED. */
+  /**
+   * Returns the low 176 bits of this record's hash. The market contract stores this value until the
+   * job's verdict is reported.
+   */
   public BigInteger binding() {
     return low(pack());
   }
 
-  /** Returns the truncated hash of card and outcome, which the market stores from REPORTED on. */
+  /**
+   * Returns the low 176 bits of the hash of this record and the outcome. The market contract stores
+   * this value once the job's verdict is reported.
+   */
   public BigInteger binding(JobOutcome outcome) {
     return low(Bytes.start().raw(pack()).raw(outcome.pack()).toArray());
   }

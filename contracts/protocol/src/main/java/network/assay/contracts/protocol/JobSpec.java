@@ -29,10 +29,10 @@ import tools.jackson.databind.node.ObjectNode;
  * @param inputRoot content root of the input
  * @param resultBytesMax the size limit of the encrypted result
  * @param container present only in version 2
- * @param deleteAfterS seconds after the job's end at which input and result are deleted; 0 leaves
- *     the time to the party that stores them
+ * @param deleteAfterS seconds after the job's end at which input and result are deleted; with 0,
+ *     the party that stores them decides when
  * @param replicas present if several providers run the same container
- * @param longPassages for embeddings, cuts paragraphs at 4,096 code points instead of 600
+ * @param longPassages whether an embeddings job cuts paragraphs at 4,096 code points, not 600
  */
 public record JobSpec(
     int version,
@@ -110,7 +110,6 @@ public record JobSpec(
         workload);
   }
 
-  /** A job without long passages. */
   public JobSpec(
       int version,
       String workload,
@@ -136,7 +135,7 @@ public record JobSpec(
         false);
   }
 
-  /** Returns a copy with long passages on or off. Older software rejects them. */
+  /** Returns a copy with the flag set or cleared. Older software rejects a job that sets it. */
   public JobSpec withLongPassages(boolean enabled) {
     return new JobSpec(
         version,
@@ -223,7 +222,6 @@ public record JobSpec(
         longPassages);
   }
 
-  /** Creates a version 1 specification. */
   public JobSpec(
       int version,
       String workload,
@@ -267,7 +265,6 @@ public record JobSpec(
         resultBytesMax);
   }
 
-  /** Creates a version 2 specification for a container. */
   public static JobSpec ofContainer(
       ContainerJob job, Bytes32 inputRoot, int inputBytes, int resultBytesMax) {
     return new JobSpec(
@@ -298,7 +295,7 @@ public record JobSpec(
     return kind().grades().contains(grade) && replicas.isPresent() == (grade == Grade.REPLICATED);
   }
 
-  /** Whether this is a container that is paid on a TEE's quote alone. */
+  /** Whether this is a container job that is verified only by a TEE's attestation. */
   public boolean isAttestedContainer() {
     return has(ContainerFeature.ATTESTED);
   }
@@ -313,12 +310,14 @@ public record JobSpec(
     return replicas.isPresent() || isReplayed();
   }
 
-  /** Whether this is a container with that feature. */
   public boolean has(ContainerFeature feature) {
     return container.filter(job -> job.has(feature)).isPresent();
   }
 
-  /** Whether the oracles decide from the bundle alone, without a sample or an acceptance. */
+  /**
+   * Whether the oracles decide the verdict from the evidence bundle alone, without re-running a
+   * sample or waiting for the consumer's acceptance.
+   */
   public boolean isPaidOnItsBundle() {
     return isAttestedContainer() || has(ContainerFeature.PAID_ON_DELIVERY);
   }
@@ -481,7 +480,10 @@ public record JobSpec(
         longPassages);
   }
 
-  /** Removes and reads the flag. Only true is valid, as older software rejects even false. */
+  /**
+   * Removes longPassages from the tree and returns its value. An explicit false is invalid, because
+   * older software rejects the field whatever its value.
+   */
   private static boolean takeLongPassages(JsonNode tree) {
     JsonNode value = tree instanceof ObjectNode object ? object.remove(LONG_PASSAGES) : null;
     if (value != null) {
@@ -490,7 +492,7 @@ public record JobSpec(
     return value != null;
   }
 
-  /** Removes and reads the features. An empty list is invalid, as it is for older software. */
+  /** Removes and returns the features. An empty list is rejected, as older software does. */
   private static Set<ContainerFeature> takeFeatures(ObjectNode members) {
     JsonNode names = members.remove(FEATURES);
     Set<ContainerFeature> features = EnumSet.noneOf(ContainerFeature.class);

@@ -7,7 +7,6 @@ import org.bouncycastle.crypto.digests.KeccakDigest;
 public final class Keccak {
   private Keccak() {}
 
-  /** Hash of the concatenation of {@code parts}. */
   public static Bytes32 hash(byte[]... parts) {
     KeccakDigest digest = new KeccakDigest(256);
     for (byte[] part : parts) {

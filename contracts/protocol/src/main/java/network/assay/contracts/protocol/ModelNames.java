@@ -35,12 +35,10 @@ public final class ModelNames {
 
   private ModelNames() {}
 
-  /** Returns the hash of the named model, or empty if the name is unknown. */
   public static Optional<Bytes32> find(String name) {
     return Optional.ofNullable(BY_NAME.get(name));
   }
 
-  /** Returns the name of the model with this hash, or empty if it has none. */
   public static Optional<String> of(Bytes32 hash) {
     return BY_NAME.entrySet().stream()
         .filter(each -> each.getValue().equals(hash))
@@ -53,13 +51,12 @@ public final class ModelNames {
     return hash.equals(GUIDE);
   }
 
-  /** The precision that a built-in model computes in, which its name gives. */
+  /** Returns a built-in model's numeric precision, from its name's suffix. The default is fp32. */
   public static String precision(Bytes32 hash) {
     String name = of(hash).orElse("");
     return name.endsWith("-fp16") ? "fp16" : name.endsWith("-bf16") ? "bf16" : "fp32";
   }
 
-  /** All names, sorted. */
   public static SortedSet<String> all() {
     return new TreeSet<>(BY_NAME.keySet());
   }

@@ -17,7 +17,7 @@ public record Offer(
     long nonce,
     long expiry)
     implements TypedStruct {
-  /** The pricing unit for one price for the whole job. */
+  /** The pricing unit of an offer whose price covers the whole job. */
   public static final int FIXED = 0;
 
   /** The pricing unit for a price per second. The RateMarket holds such jobs. */

@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One sampled row of an embeddings job and its unit's embedding, each with a Merkle proof.
+ * One sampled row (a token's vector) of an embeddings job, and the embedding of the passage (unit)
+ * that contains it. Each has a Merkle proof.
  *
  * @param workLeaf {@code u32 unit ‖ u32 token ‖ dim × float32}
  * @param resultLeaf {@code u32 unit ‖ dim × float32}
@@ -16,7 +17,7 @@ public record OpenedRow(
     List<Bytes32> workPath,
     byte[] resultLeaf,
     List<Bytes32> resultPath) {
-  /** The most rows in one opening: four samples for each of at most 31 oracles. */
+  /** The most rows that a device reveals at once: four for each of at most 31 oracles. */
   public static final int COUNT_MAX = 124;
 
   private static final int LEAF_BYTES_MAX = 8 + 4 * 8192;
@@ -27,7 +28,7 @@ public record OpenedRow(
     resultPath = List.copyOf(resultPath);
   }
 
-  /** The opening's bytes, whose hash is {@code Opening.openingsHash}. */
+  /** Encodes the rows. The hash of the result is {@code Opening.openingsHash}. */
   public static byte[] encode(List<OpenedRow> rows) {
     if (rows.isEmpty() || rows.size() > COUNT_MAX) {
       throw new ProtocolException("OUT_OF_RANGE", "1 to " + COUNT_MAX + " rows", rows.size());

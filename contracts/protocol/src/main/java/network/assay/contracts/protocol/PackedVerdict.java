@@ -20,7 +20,6 @@ public record PackedVerdict(
     return Bytes.start().u64(jobId).u8(code.code()).u96(cumulativePaid).raw(resultHash).toArray();
   }
 
-  /** Returns the keccak256 hash of the packed verdict. */
   public Bytes32 hash() {
     return Keccak.hash(pack());
   }
@@ -51,7 +50,6 @@ public record PackedVerdict(
     return out;
   }
 
-  /** {@code resultHash = H(ciphertextRoot ‖ plaintextRoot)}. */
   public static Bytes32 resultHash(Bytes32 ciphertextRoot, Bytes32 plaintextRoot) {
     return Keccak.hash(ciphertextRoot.toArray(), plaintextRoot.toArray());
   }

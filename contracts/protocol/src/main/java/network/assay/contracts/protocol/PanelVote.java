@@ -18,7 +18,10 @@ public record PanelVote(long jobId, long number, int code, BigInteger paid, Byte
     var _ = TYPE.encode(jobId, number, code, paid, reasonHash);
   }
 
-  /** What a committee member signs to challenge a job's verdict. No case has the number 0. */
+  /**
+   * Returns the vote that a committee member signs to challenge a job's verdict. Its case number is
+   * 0, which no appeal case has.
+   */
   public static PanelVote dissent(long jobId) {
     return new PanelVote(jobId, 0, VerdictCode.FRAUD.code(), BigInteger.ZERO, Bytes32.ZERO);
   }

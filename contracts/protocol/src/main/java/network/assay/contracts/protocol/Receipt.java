@@ -40,12 +40,12 @@ public record Receipt(
   public static final int BYTES_MAX = 256 * 1024;
 
   /**
-   * The key of the hint that gives the chain time, in seconds, at which the input and results were
-   * deleted; see {@link Deletion}.
+   * The key in {@code unauthenticated} for the chain time, in seconds, at which the input and
+   * results were deleted; see {@link Deletion}.
    */
   public static final String DELETED_AT = "deletedAtS";
 
-  /** The key of the hint that holds the coordinator's signature of the {@link Deletion}. */
+  /** The key in {@code unauthenticated} for the coordinator's {@link Deletion} signature. */
   public static final String DELETION_SIGNATURE = "deletionSignature";
 
   private static final int HINTS_MAX = 64;
@@ -146,7 +146,6 @@ public record Receipt(
             "tokenVersion");
     private static final String METERED = "meteredMarket";
 
-    /** Creates the deployment part for a fixed-price job. */
     public Deployment(
         String chainId,
         String market,

@@ -9,10 +9,10 @@ import java.util.stream.IntStream;
 /**
  * The replicas of one replicated job. Each has its own Order. The Orders differ only in the last
  * byte of the salt, which is the replica's number or <em>seat</em>, so any one Order determines the
- * rest. Providers are assigned to seats by the hash of the first block after all are funded.
+ * rest. Providers are assigned to seats by the hash of the first block after all Orders are funded.
  *
- * <p>Safety assumes that this block's producer does not collude with listed providers. The producer
- * can force another draw by giving up a block.
+ * <p>Safety assumes that this block's producer does not collude with the candidate providers. The
+ * producer can force a different assignment by withholding its block.
  *
  * @param first the Order of seat 0
  * @param market the domain in which the Orders are signed
@@ -53,7 +53,6 @@ public record ReplicaGroup(Order first, Replicas replicas, Eip712Domain market) 
     return JobIds.of(order(seat).digest(market), 1);
   }
 
-  /** Returns the job ids of all replicas, in seat order. */
   public List<Long> jobIds() {
     return IntStream.range(0, replicas.count()).mapToObj(this::jobId).toList();
   }

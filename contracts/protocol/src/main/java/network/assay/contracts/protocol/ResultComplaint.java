@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The note of a challenge in which a consumer disputes its result. It reveals the secret of the
- * Order's one-time result key, so that anyone can decrypt the result (docs/PROTOCOL.md §10).
+ * The data (note) that a consumer attaches to an on-chain challenge of its result. It reveals the
+ * Order's one-time secret key, so that anyone can decrypt the result (docs/PROTOCOL.md §10).
  */
 public record ResultComplaint(Bytes32 secret) {
   private static final byte[] TAG = "assay/complaint/result/v1".getBytes(UTF_8);
