@@ -33,7 +33,6 @@ public final class BoundedHttp implements AutoCloseable {
     this.bytesMax = bytesMax;
   }
 
-  /** An HTTP response's status and body. */
   public record Answer(int status, Body body) {
     public boolean isOk() {
       return status >= 200 && status < 300;
@@ -74,7 +73,6 @@ public final class BoundedHttp implements AutoCloseable {
     return send(request, timeout);
   }
 
-  /** Like {@link #send(HttpRequest)}, with another time limit. */
   public Answer send(HttpRequest request, Duration timeout) throws IOException {
     CompletableFuture<Answer> exchange =
         client

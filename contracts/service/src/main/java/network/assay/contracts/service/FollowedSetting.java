@@ -53,7 +53,7 @@ public final class FollowedSetting<T> {
     }
   }
 
-  /** DEGRADED while reloading fails, because a restart would fail too. */
+  /** Reports DEGRADED while reloading fails, because a restart would fail on the same setting. */
   public HealthReading health() {
     String reason = trouble;
     return reason.isEmpty()

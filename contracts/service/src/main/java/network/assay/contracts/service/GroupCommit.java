@@ -59,7 +59,10 @@ public final class GroupCommit<T, R> {
     }
   }
 
-  /** Commits one batch. A new thread takes any further items, so that the caller can return. */
+  /**
+   * Commits one batch. If more items are queued, a new thread commits them, so that the caller can
+   * return.
+   */
   private void commit() {
     together(next());
     synchronized (waiting) {
@@ -95,7 +98,10 @@ public final class GroupCommit<T, R> {
     }
   }
 
-  /** Without a connection, each single retry would only wait for the pool's timeout again. */
+  /**
+   * Whether no database connection was available. Retrying the items one by one would then only
+   * wait for the pool's timeout each time.
+   */
   private static boolean isOutage(Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
         .limit(10)

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Health {
 
-  /** One component's reading. */
   public record Component(String name, Level level, String reason) {}
 
   /**
@@ -60,12 +59,11 @@ public final class Health {
     return new Report(worst, read);
   }
 
-  /** The level of one component that was added. */
   public synchronized Level level(String name) {
     return read(Objects.requireNonNull(components.get(name))).level();
   }
 
-  /** Takes a reading. A supplier that throws is DOWN. */
+  /** Returns the supplier's reading, or DOWN if the supplier throws or returns null. */
   public static HealthReading read(Supplier<HealthReading> supplier) {
     try {
       @Nullable HealthReading reading = supplier.get();

@@ -41,10 +41,13 @@ public final class HsmKey implements EcdsaSigner {
   private static final int SIGNATURE_BYTES = 64;
 
   static {
-    StaticLogger.setLogger(new HsmLog()); // The wrapper logs as soon as a library is opened.
+    StaticLogger.setLogger(new HsmLog()); // The PKCS#11 wrapper logs when it opens a library.
   }
 
-  /** PKCS#11 allows one initialisation of a library, and one login to a token, in a process. */
+  /**
+   * The loaded libraries, by path. PKCS#11 lets a process initialise a library only once, and log
+   * in to a token only once.
+   */
   private static final Map<String, PKCS11Module> MODULES = new ConcurrentHashMap<>();
 
   private static final Map<String, PKCS11Token> TOKENS = new ConcurrentHashMap<>();
@@ -116,7 +119,10 @@ public final class HsmKey implements EcdsaSigner {
     throw new ConfigProblem("No token is labelled " + at.token() + ". Check the label.");
   }
 
-  /** Derives the address as the only signer common to two signatures, without a public key. */
+  /**
+   * Finds the key's address without reading its public key. Each of two test signatures recovers to
+   * two candidate addresses, and only the key's address appears for both.
+   */
   private Address find() throws TokenException {
     Set<Address> signers = signers(Keccak.hashUtf8("who signs this?"));
     signers.retainAll(signers(Keccak.hashUtf8("and this?")));

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param version the major version; a data directory works with only one major version
  */
 public record InstalledPostgres(Path programs, int version) {
-  /** The oldest supported major version, chosen by PostgreSQL's own support period. */
+  /** The oldest supported major version. Older versions have reached their end of life. */
   public static final int OLDEST = 14;
 
   private static final Pattern VERSION = Pattern.compile("postgres \\(PostgreSQL\\) (\\d{1,4}).*");

@@ -37,10 +37,10 @@ import tools.jackson.databind.module.SimpleModule;
  * content. An absent {@code Optional} field is empty. Depth and sizes are limited.
  */
 public final class Json {
-  /** Our own documents nest at most a dozen levels deep. */
+  /** The nesting limit. Our own documents are far less deeply nested. */
   private static final int DEPTH_MAX = 32;
 
-  /** The largest JSON documents are receipts and pages of jobs. Evidence is sent as binary. */
+  /** The size limit of a document. Evidence is sent as binary, so it need not fit. */
   private static final int TEXT_CHARS_MAX = 4 << 20;
 
   /** 2^256 has 78 digits. */
@@ -98,7 +98,6 @@ public final class Json {
     return new BigInteger(text);
   }
 
-  /** Serializes a value as compact JSON. */
   public static String write(Object value) {
     return MAPPER.writeValueAsString(value);
   }
@@ -118,7 +117,6 @@ public final class Json {
     return read(() -> MAPPER.readValue(text, type), what);
   }
 
-  /** Like {@link #read(String, Class, String)} for UTF-8 bytes. */
   public static <T> T read(byte[] utf8, Class<T> type, String what) {
     return read(() -> MAPPER.readValue(utf8, type), what);
   }

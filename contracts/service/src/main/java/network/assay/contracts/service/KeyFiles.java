@@ -16,7 +16,7 @@ import network.assay.contracts.protocol.Secp256k1;
  * version 3 keystore, or a plain key (0x and 64 digits) for protected disks and devnets.
  */
 public final class KeyFiles {
-  /** The error for {@link #isKeyInsteadOfPath}. It does not repeat the value. */
+  /** The error message for a key that was given in place of a path. It does not quote the key. */
   public static final String KEY_INSTEAD_OF_PATH =
       "Expected the path of a key file, but got what looks like the key itself. Save the key in a file and give its path.";
 
@@ -32,7 +32,6 @@ public final class KeyFiles {
     return KEY_TEXT.matcher(file.toString()).matches() && !Files.exists(file);
   }
 
-  /** A new random key. */
   public static Secp256k1.PrivateKey random() {
     byte[] secret = new byte[32];
     while (true) {
@@ -40,7 +39,7 @@ public final class KeyFiles {
       try {
         return Secp256k1.PrivateKey.of(secret);
       } catch (ProtocolException e) {
-        // Zero or not below the group order, which happens once in 2^128 tries. Try again.
+        // The value is not a valid secp256k1 key, which happens once in 2^128 tries. Try again.
       }
     }
   }
@@ -98,7 +97,10 @@ public final class KeyFiles {
     }
   }
 
-  /** Also tries a leading byte order mark, which earlier releases kept in a password. */
+  /**
+   * Decrypts a keystore. On failure, retries with a byte order mark before the password, because
+   * earlier releases did not strip that mark from passwords.
+   */
   private static Secp256k1.PrivateKey decrypt(String keyStore, String password) {
     try {
       return KeystoreV3.decrypt(keyStore, password);

@@ -39,7 +39,7 @@ public final class LoopbackPorts {
     return reserveRange(1);
   }
 
-  /** The first of {@code count} consecutive ports, all reserved as by {@link #reserve}. */
+  /** Reserves {@code count} consecutive ports like {@link #reserve}, and returns the first. */
   public static int reserveRange(int count) {
     for (int i = 0; i < TRIES; i++) {
       int port = ThreadLocalRandom.current().nextInt(FIRST, END);

@@ -38,8 +38,8 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
  * A node's TLS identity: a P-256 key in a self-signed certificate. Peers identify it only by its
- * {@link #pin()}, which is published on chain (docs/PROTOCOL.md, section 2). They ignore the
- * certificate's names, dates and issuer.
+ * {@link #pin()}, the hash of its public key, which is published on chain (docs/PROTOCOL.md,
+ * section 2). They ignore the certificate's names, dates and issuer.
  */
 public final class NodeCertificate {
   private static final Provider BC = new BouncyCastleProvider();
@@ -55,7 +55,6 @@ public final class NodeCertificate {
     this.key = key;
   }
 
-  /** Generates a key and certificate in memory. */
   public static NodeCertificate generate() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC", BC);

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLSession;
 import network.assay.contracts.protocol.Bytes32;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a gRPC method the pin of the key that its caller presented in the TLS handshake. */
+/** Gives a gRPC method its caller's pin: the hash of the caller's public TLS key. */
 public final class PeerPin {
   private static final Context.Key<Bytes32> KEY = Context.key("assay-peer-pin");
 

@@ -9,10 +9,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * A trust manager that accepts a single certificate whose public key has a trusted pin. TLS itself
- * proves that the peer holds the private key. Names, issuers and dates are ignored on purpose: a
- * wrong clock must not split a committee, and a key is revoked by removing its pin from the chain.
- * No certificate authority can add a peer.
+ * A trust manager that accepts a single certificate whose pin (the hash of its public key) is
+ * trusted. TLS itself proves that the peer holds the private key. Names, issuers and dates are
+ * ignored on purpose: a wrong clock must not disconnect oracles, and a key is revoked by removing
+ * its pin from the blockchain. No certificate authority can add a peer.
  */
 final class PinnedTrust extends X509ExtendedTrustManager {
   private final Predicate<Bytes32> isTrusted;

@@ -15,7 +15,7 @@ final class PrivateFiles {
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
 
-  /** Keys, certificates and passwords are short. */
+  /** The size limit of a secret file. Keys, certificates and passwords are far smaller. */
   private static final int BYTES_MAX = 64 << 10;
 
   private PrivateFiles() {}

@@ -34,7 +34,8 @@ public final class Tls {
 
   /**
    * A server that also accepts clients without a certificate, such as agents, which sign their
-   * messages instead. A presented certificate must be trusted. {@link PeerPin} tells the two apart.
+   * messages instead. If a client presents a certificate, it must be trusted. {@link PeerPin} shows
+   * whether a client presented one.
    */
   public static SslContext serverForAll(NodeCertificate own, Predicate<Bytes32> isTrusted) {
     return server(own, isTrusted, ClientAuth.OPTIONAL);
@@ -77,13 +78,14 @@ public final class Tls {
   }
 
   /**
-   * The key store exists only in memory, so its password protects nothing. The default of 10,000
-   * rounds of key derivation would be most of the cost of each context.
+   * Wraps the node's key in an in-memory key store. The store's password protects nothing, so key
+   * derivation uses one round. The default of 10,000 would dominate the cost of a TLS context.
    */
   private static KeyManagerFactory keyManagers(NodeCertificate own) {
     char[] password = "assay".toCharArray();
     try {
-      // Bouncy Castle calls a key from a file "ECDSA", and its certificate's key "EC".
+      // Re-create the key as "EC" to match its certificate. Bouncy Castle names the algorithm of a
+      // key from a file "ECDSA".
       PrivateKey key =
           KeyFactory.getInstance("EC")
               .generatePrivate(new PKCS8EncodedKeySpec(own.key().getEncoded()));

@@ -112,7 +112,7 @@ public final class Web3SignerTx implements TxSigner, EcdsaSigner {
     return new SignedTx(Hex.encode(signed), Keccak.hash(signed).hex());
   }
 
-  /** Requires support for {@code applyHash}. Older signers hash the digest again, and fail. */
+  /** Signs a digest. This fails if the Web3Signer is too old to support {@code applyHash}. */
   @Override
   public Signature sign(Bytes32 digest) {
     return sign(Map.of("data", digest.hex(), "applyHash", false), digest);

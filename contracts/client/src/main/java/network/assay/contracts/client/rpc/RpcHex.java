@@ -14,7 +14,6 @@ public final class RpcHex {
 
   private RpcHex() {}
 
-  /** Bytes as 0x-prefixed lower-case hexadecimal. */
   public static String of(byte[] bytes) {
     return "0x" + LOWER.formatHex(bytes);
   }

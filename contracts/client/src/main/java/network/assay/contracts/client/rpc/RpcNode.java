@@ -27,7 +27,7 @@ import tools.jackson.databind.JsonNode;
 public final class RpcNode implements AutoCloseable {
   private static final long PENDING_LEAD_S = 12;
 
-  /** The most headers of one {@link #headers} call: a few kilobytes each. */
+  /** The maximum number of headers in one {@link #headers} call. Each is a few kilobytes. */
   public static final int BATCH_MAX = 100;
 
   private final String name;
@@ -39,8 +39,9 @@ public final class RpcNode implements AutoCloseable {
 
   RpcNode(URI configured, RpcConfig config) {
     this.trusted = RpcConfig.isTrusted(configured);
-    // A WebSocket URL must not have a fragment. Also cut off a second URL after a comma, which init
-    // of 0.6.0 and earlier stored: the first endpoint must not see the second's API key.
+    // Remove the fragment, which a WebSocket URL must not have. Also remove a second URL after a
+    // comma, as the init command of 0.6.0 and earlier stored it: the first endpoint must not see
+    // the second endpoint's API key.
     URI url = URI.create(configured.toString().replaceFirst("(#|,\\w+://).*", ""));
     this.name = EndpointList.name(url);
     boolean isSocket = url.getScheme().startsWith("ws");
@@ -211,7 +212,6 @@ public final class RpcNode implements AutoCloseable {
         node -> Answers.data(Answers.string(node, "code")));
   }
 
-  /** The account's code at the given block. */
   public String code(String address, long blockNumber) {
     return call(
         "eth_getCode",
@@ -236,9 +236,11 @@ public final class RpcNode implements AutoCloseable {
   }
 
   /**
-   * Estimates on the latest block, because Besu's pending block is 12 s in the future. A chain that
-   * mines only on demand can be further behind than that, so there a revert is checked again on the
-   * pending block. Otherwise a call that waits for a time would never be sent.
+   * Estimates a call's gas on the latest block, because Besu's pending block is 12 s in the future.
+   *
+   * <p>If the call reverts and the latest block is more than 12 s old, the estimate is repeated on
+   * the pending block. Otherwise, on a chain that mines only on demand, a call that is valid only
+   * after a certain time would never be sent.
    */
   public long estimateGas(CallRequest message) {
     try {

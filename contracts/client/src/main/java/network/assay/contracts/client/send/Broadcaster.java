@@ -32,7 +32,7 @@ final class Broadcaster {
   /** Limits fee increases within one block, because they cannot help while the chain is halted. */
   private static final int RAISES_PER_BLOCK_MAX = 8;
 
-  /** Every pool takes this many transactions of one sender, and Reth's takes no more. */
+  /** The number of transactions per sender that any node's pool accepts. This is Reth's limit. */
   private static final int POOL_SLOTS_MIN = 16;
 
   /** The state of the attempt that is currently being broadcast for one nonce. */
@@ -58,7 +58,7 @@ final class Broadcaster {
       if (refusal == null || refusal instanceof RpcException.Unavailable) {
         return reachedNode;
       }
-      // A rollup's data fee can make a balance insufficient that covers the gas.
+      // On a rollup, a balance that covers the gas can still be too low for the data fee.
       return !wasRefusedWith("funds")
           && Stream.of("price", "fee", "tip", "replacement", "full").anyMatch(this::wasRefusedWith);
     }
@@ -76,7 +76,7 @@ final class Broadcaster {
   private final Tips tips;
   private final GasBalance balance;
 
-  /** By nonce. Empty after a restart, so that everything is sent again. */
+  /** The current bid for each nonce. Empty after a restart, so every transaction is resent. */
   private final Map<Long, Bid> bids = new HashMap<>();
 
   /** When an endpoint's recovery was last handled. Earlier broadcasts may have been lost. */
@@ -112,8 +112,8 @@ final class Broadcaster {
   }
 
   /**
-   * Whether an endpoint has recovered, and may have lost its pool. This is true at most once a
-   * second, because each time costs a call for every transaction in flight.
+   * Whether to resend all transactions, because an endpoint has recovered and may have lost its
+   * pool. This is true at most once a second, because a resend costs one call per transaction.
    */
   boolean isResendDue() {
     return rpc.returns() != returnsSeen
@@ -157,7 +157,10 @@ final class Broadcaster {
     bids.clear();
   }
 
-  /** Records a bid. Errors vary, so any refusal beyond POOL_SLOTS_MIN counts as a full pool. */
+  /**
+   * Records a bid and its cost. If a node rejects a transaction that has at least POOL_SLOTS_MIN
+   * unmined ones before it, the pool is assumed to be full, because error messages vary by node.
+   */
   private void track(long nonce, Bid bid, BigInteger costWei, View view) {
     bids.put(nonce, bid);
     unminedWei = unminedWei.add(costWei);
@@ -182,7 +185,10 @@ final class Broadcaster {
     return bid;
   }
 
-  /** Signs a cheaper attempt only if the market fee has halved, which limits the attempts. */
+  /**
+   * Returns the attempt with the lowest fee. If the market fee is below half of that fee, returns
+   * an attempt at the market fee instead. The threshold limits how many attempts are signed.
+   */
   private Attempt cheapestAttempt(JournalEntry entry, View view) {
     Attempt cheapest = Collections.min(entry.attempts(), BY_FEE);
     Fees market = Fees.first(view.baseFee(), tips.current(), config.maxFeePerGasCap());
@@ -269,7 +275,7 @@ final class Broadcaster {
     return bid.attempt.fees().max().compareTo(view.baseFee()) < 0;
   }
 
-  /** Lower nonces are mined first, so the balance must cover them too. */
+  /** Whether the balance covers this transaction and the unmined ones with lower nonces. */
   private boolean affords(JournalEntry entry, Fees fees, View view) {
     BigInteger neededWei = unminedWei.add(costWei(entry.intent(), entry.gasLimit(), fees));
     return balance.wei(view).compareTo(neededWei) >= 0;

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives queued intents their gas limits and nonces, and passes them to the broadcaster. */
+/**
+ * Gives queued intents (transaction requests) their gas limits and nonces, and passes them to the
+ * broadcaster.
+ */
 final class Dispatcher {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
@@ -60,8 +63,8 @@ final class Dispatcher {
   }
 
   /**
-   * Runs one round of sending, and returns the number of transactions in flight. It reads them only
-   * once, because an entry with a report can take 200 kB.
+   * Runs one round of sending, and returns the number of transactions in flight. The round loads
+   * those transactions only once, because one that carries an oracle report can take 200 kB.
    */
   int run(View view) {
     trouble = null;
@@ -83,7 +86,7 @@ final class Dispatcher {
     return inFlight;
   }
 
-  /** Keeps the gas outlook current while another process sends. */
+  /** Updates the forecast of the gas balance while another process is the one that sends. */
   void standBy() {
     broadcaster.forget();
     if (balance.isStale()) {

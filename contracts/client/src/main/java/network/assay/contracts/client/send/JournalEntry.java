@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An intent and its state in the journal.
+ * An intent (a transaction request) and its state in the journal.
  *
  * @param nonce assigned before signing, never changed; null while queued or refused
  * @param gasLimit the gas limit of all attempts; 0 while queued

@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
 final class Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
 
-  /** Every endpoint keeps the state of this many blocks. */
+  /** The number of recent blocks whose state every endpoint is assumed to keep. */
   private static final int STATE_BLOCKS = 8;
 
-  /** On a fast chain, a transaction is watched for at least this time. */
+  /** The minimum time before a mined transaction counts as final, however fast the chain is. */
   private static final Duration FINALITY_MIN = Duration.ofSeconds(24);
 
   private final RpcEndpoints rpc;
@@ -37,10 +37,13 @@ final class Reconciler {
   private final SenderConfig config;
   private final RevertReasons reasons;
 
-  /** The head's hash at the last check of all mined entries. Cleared when another is mined. */
+  /** The head's hash when mined entries were last checked. A newly mined entry clears it. */
   private String checkedHead = "";
 
-  /** By nonce, the block at which it was first seen used without a receipt for our attempts. */
+  /**
+   * For each nonce that is used on chain although none of our attempts has a receipt, the block
+   * number at which that was first noticed.
+   */
   private final Map<Long, Long> takenSince = new HashMap<>();
 
   Reconciler(

@@ -111,8 +111,8 @@ public final class TransactionSender implements AutoCloseable {
   }
 
   /**
-   * Refuses every intent whose gas estimate this rule does not allow. Call it before {@link
-   * #start}.
+   * Sets a rule that decides whether an intent may use its estimated gas. An intent that fails the
+   * rule is refused. Call this method before {@link #start}.
    */
   public void limitGas(BiPredicate<TxIntent, Long> allows) {
     dispatcher.limitGas(allows);
@@ -138,7 +138,6 @@ public final class TransactionSender implements AutoCloseable {
     return future.copy();
   }
 
-  /** Shorthand for {@link #submit(TxIntent)}. */
   public CompletableFuture<TxOutcome> submit(
       String intentId, Address to, String data, BigInteger valueWei) {
     return submit(new TxIntent(intentId, Optional.of(to), data, valueWei, 0));
@@ -173,10 +172,10 @@ public final class TransactionSender implements AutoCloseable {
       try {
         busy = tickIfDue(busy);
         pause = busy ? config.pollInterval() : idlePause();
-      } catch (RuntimeException | Error e) { // Nothing would restart this thread.
+      } catch (RuntimeException | Error e) { // Catch errors too: nothing restarts this thread.
         views.forget();
         if (!closed) {
-          // An outage repeats at every try, and its stack trace adds nothing to the message.
+          // Omit the stack trace for an outage: it would repeat at every retry and add nothing.
           LOG.atWarn()
               .setCause(e instanceof RpcException.Unavailable ? null : e)
               .log("sender of {}: {}; trying again", signer.address(), e.getMessage());
@@ -207,7 +206,9 @@ public final class TransactionSender implements AutoCloseable {
     }
     View view = views.at(head);
     if (view.head() > head.number()) {
-      head = rpc.heads().poll(); // A caller that learns an outcome must not read older state.
+      // Refresh the cached head, so that a caller that receives an outcome does not then read state
+      // from before its transaction.
+      head = rpc.heads().poll();
     }
     boolean isBusy = tick(view);
     views.handled(head, view);
@@ -353,7 +354,7 @@ public final class TransactionSender implements AutoCloseable {
     return dispatcher.gas();
   }
 
-  /** DEGRADED from three days before the ETH runs out, with the amount to send. */
+  /** Reports DEGRADED, with the amount to add, if the ETH for gas lasts under three days. */
   public HealthReading gasHealth() {
     return gas()
         .map(GasOutlook::health)

@@ -18,7 +18,7 @@ import network.assay.contracts.protocol.Keccak;
 public record TxIntent(
     String id, Optional<Address> to, String data, BigInteger valueWei, long gasLimit) {
   /**
-   * The cap of EIP-7825.
+   * The maximum gas per transaction under EIP-7825.
    *
    * @deprecated The limit depends on the chain. Use {@link GasLimits#transactionGas}.
    */

@@ -45,7 +45,7 @@ final class TxJournal {
           "DROP INDEX tx_intent_state",
           "CREATE INDEX tx_intent_state ON tx_intent(sender, state, nonce)");
 
-  /** Lists its columns, so that a prepared statement stays valid if the table gains one. */
+  /** Names each column, so that the prepared statement stays valid if a column is added. */
   private static final String SELECT_INTENTS =
       "SELECT turn, id, recipient, value_wei, data, gas_asked, state, nonce, gas_limit, mined_hash,"
           + " block_number, block_hash, succeeded, reason_name, reason_args, reason_data"
@@ -60,12 +60,11 @@ final class TxJournal {
 
   private final String sender;
 
-  /** Creates or upgrades the journal's tables. */
   static void migrate(Store file) {
     file.migrate("tx_journal", STEPS);
   }
 
-  /** Opens the journal. Throws StoreException if this sender's entries are another chain's. */
+  /** Opens the journal. Throws StoreException if it was written for another chain. */
   TxJournal(JournalHome home, Address sender, long chainId, String genesisHash) {
     this.store = home.anybody();
     this.holder = home.holder();

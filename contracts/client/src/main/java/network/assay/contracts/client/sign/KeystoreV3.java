@@ -14,7 +14,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class KeystoreV3 {
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
-  /** A typical key file has about 500 bytes. */
+  /** The size limit of a key file. A typical file has about 500 bytes. */
   private static final int TEXT_CHARS_MAX = 8_192;
 
   /** The standard scrypt cost (256 MiB). A higher one would let a file exhaust the memory. */

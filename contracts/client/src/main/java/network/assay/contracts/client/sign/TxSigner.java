@@ -13,12 +13,9 @@ public interface TxSigner {
   /**
    * An unsigned EIP-1559 transaction.
    *
-   * @param nonce the sender's transaction counter
-   * @param gasLimit the most gas that the transaction may use
    * @param priorityFeePerGas the tip for the block's producer, in wei
    * @param maxFeePerGas the highest price in wei, including the base fee
    * @param to the recipient, or empty for a contract creation
-   * @param valueWei the value to transfer
    * @param data the calldata or init code as 0x-prefixed hexadecimal
    */
   record UnsignedTx(

@@ -59,7 +59,10 @@ final class KeptStatements extends JDBC4Connection {
       this.words = words;
     }
 
-    /** Caches column names, which the driver reads for each query. Those of * may change. */
+    /**
+     * Returns the result set with cached column names, which the driver would otherwise read for
+     * each query. SQL with a * is excluded, because its columns may change.
+     */
     @Override
     public ResultSet getResultSet() throws SQLException {
       if (columns != null) {

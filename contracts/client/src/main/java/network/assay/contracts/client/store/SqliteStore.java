@@ -22,10 +22,10 @@ import org.sqlite.SQLiteConfig;
  * two writers that share a signing key or a chain checkpoint would conflict.
  */
 public final class SqliteStore implements Store {
-  /** Long enough to outlast a backup tool's read lock. Our own writers never compete for it. */
+  /** How long to wait for a file lock, such as a backup tool's. Our own writers never compete. */
   private static final int BUSY_TIMEOUT_MS = 5_000;
 
-  /** At most 32 MiB. Job ids are hashes, so each row of a batch is on a different page. */
+  /** The page cache's size (32 MiB). Job ids are hashes, so a batch touches many pages. */
   private static final int CACHE_PAGES = 8_192;
 
   private final Path file;
@@ -35,8 +35,9 @@ public final class SqliteStore implements Store {
   private final StoreThread thread;
 
   /**
-   * After a full disk or an I/O error, SQLite rolls back by itself. The driver's rollback then
-   * fails and does not begin the next transaction, so each later statement would commit alone.
+   * Whether the next transaction needs an explicit BEGIN. After a full disk or an I/O error, SQLite
+   * rolls back by itself. The driver's rollback then fails and does not begin the next transaction,
+   * so each later statement would commit on its own.
    */
   private boolean needsBegin;
 

@@ -9,9 +9,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the transactions of virtual threads on a dedicated platform thread. Callers queue for the
- * store's lock, so a virtual thread that is next but waits for a CPU behind thousands of others
- * would delay them all. A virtual thread would also pin its carrier during an fsync.
+ * Runs the transactions of virtual threads on a dedicated platform thread.
+ *
+ * <p>Callers get the store's lock in order. If the next caller were a virtual thread that waits for
+ * a CPU behind thousands of others, it would delay all later callers. A virtual thread would also
+ * pin its carrier thread during an fsync.
  */
 public final class StoreThread implements AutoCloseable {
   private final String store;

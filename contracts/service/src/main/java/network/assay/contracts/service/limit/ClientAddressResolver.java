@@ -34,7 +34,7 @@ public final class ClientAddressResolver {
         networks.stream().map(ClientAddressResolver::network).toList());
   }
 
-  /** An address or CIDR. A name is refused, because its address could change unnoticed. */
+  /** Parses an IP address or CIDR range. Rejects host names, whose addresses could change. */
   private static NetMask network(String text) {
     try {
       InetAddress _ = InetAddress.ofLiteral(text.replaceFirst("/.*", ""));
@@ -51,7 +51,6 @@ public final class ClientAddressResolver {
     return IPV6_HOST.matcher(of(request)).replaceFirst("");
   }
 
-  /** The client's address. */
   public String of(HttpServletRequest request) {
     return of(
         request.getRemoteAddr(),
@@ -63,15 +62,14 @@ public final class ClientAddressResolver {
    * Returns the client's address, or the proxy's if the headers cannot be trusted.
    *
    * @param connected the address of the TCP peer
-   * @param forwardedFor the values of X-Forwarded-For
-   * @param forwarded the values of Forwarded
    */
   String of(String connected, List<String> forwardedFor, List<String> forwarded) {
     InetAddress peer = InetAddress.ofLiteral(connected);
     InetAddress one = behind(peer, elements(forwardedFor));
     InetAddress other =
         behind(peer, elements(forwarded).stream().map(ClientAddressResolver::named).toList());
-    // A proxy may set one header and pass on a forged other one, so both must agree.
+    // A proxy may set only one of the two headers, and pass on the other as the client forged it.
+    // So if both are present, they must agree.
     boolean isPlain = forwardedFor.isEmpty() || forwarded.isEmpty() || one.equals(other);
     InetAddress client = forwardedFor.isEmpty() ? other : one;
     return (isPlain ? client : peer).getHostAddress();
