@@ -46,7 +46,10 @@ public final class OutboxWorker implements AutoCloseable {
   /** The most transactions in flight. Further rows stay available to other coordinators. */
   private static final int IN_FLIGHT_MAX = 400;
 
-  /** How long a claim lasts. Each step renews it, so a stalled process loses its rows. */
+  /**
+   * How long a worker's claim on an outbox row lasts. Each call of {@link #step} renews the claims,
+   * so a stalled process loses its rows.
+   */
   public static final Duration CLAIM = Duration.ofSeconds(5);
 
   private final Database database;
@@ -57,7 +60,10 @@ public final class OutboxWorker implements AutoCloseable {
   private final LongSupplier clockMs;
   private final String holder;
 
-  /** The keys of the rows whose claims are renewed. A row dropped by an error loses its claim. */
+  /**
+   * The keys of the rows being sent, whose claims are renewed. After an error a row's key is
+   * removed, so that its claim expires.
+   */
   private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
 
   private final Queue<Done> ended = new ConcurrentLinkedQueue<>();
@@ -150,7 +156,8 @@ public final class OutboxWorker implements AutoCloseable {
 
   private void failed(Claimed claimed, Failed failed) {
     Entry entry = claimed.entry();
-    // The job exists anyway: the journal was lost, or a third party submitted the same order.
+    // The job exists although this transaction failed. Either the sender lost its record of an
+    // earlier transaction, or a third party submitted the same order.
     if (entry.kind() == Kind.OPEN && chain.state(entry.jobId()) != JobState.NONE) {
       done(claimed, failed.txHash());
       return;
@@ -189,7 +196,10 @@ public final class OutboxWorker implements AutoCloseable {
     database.run(tx -> Jobs.giveUp(tx, entry.jobId(), detail(entry, failed)));
   }
 
-  /** Explains a failure. A metered order is sent without an Accept if its device times out. */
+  /**
+   * Returns the text that explains a failure. If the device of a metered job times out, the order
+   * is sent without the device's signature, so "WrongSigner" is reported as a timeout.
+   */
   private static String detail(Entry entry, Failed failed) {
     boolean unaccepted =
         entry.kind() == Kind.OPEN

@@ -43,7 +43,7 @@ public final class Facilitator {
   private final Duration wait;
 
   /**
-   * @param sentAs as for {@link PaymentFollower}
+   * @param sentAs maps an outbox key to the newest hash of its transaction
    * @param wake called after a transaction is added to the outbox
    * @param wait the timeout for a settlement's outcome
    */
@@ -76,7 +76,6 @@ public final class Facilitator {
 
   public record Verification(boolean isValid, @Nullable String invalidReason, Address payer) {}
 
-  /** Returns the payment schemes that this facilitator settles. */
   public Supported supported() {
     PaymentKind exact = new PaymentKind(2, ExactPayment.SCHEME, network(), null);
     Map<String, List<Address>> signers = Map.of("eip155:*", List.of(chain.self()));
@@ -97,7 +96,9 @@ public final class Facilitator {
     try {
       Order order = order(paid, wanted);
       WalletPayment wallet = paymentService.checked(order, paid);
-      if (!paymentService.needsDeployment(wallet)) { // Verifying sends nothing.
+      // Verification must not send a transaction, so the transfer is not checked for a wallet that
+      // is not deployed yet.
+      if (!paymentService.needsDeployment(wallet)) {
         Optional<Call> _ = paymentService.transfer(order, wallet, order.amount());
       }
       return new Verification(true, null, order.consumer());
@@ -109,7 +110,9 @@ public final class Facilitator {
   /** A settlement's response. {@code known} is false while the transfer is still pending. */
   public record Settled(boolean known, ObjectNode response) {}
 
-  /** Returns the paid order, after checking the payment against the order's terms. */
+  /**
+   * Returns the order that the payment is for, after checking that it matches the order's terms.
+   */
   private Order order(PaymentPayload paid, Optional<Requirements> wanted) {
     Order order = paymentService.order(paid);
     String scheme = paid.accepted().scheme();
@@ -123,9 +126,9 @@ public final class Facilitator {
   }
 
   /**
-   * Settles a payment once. Repeating the call returns the current status. An "upto" payment
-   * transfers its whole maximum, because no device is known yet. The excess over the price is
-   * refunded when the job is opened.
+   * Settles a payment once. Repeating the call returns the current status. A payment of the "upto"
+   * scheme transfers its whole maximum, because no device is known yet. The excess over the price
+   * is refunded when the job is opened.
    *
    * @param wanted as for {@link #verify}
    */

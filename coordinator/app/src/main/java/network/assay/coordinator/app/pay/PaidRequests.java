@@ -33,9 +33,9 @@ import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 
 /**
- * Serves requests that cost money: 402 with the price, then 200 with what was bought. A payment
- * that was sent is never answered with 402 again, and the same header gets the same purchase's
- * answer.
+ * Serves requests that are paid with x402. An unpaid request gets status 402 with the price, and a
+ * paid request gets 200 with the result. Once a payment's transfer has been sent, repeating the
+ * payment header returns the same purchase's response, never another 402.
  */
 public final class PaidRequests {
   private static final Duration POLL_MIN = Duration.ofMillis(40);
@@ -49,17 +49,17 @@ public final class PaidRequests {
   private final Timeouts timeouts;
 
   /**
-   * How long a request waits for what it bought.
+   * How long a paid request waits for its outcome.
    *
-   * @param order for a job order; below what clients and proxies commonly allow
-   * @param result on an OpenAI route; longer than a job's deadlines with the default windows
+   * @param order the timeout for a job order, shorter than common client and proxy timeouts
+   * @param result the timeout on an OpenAI route, longer than a job's default deadlines
    */
   record Timeouts(Duration order, Duration result) {
     static final Timeouts DEFAULT = new Timeouts(Duration.ofSeconds(50), Duration.ofHours(1));
   }
 
   /**
-   * @param sessions empty in a deployment without a RateMarket
+   * @param sessions serves payments from sessions; empty if no RateMarket contract is deployed
    */
   public PaidRequests(
       PaymentService paymentService,
@@ -105,7 +105,7 @@ public final class PaidRequests {
     }
   }
 
-  /** The wallet that the API key names, if it does. */
+  /** Returns the payer's address if the request's bearer token is a non-zero wallet address. */
   public static Optional<Address> payerOf(HttpServletRequest request) {
     return Optional.ofNullable(request.getHeader("Authorization"))
         .filter(key -> key.startsWith("Bearer 0x") && key.length() == "Bearer ".length() + 42)
@@ -138,7 +138,7 @@ public final class PaidRequests {
 
   public record PaidError(OpenAiError error) {}
 
-  /** Builds the response body from a result. */
+  /** Builds the HTTP response body from a job's decrypted result. */
   @FunctionalInterface
   public interface Answer {
     Object of(byte[] plaintext, long tokens, Proof proof);
@@ -150,8 +150,9 @@ public final class PaidRequests {
   }
 
   /**
-   * Prices an OpenAI request, or takes its payment and waits for the result. OpenAI's clients take
-   * a 202 for success and retry only some statuses, so a lack of devices is 503 here.
+   * Prices an OpenAI request, or takes its payment and waits for the result. It never answers 202,
+   * which OpenAI's clients treat as success. If no device is available it answers 503, a status
+   * that those clients retry.
    */
   public ResponseEntity<?> serveOpenAi(Asked asked, Answer answer) {
     try {
@@ -229,7 +230,8 @@ public final class PaidRequests {
       busy = Optional.of(e).filter(PaidRequests::isBusy).map(RefusedException::asUnavailable);
     }
     session.ifPresent(ways::add);
-    // A busy device still serves sessions, so the 503 carries their price too.
+    // A device without capacity for jobs still serves sessions, so the 503 response also includes
+    // the session price.
     ResponseEntity.BodyBuilder out =
         ResponseEntity.status(busy.isPresent() ? 503 : 402)
             .header(
@@ -252,7 +254,6 @@ public final class PaidRequests {
     return refused.refusals().stream().anyMatch(refusal -> refusal.filter() == Filter.CAPACITY);
   }
 
-  /** The body of a 402. */
   public static PaidError paymentRequiredBody(String message) {
     return error("payment_required", "PAYMENT_REQUIRED", message);
   }
@@ -270,7 +271,7 @@ public final class PaidRequests {
         return progress;
       }
       try {
-        // The longer a result takes, the less often the database is asked for it.
+        // The poll interval grows with the time already waited, to reduce database load.
         Thread.sleep(
             Duration.ofNanos(
                 Math.clamp(
@@ -313,7 +314,10 @@ public final class PaidRequests {
     };
   }
 
-  /** Starts a response to a paid request. It forbids retries, which would sign a new payment. */
+  /**
+   * Starts the response to a paid request. A header tells the client not to retry, because a retry
+   * would sign a new payment.
+   */
   private ResponseEntity.BodyBuilder paid(
       int status, Payment payment, String network, Progress progress) {
     SettlementResponse response =

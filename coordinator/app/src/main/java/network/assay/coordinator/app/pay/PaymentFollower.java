@@ -70,7 +70,6 @@ public final class PaymentFollower {
     this.clockMs = clockMs;
   }
 
-  /** The status of a payment. */
   public sealed interface Progress {
     /** The transfer's transaction hash, or an empty string before it is sent. */
     String transaction();
@@ -84,11 +83,10 @@ public final class PaymentFollower {
   public record Pending(String transaction, String sentence) implements Progress {}
 
   /**
-   * A result that matches the commitment that the committee holds. The verdict may still be
-   * pending.
+   * A result that matches the commitment held by the committee. The verdict may still be pending.
    *
    * @param commit the device's signed commitment to the result
-   * @param price in base units; below the payment if that was a maximum
+   * @param price the amount charged, in base units; an "upto" payment may have signed for more
    */
   public record Served(String transaction, WorkCommit commit, byte[] plaintext, BigInteger price)
       implements Progress {}
@@ -133,7 +131,10 @@ public final class PaymentFollower {
     };
   }
 
-  /** Forwards a payment from its forwarding address. Returns true while that is pending. */
+  /**
+   * Queues the transfer of a payment from its forwarding address to the order's deposit address.
+   * Returns true while that transfer is pending.
+   */
   private boolean forwards(Payment payment, String keyPrefix) {
     String key = keyPrefix + payment.orderHash().hex();
     Optional<Outbox.End> known = database.transaction(tx -> Outbox.end(tx, key));
@@ -252,8 +253,9 @@ public final class PaymentFollower {
   }
 
   /**
-   * Returns the payments to refund. Those whose quote another wallet claimed cost nothing to
-   * create, so they have their own batch. Their transfers can arrive until their signatures expire.
+   * Returns the payments to refund. Payments refused because another wallet claimed the quote are
+   * free to create, so they have a separate limit and cannot crowd out the others. They are due
+   * only after their signatures expire, because their transfers can arrive until then.
    */
   static List<Payment> dueForRefund(Transaction tx, long nowS) {
     return Stream.concat(
@@ -264,7 +266,7 @@ public final class PaymentFollower {
         .toList();
   }
 
-  /** Anyone can submit a transfer that has failed here, until its signature expires. */
+  /** Whether the funds may still arrive. Anyone can resubmit a failed transfer until it expires. */
   private boolean mayStillArrive(Payment payment) {
     String transfer =
         database

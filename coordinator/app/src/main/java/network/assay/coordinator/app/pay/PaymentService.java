@@ -55,10 +55,10 @@ import network.assay.coordinator.pay.WalletPayment;
 public final class PaymentService {
   private static final BigInteger ANY_PRICE = BigInteger.ONE.shiftLeft(96).subtract(BigInteger.ONE);
 
-  /** Chain seconds in which the order must be opened. After that, its funds are refundable. */
+  /** The time to open an order, in chain seconds. After that, its funds are refundable. */
   private static final long ORDER_S = ForwardedPayments.REFUNDABLE_S;
 
-  /** A client's signature expires earlier, which leaves time to open the order. */
+  /** The lifetime of a client's signature. It is shorter, to leave time to open the order. */
   private static final long SIGNED_S = ForwardedPayments.SIGNATURE_S;
 
   /** The {@code upto} maximum, as a multiple of the cheapest device's current price. */
@@ -156,9 +156,7 @@ public final class PaymentService {
         extra);
   }
 
-  /**
-   * @param amount the order's amount, which is also its price limit
-   */
+  /** Builds a quote's order without a result key. {@code amount} is also its price limit. */
   private Order order(Address payer, QuoteService.Quoted quoted, BigInteger amount) {
     Order q = quoted.order();
     return new Order(
@@ -189,7 +187,7 @@ public final class PaymentService {
     return Keccak.hash(secret.toArray(), order.words(), "price".getBytes(UTF_8));
   }
 
-  /** The order's result key, if the coordinator holds it instead of the payer. */
+  /** Returns the private key for the order's result, or empty if the payer holds that key. */
   public Optional<Bytes32> heldSecret(Order order) {
     return Optional.of(order)
         .filter(_ -> order.lane() == PaymentMethods.DEPOSIT)
@@ -231,7 +229,8 @@ public final class PaymentService {
   }
 
   /**
-   * The transfer to the order's deposit address, if its payment waits at its forwarding address.
+   * Returns the call that moves funds from the order's forwarding address to its deposit address,
+   * or empty if no funds wait there. A quote for an unknown payer is paid to a forwarding address.
    */
   Optional<Call> onward(Order order) {
     return forwarded
@@ -301,7 +300,7 @@ public final class PaymentService {
             : transfer(quoted, wallet, due));
   }
 
-  /** Like {@link #transfer}, for a price that any wallet could pay. */
+  /** Like {@link #transfer}, for a quote that named no payer and so uses a forwarding address. */
   private Optional<Call> transferToForward(Payment payment, WalletPayment wallet) {
     Order order = payment.order();
     ForwardedPayments.Admission admission =
@@ -321,16 +320,14 @@ public final class PaymentService {
     };
   }
 
-  /**
-   * Whether the payment is stored only for its refund, because another wallet claimed its price.
-   */
+  /** Whether another wallet claimed the quote first, so this payment is kept only for a refund. */
   private static boolean wasTaken(Payment payment) {
     return payment.state() == State.REFUSED && ForwardedPayments.TAKEN.equals(payment.reason());
   }
 
   /**
-   * Returns the transfer to the payer's deposit address, or empty if the funds have arrived. Anyone
-   * may submit a signed transfer, and its payer must not be asked to pay again.
+   * Returns the call that transfers the payment, or empty if the funds have already arrived. That
+   * can happen because anyone may submit a signed transfer.
    *
    * @param due the amount to transfer, in base units
    * @throws Unpaid if the token would reject the transfer
@@ -346,9 +343,7 @@ public final class PaymentService {
     throw new Unpaid(wallet.payer(), revert.get());
   }
 
-  /**
-   * Why the token would refuse the transfer. A wallet that does not exist yet is deployed first.
-   */
+  /** Returns why the transfer would revert, if it would. Deploys the payer's wallet if needed. */
   private Optional<Fault> simulate(WalletPayment wallet, BigInteger due) {
     if (needsDeployment(wallet)) {
       chain.signatures().deploy(wallet.payer(), wallet.signature());
@@ -371,7 +366,6 @@ public final class PaymentService {
         : "permit2_allowance_required";
   }
 
-  /** Returns the contract call that executes a payment. */
   Call call(WalletPayment wallet, BigInteger due) {
     return switch (wallet) {
       case ExactPayment exact -> calls.transfer(exact.authorization(), exact.signature());
@@ -414,7 +408,10 @@ public final class PaymentService {
     return wallet;
   }
 
-  /** Permit2 needs an approval, which a wallet cannot have given before it is deployed. */
+  /**
+   * Returns why the signature is invalid, if it is. Only "exact" accepts an undeployed wallet,
+   * because "upto" needs a Permit2 approval, which such a wallet cannot have given.
+   */
   private Optional<String> signatureFault(WalletPayment wallet) {
     Eip712Domain token = chain.deployment().tokenDomain();
     return wallet instanceof ExactPayment exact
@@ -428,7 +425,7 @@ public final class PaymentService {
         && chain.signatures().needsDeployment(wallet.payer(), wallet.signature());
   }
 
-  /** Returns the paid order, after checking that this coordinator quoted it for this work. */
+  /** Returns the payment's order, after checking that this coordinator quoted it for this work. */
   private Order order(PaymentPayload paid, Work work) {
     Order order = order(paid);
     if (!order.specHash().equals(JobSpec.hash(work.spec()))) {
@@ -456,7 +453,6 @@ public final class PaymentService {
     return order;
   }
 
-  /** Returns the payment requirements for an order under the given scheme. */
   Requirements want(Order order, String scheme) {
     return want(order, scheme, payTo(order));
   }

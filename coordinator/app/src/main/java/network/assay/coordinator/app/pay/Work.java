@@ -39,7 +39,7 @@ public record Work(
     boolean hasLongPassages,
     Grade grade,
     Optional<Bytes32> resultKey) {
-  /** The width of every built-in embedding model. */
+  /** The vector length of every built-in embedding model. */
   public static final int DIMENSIONS = AdmissionRules.DIMENSIONS;
 
   private static final int RESULT_BYTES_MAX = 2 * 1024 * 1024;
@@ -53,11 +53,7 @@ public record Work(
           "intfloat/e5-small-v2",
           "e5-small-v2");
 
-  /**
-   * Creates the work of computing one embedding for each text.
-   *
-   * @param model a name or a registered hash
-   */
+  /** Creates a request for one embedding per text. {@code model} is a name or a model hash. */
   public static Work embeddings(String model, List<String> texts) {
     if (texts.size() > TEXTS_MAX) {
       throw RefusedException.malformed(
@@ -71,11 +67,7 @@ public record Work(
     return of(Workload.EMBEDDINGS, model, input(passages), passages.size(), anyLong);
   }
 
-  /**
-   * Creates the work of answering a conversation.
-   *
-   * @param model a name or a registered hash
-   */
+  /** Creates a request to answer a conversation. {@code model} is a name or a model hash. */
   public static Work chat(String model, Conversation asked) {
     return of(Workload.CHAT, model, asked.toBytes(), 1, false);
   }
@@ -188,7 +180,7 @@ public record Work(
                     + "."));
   }
 
-  /** A text as one passage. The model reads 256 tokens, so the end of a long text is dropped. */
+  /** Converts a text to one passage. Long texts are truncated, as the model reads 256 tokens. */
   private static String passage(int index, String text) {
     String passage = Passages.asOne(text, Passages.LONG_PASSAGE_CODE_POINTS_MAX);
     if (passage.isEmpty()) {

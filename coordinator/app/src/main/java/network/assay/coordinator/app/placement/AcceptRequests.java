@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks orders whose device was asked for its Accept. A device that declines, disconnects or times
- * out loses the order before anything is paid, and the next device is asked at once. If no other
- * device can take the order, it is opened with a device that only timed out, which may still accept
- * on chain. An order that every device declined is never opened.
+ * Tracks orders whose device was asked for its Accept, the signed promise to run the job. If the
+ * device declines, disconnects or times out, the order moves to the next device before anything is
+ * paid. If no other device can take the order, it is opened with a device that only timed out,
+ * which may still accept on chain. An order that every device declined is never opened.
  */
 public final class AcceptRequests implements Agents {
   private static final Logger LOG = LoggerFactory.getLogger(AcceptRequests.class);
@@ -42,12 +42,12 @@ public final class AcceptRequests implements Agents {
   /** After this many declines, an order is not offered to further devices. */
   private static final int DECLINES_MAX = 16;
 
-  /** Orders wait for seconds only, so an evicted entry belongs to an order that has ended. */
+  /** The size of the cache of declines. Orders wait only seconds, so evicted orders have ended. */
   private static final int DECLINED_ORDERS_MAX = 10_000;
 
   /**
-   * Agents start a refusal with its error code. Any other text reports a failed call or a full
-   * queue, after which the device may still accept on chain.
+   * Matches an agent's refusal, which starts with an error code. Any other text reports a failed
+   * call or a full queue, after which the device may still accept on chain.
    */
   private static final Pattern REFUSAL = Pattern.compile("[A-Z][A-Z0-9_]+: ");
 
@@ -169,7 +169,7 @@ public final class AcceptRequests implements Agents {
     }
   }
 
-  /** If the order's device declined it, the order goes to one that has not, or ends unpaid. */
+  /** If the order's device declined it, reassigns the order to another device or ends it unpaid. */
   private void leaveDecliningDevice(long jobId) {
     Map<Address, String> reasons = declines.get(jobId);
     if (reasons == null) {
@@ -197,7 +197,6 @@ public final class AcceptRequests implements Agents {
     }
   }
 
-  /** Records whether a device accepted a job. */
   public void answered(long jobId, Address device, boolean accepted) {
     Round round = rounds.get(jobId);
     if (round != null) {

@@ -43,9 +43,9 @@ public final class EarlyAccepts {
   }
 
   /**
-   * Merges an Accept into the pending OPEN, or throws a {@link ProtocolException} and leaves it.
+   * Merges an Accept into the job's pending OPEN transaction, and returns the device that signed.
    *
-   * @return the device that signed the Accept
+   * @throws ProtocolException if the Accept is invalid or too late; the OPEN stays unchanged
    */
   @CanIgnoreReturnValue
   public Address take(Accept accept, Signature signature) {

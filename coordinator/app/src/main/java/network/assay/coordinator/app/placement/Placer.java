@@ -39,14 +39,14 @@ import network.assay.coordinator.match.OfferView;
 import network.assay.coordinator.match.Placement;
 import network.assay.coordinator.match.Request;
 
-/** Finds another offer for an order whose first one failed, and builds the requests of retries. */
+/** Finds another offer for an order whose offer failed, and builds match requests for retries. */
 public final class Placer {
   public static final String STOPPED = "stopped by its consumer";
 
-  /** Each failure costs a chain request, so an order is abandoned after this many. */
+  /** An order is abandoned after this many rejected transactions, as each costs a chain request. */
   private static final int FAILURES_MAX = 8;
 
-  /** The most cheaper offers that are skipped because their agents are not connected. */
+  /** The most offers with disconnected agents that are skipped when an order is reassigned. */
   private static final int PASSED_OVER_MAX = 16;
 
   private final Database database;
@@ -83,7 +83,8 @@ public final class Placer {
       return giveUp(attempt, STOPPED);
     }
     if (job.order().grade() == Grade.REPLICATED.code()) {
-      return giveUp(attempt, "the market refused its payment"); // its device is drawn later
+      // A replicated job's devices are drawn later, so another offer cannot help.
+      return giveUp(attempt, "the market refused its payment");
     }
     if (failures >= FAILURES_MAX) {
       return giveUp(attempt, "given up after " + failures + " refused transactions");
@@ -123,7 +124,7 @@ public final class Placer {
     Attempt attempt = database.transaction(tx -> Jobs.attempt(tx, jobId)).orElseThrow();
     Job job = database.transaction(tx -> Jobs.find(tx, attempt.orderHash())).orElseThrow();
     if (job.unit() != Offer.FIXED) {
-      return Optional.empty(); // a metered job needs its Accept, and waits longer for it
+      return Optional.empty(); // a metered job cannot open without an Accept, so it waits longer
     }
     Set<Address> excluded = new HashSet<>(asked);
     BigInteger payable = Deposits.payable(chain, job);
@@ -141,9 +142,9 @@ public final class Placer {
   }
 
   /**
-   * Gives an order that its device declined to any device that has not declined it.
+   * Reassigns a declined order to a device that has not declined it.
    *
-   * @return false if there is none, or the order is already on its way to the chain
+   * @return false if there is no such device, or the order's OPEN transaction was already sent
    */
   boolean reassign(Attempt attempt, Set<Address> declined) {
     Job job = database.transaction(tx -> Jobs.find(tx, attempt.orderHash())).orElseThrow();
@@ -215,7 +216,7 @@ public final class Placer {
     return over ? Optional.empty() : Optional.of(request(job, attempt, attempt.amount(), failures));
   }
 
-  /** Adds the JOIN of a funded attempt with this offer to the outbox. */
+  /** Adds to the outbox the JOIN transaction that assigns this offer to a funded attempt. */
   void join(Job job, Attempt attempt, Standing offer) {
     Call call =
         chain.join(
@@ -223,7 +224,10 @@ public final class Placer {
     enqueue(job, attempt, Kind.JOIN, offer, call);
   }
 
-  /** Excludes the devices that failed the order, and their providers too if an offer remains. */
+  /**
+   * Builds the match request for a retry. It excludes the devices that failed the order. It also
+   * excludes those devices' providers, unless no offer would match then.
+   */
   private Request request(Job job, Attempt attempt, BigInteger amount, int failures) {
     Set<Address> failed = excluded(attempt, failures);
     Set<Address> owners =

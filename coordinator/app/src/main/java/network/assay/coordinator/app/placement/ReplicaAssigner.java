@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Assigns replicated work only to the devices drawn by a block after the last replica's payment.
- * Oracles repeat the draw to check it. If a drawn device declines, its seat stays empty.
+ * Assigns the replicas of a replicated job to randomly drawn devices. The draw is seeded by the
+ * hash of a block after the last replica's payment, and oracles repeat it to check it. If a drawn
+ * device declines, no other device replaces it.
  */
 public final class ReplicaAssigner {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaAssigner.class);
@@ -108,7 +109,7 @@ public final class ReplicaAssigner {
     return true;
   }
 
-  /** Returns the draw, or empty until all replicas are funded and its block is confirmed. */
+  /** Returns the drawn devices, once all replicas are funded and the seed block is confirmed. */
   private Optional<List<ReplicaGroup.Member>> draw(ReplicaGroup group) {
     List<Long> blocks = new ArrayList<>();
     for (long jobId : group.jobIds()) {

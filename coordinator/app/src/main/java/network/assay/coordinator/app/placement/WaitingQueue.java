@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class WaitingQueue {
   private static final Logger LOG = LoggerFactory.getLogger(WaitingQueue.class);
 
-  /** After this wait, other jobs may not overtake a job that needs more than a device has free. */
+  /** After a job has waited this long, a device is reserved so that other jobs cannot starve it. */
   private static final long RESERVE_AFTER_MS = 30_000;
 
   /** The smoothing factor of the moving average of the time between placements. */

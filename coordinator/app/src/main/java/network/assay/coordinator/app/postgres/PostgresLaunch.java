@@ -57,7 +57,7 @@ final class PostgresLaunch {
 
   private static Process launch(Path root, InstalledPostgres installed, Path data, int port)
       throws IOException {
-    // A crash on a full disk can leave an empty lock file, over which PostgreSQL never starts.
+    // A crash on a full disk can leave an empty lock file, which stops PostgreSQL from starting.
     Path lock = data.resolve(PostmasterPid.FILE);
     if (Files.exists(lock) && Files.size(lock) == 0) {
       Files.delete(lock);

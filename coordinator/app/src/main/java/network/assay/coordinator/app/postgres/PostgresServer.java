@@ -100,7 +100,6 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
-  /** Connects to the running server of a folder. */
   public static Connection connect(Path home) throws IOException, SQLException {
     PostmasterPid running =
         PostmasterPid.read(home.resolve("data"))
@@ -189,7 +188,8 @@ public final class PostgresServer implements AutoCloseable {
     Optional<PostmasterPid> pid = PostmasterPid.read(data);
     Optional<ProcessHandle> process = pid.flatMap(found -> found.process(data));
     if (pid.isEmpty() || process.isEmpty()) {
-      // A killed backup on the host leaves a server that a container cannot see.
+      // A killed backup command on the host can leave a server running, whose process is invisible
+      // inside a container.
       if (pid.isPresent() && PostgresLaunch.answers(pid.get().port(), password)) {
         throw new PostgresException(
             "Process %d outside this container runs the database. Stop it."
@@ -252,7 +252,6 @@ public final class PostgresServer implements AutoCloseable {
     return process.pid();
   }
 
-  /** The folder that holds the tables. */
   public Path dataFolder() {
     return data;
   }

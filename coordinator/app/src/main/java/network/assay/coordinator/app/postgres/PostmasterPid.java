@@ -34,14 +34,16 @@ record PostmasterPid(long pid, int port, boolean ready) {
   }
 
   /**
-   * The running server that the file names. Process ids are reused, so the process must also be a
-   * postgres that was started on this data folder.
+   * Returns the server process that the file names, if it is running. Process ids are reused, so
+   * the process must also be a postgres that was started on this data folder.
    */
   Optional<ProcessHandle> process(Path dataFolder) {
     return ProcessHandle.of(pid).filter(process -> isServerOf(dataFolder, process.info()));
   }
 
-  /** After an upgrade of PostgreSQL, Linux appends " (deleted)" to the name of the program. */
+  /**
+   * Whether the process serves this folder. Linux adds " (deleted)" to a replaced binary's name.
+   */
   private static boolean isServerOf(Path dataFolder, ProcessHandle.Info info) {
     return info.command().filter(name -> name.matches(".*/postgres( \\(deleted\\))?")).isPresent()
         && info.arguments().filter(all -> List.of(all).contains(dataFolder.toString())).isPresent();

@@ -19,27 +19,23 @@ public final class RefusedException extends RuntimeException {
     this.refusals = List.copyOf(refusals);
   }
 
-  /** 400: the request is malformed. */
   public static RefusedException malformed(String reason, String detail) {
     return new RefusedException(400, reason, detail, List.of());
   }
 
-  /** 409: the request is well-formed, but conflicts with the current state. */
+  /** Creates a 409 error: the request is well-formed, but conflicts with the current state. */
   public static RefusedException conflict(String reason, String detail) {
     return new RefusedException(409, reason, detail, List.of());
   }
 
-  /** 409: no offer matches the request. */
   public static RefusedException noOffer(String detail, List<Refusal> refusals) {
     return new RefusedException(409, "NO_OFFER", detail, refusals);
   }
 
-  /** 401: the caller must authenticate. */
   public static RefusedException unauthorized(String reason, String detail) {
     return new RefusedException(401, reason, detail, List.of());
   }
 
-  /** 403: this caller is not allowed to make the request. */
   public static RefusedException forbidden(String reason, String detail) {
     return new RefusedException(403, reason, detail, List.of());
   }
@@ -56,12 +52,11 @@ public final class RefusedException extends RuntimeException {
     return new RefusedException(413, reason, detail, List.of());
   }
 
-  /** 410: the resource does not exist any more. */
   public static RefusedException gone(String reason, String detail) {
     return new RefusedException(410, reason, detail, List.of());
   }
 
-  /** 503: the caller should retry later. */
+  /** Creates a 503 error: the caller should retry later. */
   public static RefusedException unavailable(String reason, String detail) {
     return new RefusedException(503, reason, detail, List.of());
   }
@@ -94,7 +89,7 @@ public final class RefusedException extends RuntimeException {
     return refusals;
   }
 
-  /** 421: another replica of the coordinator must serve the request. */
+  /** Creates a 421 error: another replica of the coordinator must serve the request. */
   public static RefusedException misdirected(String reason, String detail) {
     return new RefusedException(421, reason, detail, List.of());
   }

@@ -34,8 +34,8 @@ public final class Retention {
   private final long deleteAfterS;
 
   /**
-   * @param nowS chain time
-   * @param signer signs with the key that the Orders name as their matcher
+   * @param nowS supplies the chain time, in seconds
+   * @param signer signs with the coordinator's key, whose address is the Orders' matcher
    */
   public Retention(
       Database database,

@@ -52,7 +52,7 @@ public final class Budgets {
   /**
    * Waits until the Order's deposit address is funded, and submits the transfer if necessary.
    *
-   * @throws Unpaid if the funds are missing and the opening has no valid transfer
+   * @throws Unpaid if the funds are missing and {@code opening} carries no valid transfer
    */
   public void require(SessionPayment.Opening opening, Bytes32 orderHash) {
     Order order = opening.order();

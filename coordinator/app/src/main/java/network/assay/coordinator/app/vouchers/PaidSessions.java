@@ -24,12 +24,12 @@ import network.assay.coordinator.pay.SettlementResponse;
 import network.assay.coordinator.pay.X402;
 import org.springframework.http.ResponseEntity;
 
-/** Answers requests that are paid by a session's vouchers. */
+/** Serves requests that are paid with vouchers, the signed running totals of a session. */
 public final class PaidSessions implements SessionScheme {
-  /** The most texts in one request. It is limited because every request costs the same. */
+  /** The most texts in one request. The price is per request, whatever the number of texts. */
   public static final int TEXTS_MAX = 16;
 
-  /** The life of the Order that opens a session. */
+  /** The timeout for opening a session. It equals the lifetime of the session's Order. */
   private static final Duration WAIT = Duration.ofMinutes(4);
 
   private static final Duration LOOK = Duration.ofMillis(40);
@@ -135,7 +135,7 @@ public final class PaidSessions implements SessionScheme {
       Address acceptor,
       long expiresAtS) {}
 
-  /** The transaction that ends a session early. The market takes it from the consumer only. */
+  /** Returns the transaction that ends a session early. Only the consumer may send it. */
   public StopTransaction stopTransaction(String id) {
     Session session = find(id);
     if (session.state() != State.OPEN) {

@@ -58,7 +58,7 @@ public final class PaymentSessionService {
   private static final long ORDER_S = 240;
   private static final long RUN_S = 3_600;
 
-  /** Allows any fee, because the provider pays it and the consumer's price is unaffected. */
+  /** A fee limit of 100 %, in basis points. The provider pays the fee, not the consumer. */
   private static final int ANY_FEE = 10_000;
 
   private final Database database;
@@ -327,7 +327,6 @@ public final class PaymentSessionService {
     return "session/" + JobIds.text(jobId);
   }
 
-  /** Sends one request to the session's device. */
   CompletableFuture<SessionDevices.Done> serve(Session session, SessionPayment paid, Work work) {
     if (!takes(session.device(), work)) {
       throw malformed(
@@ -336,7 +335,7 @@ public final class PaymentSessionService {
     return devices.serve(session.device(), request(paid, work));
   }
 
-  /** The answer that this voucher has bought for this work, possibly through another replica. */
+  /** Returns the earlier response to this voucher and work, even if another replica served it. */
   Optional<SessionDevices.Done> repeat(Session session, SessionPayment paid, Work work) {
     return SessionAnswers.join(devices.repeat(session.device(), request(paid, work)));
   }
