@@ -101,12 +101,12 @@ final class NvmlFunctions {
     return call(() -> (int) deviceGetHandleByIndex.invokeExact(index, out));
   }
 
-  /** Writes a NUL-terminated ASCII string. */
+  /** Writes the GPU's UUID to {@code text}, as a NUL-terminated ASCII string. */
   int deviceUuid(MemorySegment device, MemorySegment text) {
     return call(() -> (int) deviceGetUuid.invokeExact(device, text, (int) text.byteSize()));
   }
 
-  /** Writes a NUL-terminated ASCII string. */
+  /** Writes the GPU's name to {@code text}, as a NUL-terminated ASCII string. */
   int deviceName(MemorySegment device, MemorySegment text) {
     return call(() -> (int) deviceGetName.invokeExact(device, text, (int) text.byteSize()));
   }
@@ -123,7 +123,7 @@ final class NvmlFunctions {
     return call(() -> (int) deviceGetUtilizationRates.invokeExact(device, out));
   }
 
-  /** Writes an {@code unsigned int} in milliwatts. */
+  /** Writes the GPU's power usage in milliwatts, as an {@code unsigned int}. */
   int powerUsage(MemorySegment device, MemorySegment out) {
     return call(() -> (int) deviceGetPowerUsage.invokeExact(device, out));
   }
@@ -149,7 +149,7 @@ final class NvmlFunctions {
     return call(() -> (int) handle.invokeExact(device, major, minor));
   }
 
-  /** Writes a NUL-terminated ASCII string. */
+  /** Writes the driver's version to {@code text}, as a NUL-terminated ASCII string. */
   int driverVersion(MemorySegment text) {
     if (systemGetDriverVersion.isEmpty()) {
       return NvmlReturn.FUNCTION_NOT_FOUND;
@@ -158,9 +158,7 @@ final class NvmlFunctions {
     return call(() -> (int) handle.invokeExact(text, (int) text.byteSize()));
   }
 
-  /**
-   * Reads the nonce from an {@code nvmlConfComputeGpuAttestationReport_t} and fills in the rest.
-   */
+  /** Fills an {@code nvmlConfComputeGpuAttestationReport_t}. The caller sets its nonce first. */
   int attestationReport(MemorySegment device, MemorySegment inOut) {
     return optional(deviceGetAttestationReport, device, inOut);
   }
@@ -177,7 +175,7 @@ final class NvmlFunctions {
         .orElse(NvmlReturn.FUNCTION_NOT_FOUND);
   }
 
-  /** Reads the version from, and writes, an {@code nvmlSystemConfComputeSettings_t}. */
+  /** Fills an {@code nvmlSystemConfComputeSettings_t}. The caller sets its version first. */
   int confidentialSettings(MemorySegment inOut) {
     return systemGetConfidentialSettings
         .map(handle -> call(() -> (int) handle.invokeExact(inOut)))

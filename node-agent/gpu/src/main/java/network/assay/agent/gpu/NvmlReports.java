@@ -100,7 +100,7 @@ final class NvmlReports {
     }
   }
 
-  /** Returns false if the query fails. The driver must then have confidential computing on. */
+  /** Returns whether the multi-GPU mode is protected PCIe, or false if the query fails. */
   static boolean isInProtectedPcieMode(NvmlFunctions nvml) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment settings = arena.allocate(SETTINGS);
@@ -126,7 +126,7 @@ final class NvmlReports {
                 : ""));
   }
 
-  /** Reads a byte array. Its size is checked first, because the host controls the driver. */
+  /** Reads an array field. Checks the reported size first, as the driver is not trusted. */
   private static byte[] read(
       StructLayout layout, MemorySegment from, String sizeName, String name, int max)
       throws PortException {

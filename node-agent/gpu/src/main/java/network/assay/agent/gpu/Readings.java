@@ -11,7 +11,10 @@ import network.assay.contracts.protocol.TelemetrySample;
 final class Readings {
   private Readings() {}
 
-  /** Parses and scales a number. Other text, such as {@code [N/A]}, gives {@code unknown}. */
+  /**
+   * Parses a number and multiplies it by the factor. Returns {@code unknown} if the text is not a
+   * number or the result is too large.
+   */
   private static long number(String text, long factor, long unknown) {
     String trimmed = text.strip();
     if (trimmed.length() > 30 || !trimmed.matches("[0-9]+(\\.[0-9]+)?")) {

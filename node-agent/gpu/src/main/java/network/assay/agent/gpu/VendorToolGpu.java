@@ -47,7 +47,6 @@ final class VendorToolGpu implements Gpu {
     }
   }
 
-  /** Runs a command with a timeout and a limit on the size of its output. */
   static String run(List<String> command) throws IOException {
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();

@@ -12,8 +12,8 @@ import network.assay.oracle.replay.EmbeddingModel;
 import network.assay.oracle.replay.ModelId;
 
 /**
- * Computes sentence embeddings on the CPU. Each input passage is one unit, with a row for each
- * token (docs/PROTOCOL.md §4). The models are the oracles' own, loaded once per process.
+ * Computes sentence embeddings on the CPU, with the same models as the oracles. Each input passage
+ * is one unit of work, and yields a row of activations for each token (docs/PROTOCOL.md §4).
  */
 public final class EmbeddingsRuntime implements WorkloadRuntime, AutoCloseable {
   private static final String WORKLOAD = "embeddings";

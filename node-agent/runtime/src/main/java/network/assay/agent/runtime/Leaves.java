@@ -6,8 +6,8 @@ import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.work.EmbeddingLeaves;
 
 /**
- * Encodes a unit's Merkle leaves for storage: the concatenated work leaves, and the result leaf
- * ({@link EmbeddingLeaves}).
+ * Encodes the Merkle leaves of one passage of an embeddings job for storage: a work leaf for each
+ * token, and a result leaf with the embedding ({@link EmbeddingLeaves}).
  */
 public final class Leaves {
   private static final int WORK_HEADER = 8;
@@ -32,7 +32,6 @@ public final class Leaves {
     return WORK_HEADER + Float.BYTES * dim;
   }
 
-  /** Returns the number of dimensions of a result leaf's vector. */
   static int dim(byte[] resultLeaf) {
     return (resultLeaf.length - RESULT_HEADER) / Float.BYTES;
   }

@@ -12,8 +12,9 @@ import network.assay.contracts.protocol.OpenedRow;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * The Merkle trees of a job's work and result, with the roots to commit to and the paths for
- * openings. The rows themselves stay in storage, because a job can have 100 MB of them.
+ * The Merkle trees of an embeddings job's activation rows and results. They provide the roots that
+ * the device signs and the proofs for sampled rows. The rows themselves stay in storage, because a
+ * job can have 100 MB of them.
  */
 public final class Transcript {
   private final Merkle.Tree work;

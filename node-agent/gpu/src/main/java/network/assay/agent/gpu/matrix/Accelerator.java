@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
  */
 interface Accelerator extends AutoCloseable {
 
-  /** A buffer in device memory. */
   record Buffer(long handle, long bytes) {}
 
   String describe();
@@ -26,11 +25,7 @@ interface Accelerator extends AutoCloseable {
     return false;
   }
 
-  /**
-   * Allocates device memory.
-   *
-   * @throws EngineException if there is not enough
-   */
+  /** Allocates device memory, or throws {@link EngineException} if too little is free. */
   Buffer allocate(long bytes);
 
   void release(Buffer buffer);
@@ -48,13 +43,16 @@ interface Accelerator extends AutoCloseable {
    */
   void run(String kernel, long items, Object... arguments);
 
-  /** Computes C = A·B for {@code rows} rows of A, in the format of {@link #operands}. */
+  /**
+   * Computes {@code rows} rows of the matrix product C = A·B. A and B must be in the format that
+   * the kernel named by {@link #operands} writes.
+   */
   void multiply(Buffer a, Buffer b, Buffer c, int rows, int n);
 
-  /** Returns the name of the kernel that expands rows into this device's operand format. */
+  /** Returns the name of the kernel that generates matrix rows in this device's input format. */
   String operands();
 
-  /** Returns the size of one operand entry in bytes. */
+  /** Returns the size in bytes of one entry of an input matrix. */
   int operandBytes();
 
   @Override

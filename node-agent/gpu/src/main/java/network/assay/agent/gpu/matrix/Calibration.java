@@ -21,7 +21,8 @@ import network.assay.contracts.protocol.challenge.MemoryFill;
 public record Calibration(
     ClassProfile profile, long fillMs, long fastestMs, long slowestMs, int runs) {
   /**
-   * The opening deadline as a share of the fill time. It is too short to refill half the memory.
+   * The deadline for opening a sample of the filled memory, in percent of the fill time. A device
+   * cannot recompute half of the memory in that time.
    */
   private static final int OPEN_PERCENT_OF_FILL = 40;
 
@@ -96,8 +97,9 @@ public record Calibration(
   }
 
   /**
-   * Finds a number of rounds that takes the minimum duration twice in a row, without the fill. One
-   * run is not enough: a GPU allocates first, and Java's first rounds are ten times slower.
+   * Finds a number of rounds whose computation takes at least {@code lastsMs} in two consecutive
+   * runs, without a memory fill. The first run alone would mislead, because a GPU first allocates
+   * its buffers and Java's first rounds are ten times slower.
    */
   private static int rounds(MatrixEngine engine, Wish wish, LongSupplier nanoTime) {
     long rounds = ROUNDS_MIN;
@@ -106,7 +108,7 @@ public record Calibration(
       ClassProfile alone = profile(wish, (int) rounds, 0, 0, 0);
       long tookMs = Math.max(1, workMs(engine, alone, 0, nanoTime));
       if (tookMs < wish.lastsMs() && rounds < ROUNDS_MAX) {
-        // Add a tenth, so that the next attempt is long enough.
+        // Scale the rounds to the target duration, plus a 10% margin.
         rounds = Math.min(ROUNDS_MAX, rounds * 11 * wish.lastsMs() / (10 * tookMs) + 1);
       } else if (lasted == rounds) {
         return (int) rounds;
@@ -121,7 +123,7 @@ public record Calibration(
     long start = nanoTime.getAsLong();
     ChallengeProver.answer(engine, profile, run, Address.ZERO, seed(run)).close();
     long tookMs = (nanoTime.getAsLong() - start) / 1_000_000;
-    engine.rest(); // as after a real challenge
+    engine.rest(); // frees the buffers, as after a real challenge
     return tookMs;
   }
 }

@@ -13,8 +13,9 @@ import network.assay.contracts.protocol.challenge.MemoryFill;
 import network.assay.contracts.protocol.challenge.MemoryOpening;
 
 /**
- * Computes the answer to one GPU challenge. It fills the memory first, and keeps it filled during
- * the rounds and until this object is closed.
+ * Computes the answer to one GPU challenge, a timed test of speed and memory. It fills the memory
+ * with pseudorandom data and then multiplies matrices. The data stays in memory until this object
+ * is closed.
  */
 public final class ChallengeProver implements AutoCloseable {
   private final ClassProfile profile;
@@ -34,7 +35,7 @@ public final class ChallengeProver implements AutoCloseable {
   }
 
   /**
-   * Fills the memory and computes the rounds.
+   * Fills the memory, runs the rounds of matrix multiplication and commits to the results.
    *
    * @param seed derived from the oracles' nonces by {@link ChallengeDraws#seed}
    */
@@ -68,7 +69,8 @@ public final class ChallengeProver implements AutoCloseable {
   }
 
   /**
-   * Writes the opening of the sample. The memory is written before the rows, because it is timed.
+   * Writes the sampled memory chunks and matrix rows with their Merkle proofs. The memory chunks
+   * come first, because the oracle times their arrival.
    *
    * @param randomness the value of {@link ChallengeDraws#randomness}
    */
@@ -93,7 +95,6 @@ public final class ChallengeProver implements AutoCloseable {
     MemoryOpening.write(out, new MemoryOpening.Chunk(from.chunk(chunk), from.path(chunk)));
   }
 
-  /** Frees the filled memory. */
   @Override
   public void close() {
     memory.ifPresent(FilledMemory::close);

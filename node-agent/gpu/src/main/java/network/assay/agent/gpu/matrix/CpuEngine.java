@@ -19,14 +19,17 @@ import network.assay.contracts.protocol.work.MatrixRoots;
  * multiplication. Only the product's Merkle leaves are kept: n²/2 bytes instead of 4·n².
  */
 public abstract class CpuEngine implements MatrixEngine {
-  /** Receives part of a row of C, from any thread. {@code place} indexes the requested rows. */
+  /**
+   * Receives a piece of a row of the product matrix, from any thread. {@code place} is the row's
+   * index in the list of requested rows.
+   */
   interface Pieces {
     void take(int place, int column, int[] entries);
   }
 
   CpuEngine() {}
 
-  /** Computes these rows of C, in pieces of a multiple of 64 entries. */
+  /** Computes the given rows of the product. Each piece has a multiple of 64 entries. */
   abstract void product(Operands operands, List<Integer> rows, Pieces pieces);
 
   @Override
@@ -69,7 +72,6 @@ public abstract class CpuEngine implements MatrixEngine {
     return rootsOf(Arrays.stream(leaves)).toList();
   }
 
-  /** Returns the Merkle root of each row's leaves, in order. */
   Stream<Bytes32> rootsOf(Stream<Bytes32[]> leaves) {
     return leaves.map(row -> Merkle.root(List.of(row)));
   }

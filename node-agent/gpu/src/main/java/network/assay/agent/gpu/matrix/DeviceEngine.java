@@ -20,7 +20,7 @@ import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 
 /** Runs matrix rounds and memory fills on a GPU. Only each round's 32-byte root is copied back. */
 public final class DeviceEngine implements MatrixEngine {
-  /** The ids of the two matrices, from which a row's key is derived. */
+  /** The ids of the two input matrices, used to derive the keys that generate their rows. */
   private static final int A = 0;
 
   private static final int B_TRANSPOSED = 1;
@@ -110,7 +110,10 @@ public final class DeviceEngine implements MatrixEngine {
     return IntStream.range(from, to).boxed().toList();
   }
 
-  /** Loads matrix rows into a buffer. The GPU expands seeded rows; other rows are uploaded. */
+  /**
+   * Loads matrix rows into a buffer. If the operands have a seed, the GPU generates the rows from
+   * that seed. Otherwise the rows are uploaded.
+   */
   private void load(Workspace at, Operands operands, Matrix matrix, List<Integer> rows, Buffer to) {
     Optional<Bytes32> seed = operands.seed();
     if (seed.isEmpty()) {
@@ -147,7 +150,7 @@ public final class DeviceEngine implements MatrixEngine {
     return bytes.array();
   }
 
-  /** Computes a round, and leaves B and the Merkle tree of all rows in the workspace. */
+  /** Computes a round's product. Matrix B and the rows' Merkle tree stay in the workspace. */
   private Workspace compute(Bytes32 seed, int n) {
     right = Optional.empty();
     Workspace at = workspace(n);
@@ -206,7 +209,7 @@ public final class DeviceEngine implements MatrixEngine {
     }
   }
 
-  /** Computes up to 64 arbitrary rows. B must already be in the workspace. */
+  /** Computes up to 64 given rows of the product. Matrix B must already be in the workspace. */
   private void multiply(Workspace at, List<Integer> numbers) {
     for (int i = 0; i < numbers.size(); i++) {
       card.run("row_keys", 1, at.seed(), A, numbers.get(i), 1, at.keys(), i);

@@ -10,7 +10,7 @@ import network.assay.agent.gpu.matrix.Accelerator.Buffer;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.challenge.MemoryFill;
 
-/** Filled GPU memory and its Merkle tree, which takes another 1/32 of the size. */
+/** The GPU memory filled for a challenge, and its Merkle tree, which needs 1/32 as much again. */
 record DeviceMemory(Accelerator card, Buffer labels, DeviceTree tree)
     implements MatrixEngine.FilledMemory {
 

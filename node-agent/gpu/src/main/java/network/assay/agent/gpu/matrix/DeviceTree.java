@@ -59,7 +59,6 @@ record DeviceTree(Accelerator card, Buffer hashes, List<Long> counts) {
     }
   }
 
-  /** Reads {@code count} hashes of the first tree, starting at index {@code from}. */
   List<Bytes32> read(long from, int count) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment bytes = arena.allocate((long) count * Bytes32.SIZE, Long.BYTES);

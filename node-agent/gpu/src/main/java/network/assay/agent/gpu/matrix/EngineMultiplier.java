@@ -10,12 +10,12 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.matrix.Operands;
 
 /**
- * Multiplies jobs' matrices with this machine's engine. If the GPU fails, for example because a
- * challenge has filled its memory or it is lost, the CPU computes that part. The results are the
- * same, so an accepted job still succeeds.
+ * Multiplies jobs' matrices with this machine's engine. If the GPU fails, for example because it is
+ * out of memory, the CPU computes the affected rows. Both give the same results, so the job still
+ * succeeds.
  */
 public final class EngineMultiplier implements Multiplier, AutoCloseable {
-  /** Entries of C per batch (16 MiB), so that other callers wait a few seconds at most. */
+  /** Product entries per engine call (16 MiB), so that one job does not block others for long. */
   private static final int ENTRIES_AT_ONCE = 1 << 22;
 
   private static final int RUNS_MEASURED = 4;
@@ -40,8 +40,9 @@ public final class EngineMultiplier implements Multiplier, AutoCloseable {
   }
 
   /**
-   * Returns half the best speed of a few runs, in products per second. The first runs allocate and
-   * compile, and real jobs may have to share the machine.
+   * Returns a cautious estimate of the speed, in scalar multiplications per second. It takes the
+   * best of several runs, because the first runs allocate and compile. It then halves that speed,
+   * because real jobs may have to share the machine.
    */
   private long measure(LongSupplier nanoTime) {
     int n = engine.isCard() ? SIZE_MEASURED_ON_CARD : SIZE_MEASURED;

@@ -11,7 +11,6 @@ import network.assay.contracts.protocol.Bytes32;
 
 /** Opens a matrix engine by name. */
 public final class Engines {
-  /** The engine names that {@link #open} accepts. */
   public static final List<String> NAMES =
       List.of("auto", "cublas", "onnx", "cuda", "cuda-bf16", "opencl", "java");
 
@@ -66,8 +65,8 @@ public final class Engines {
   }
 
   /**
-   * Returns the first engine that opens. All give identical results, but a slower one earns a lower
-   * class, so every CUDA failure on a machine with NVIDIA's driver is reported.
+   * Returns the fastest engine that opens. Every CUDA failure on a machine with NVIDIA's driver
+   * causes a warning, because a slower engine may qualify only for a lower GPU class.
    */
   static MatrixEngine best(
       Function<String, MatrixEngine> open,
@@ -113,7 +112,10 @@ public final class Engines {
     return withCublas(cuda(card, Cuda.Path.INT8), library);
   }
 
-  /** Checks one small round first, because a wrong product would be judged as fraud. */
+  /**
+   * Creates an engine that uses cuBLASLt. Compares one small round with the Java engine first,
+   * because the oracles would judge a wrong product as fraud.
+   */
   static MatrixEngine withCublas(Cuda card, NativeLibrary library) {
     MatrixEngine engine = new DeviceEngine(card);
     try (MatrixEngine reference = new JavaEngine()) {

@@ -8,8 +8,8 @@ import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
 /**
  * The reference engine and the last fallback: plain Java on one thread.
  *
- * <p>Sums are kept as floats, which the compiler turns into vector instructions: all of them are
- * integers below 2^24, so no sum is rounded. A panel of B's columns is expanded at a time.
+ * <p>Sums are floats, so that the JIT compiler can use vector instructions. Every sum is an integer
+ * below 2^24, so none is rounded. Matrix B is unpacked in panels of 512 columns.
  */
 public final class JavaEngine extends CpuEngine {
   private static final int PANEL = 512;
@@ -27,7 +27,6 @@ public final class JavaEngine extends CpuEngine {
     return false;
   }
 
-  /** Computes the given rows of C, one panel of columns at a time. */
   @Override
   void product(Operands operands, List<Integer> rows, Pieces pieces) {
     int n = operands.n();
@@ -47,7 +46,7 @@ public final class JavaEngine extends CpuEngine {
     }
   }
 
-  /** Expands the panel of B that starts at {@code column}, indexed as [row k][column j]. */
+  /** Unpacks up to 512 columns of B from {@code column} on, indexed as [row][column]. */
   private static float[][] panel(Operands operands, int column) {
     int n = operands.n();
     int width = Math.min(PANEL, n - column);

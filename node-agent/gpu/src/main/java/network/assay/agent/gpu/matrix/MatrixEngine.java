@@ -24,14 +24,14 @@ public interface MatrixEngine extends AutoCloseable {
    */
   boolean isTuned();
 
-  /** Runs the multiplication of one round without its hashing, for benchmarks. */
+  /** Runs one n × n multiplication without hashing the product, for benchmarks. */
   void multiplyOnly(int n);
 
   /** Computes one round of n × n matrices and returns its Merkle root. Keeps no results. */
   Bytes32 round(Bytes32 seed, int n);
 
   /**
-   * Recomputes a round in order to open some of its rows.
+   * Recomputes a round, so that its sampled rows can be sent with their Merkle proofs.
    *
    * @param wanted the row indices, each below n
    * @param rows receives the roots of all n rows, then the wanted rows in ascending order
@@ -47,9 +47,10 @@ public interface MatrixEngine extends AutoCloseable {
   int[][] multiply(Operands operands, List<Integer> wanted);
 
   /**
-   * Fills the device's memory with labels derived from the seed.
+   * Fills the device's memory with labels, which are pseudorandom values derived from the seed.
    *
-   * @param width see {@link network.assay.contracts.protocol.challenge.MemoryFill}
+   * @param width labels per layer; see {@link
+   *     network.assay.contracts.protocol.challenge.MemoryFill}
    */
   FilledMemory fill(Bytes32 seed, long width);
 
@@ -65,7 +66,7 @@ public interface MatrixEngine extends AutoCloseable {
   @Override
   void close();
 
-  /** Receives the opening of a round as it is computed. */
+  /** Receives the row roots and the requested rows of a recomputed round. */
   interface Rows {
     /** Receives the Merkle roots of all rows. */
     void roots(List<Bytes32> rowRoots) throws IOException;
@@ -76,10 +77,9 @@ public interface MatrixEngine extends AutoCloseable {
 
   /** Memory that stays filled until it is closed. */
   interface FilledMemory extends AutoCloseable {
-    /** Returns the Merkle root of the whole fill. */
     Bytes32 root();
 
-    /** Returns a chunk's labels as raw bytes. */
+    /** Returns the bytes of one chunk of the filled memory. */
     byte[] chunk(long number);
 
     /** Returns the Merkle path from a chunk's leaf up to the root. */

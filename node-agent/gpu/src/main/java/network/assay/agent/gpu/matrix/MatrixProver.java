@@ -13,10 +13,10 @@ import network.assay.contracts.protocol.work.MatrixRoots;
 import network.assay.contracts.protocol.work.OperandGenerator;
 
 /**
- * Computes a chain of matrix rounds from one seed, and writes their openings.
+ * Computes a chain of matrix multiplications (rounds) from one seed, and proves sampled rows.
  *
  * <p>Only the 32-byte root of each round is kept. A sampled round is recomputed and its rows are
- * streamed one at a time. A sample covers three rounds, however many were computed.
+ * streamed one at a time.
  */
 public final class MatrixProver {
   private final MatrixEngine engine;
@@ -61,7 +61,7 @@ public final class MatrixProver {
     return work.root();
   }
 
-  /** Writes the opening of a sample as a stream of rows. */
+  /** Writes the sampled rows with their Merkle proofs, one row at a time. */
   public void open(MatrixDraw draw, DataOutputStream out) throws IOException {
     for (var drawn : draw.rows().entrySet()) {
       int round = drawn.getKey();
@@ -88,7 +88,7 @@ public final class MatrixProver {
       this.round = round;
     }
 
-    /** Fails if the recomputed root differs, because then neither result can be trusted. */
+    /** Throws if the recomputed root differs from the first, which indicates faulty hardware. */
     @Override
     public void roots(List<Bytes32> rowRoots) {
       tree = MatrixRoots.round(rowRoots);

@@ -52,9 +52,9 @@ final class OpenCl implements Accelerator {
   private final Map<String, MemorySegment> kernels = new ConcurrentHashMap<>();
 
   /**
-   * Returns all devices, GPUs first, or an empty list without OpenCL or {@link SignalChaining}. The
-   * method is synchronized because PoCL crashes the process if a second thread calls it during its
-   * device setup.
+   * Returns all devices, GPUs first. The list is empty if OpenCL is not installed or {@link
+   * SignalChaining} is off. The method is synchronized because PoCL crashes the process if a second
+   * thread calls it during its device setup.
    */
   static synchronized List<Device> devices() {
     if (!SignalChaining.isOn()) {

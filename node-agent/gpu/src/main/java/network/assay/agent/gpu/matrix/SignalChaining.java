@@ -13,8 +13,9 @@ import java.util.stream.Stream;
  *
  * <p>The JVM uses SIGSEGV for safepoints and null checks. OpenCL drivers built on LLVM (PoCL, ROCm)
  * replace its handler with a one-shot handler, so the process dies silently when two threads next
- * stop at once. With the JDK's {@code libjsig.so} preloaded, which the launcher does, their
- * handlers run after the JVM's (see "Signal Chaining" in the JDK's Troubleshooting Guide).
+ * raise the signal together. The launcher therefore preloads the JDK's {@code libjsig.so}, which
+ * runs the drivers' handlers after the JVM's (see "Signal Chaining" in the JDK's Troubleshooting
+ * Guide).
  */
 final class SignalChaining {
   /** The message for users who started Java without the launcher. */

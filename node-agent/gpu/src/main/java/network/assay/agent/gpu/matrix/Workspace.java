@@ -8,11 +8,11 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.work.MatrixRoots;
 
 /**
- * The GPU buffers for rounds of one size. C is computed in panels of rows, so that the buffers fit
- * next to a memory fill: they take 1.1 GiB at n = 16,384.
+ * The GPU buffers for multiplying n × n matrices. The product is computed a group of rows at a
+ * time, so that the buffers fit next to a challenge's memory fill: 1.1 GiB at n = 16,384.
  *
- * @param panel the number of rows of C that are held at once
- * @param chunks a Merkle tree for each row of the panel
+ * @param panel the number of product rows in one group
+ * @param chunks a Merkle tree for each row of the current group
  * @param rows the Merkle tree of all rows
  */
 record Workspace(

@@ -51,7 +51,10 @@ public final class CgroupCounters {
         io(files));
   }
 
-  /** Parses the runtime wrapper's output: per file, a line {@code == name} and the content. */
+  /**
+   * Parses the counter files that the container runtime's wrapper script saved. Each file appears
+   * as a line {@code == name}, followed by its content.
+   */
   public static Counters parseSaved(String saved) {
     Map<String, String> files = new HashMap<>();
     for (String part : saved.split("(?m)^== ", -1)) {
@@ -78,7 +81,7 @@ public final class CgroupCounters {
       if (Files.exists(file)) {
         throw e;
       }
-      return List.of(); // A short run can end before or during the read.
+      return List.of(); // The process exited before or during the read.
     }
     for (String line : lines) {
       String[] parts = line.split(":", 3);

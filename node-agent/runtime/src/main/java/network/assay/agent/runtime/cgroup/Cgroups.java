@@ -15,7 +15,6 @@ public final class Cgroups {
 
   private Cgroups() {}
 
-  /** Returns whether this machine uses the unified hierarchy of cgroup version 2. */
   static boolean isUnified() {
     return Files.exists(ROOT.resolve("cgroup.controllers"));
   }

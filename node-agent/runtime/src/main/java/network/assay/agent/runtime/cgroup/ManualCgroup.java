@@ -87,7 +87,6 @@ public final class ManualCgroup {
     return List.copyOf(folders);
   }
 
-  /** Creates the cgroup and sets its limits. */
   public void make(ContainerLimits limits) throws IOException {
     if (isUnified(root)) {
       Files.createDirectories(root.resolve(parent));
@@ -101,7 +100,6 @@ public final class ManualCgroup {
     limit(limits);
   }
 
-  /** Sets the limits of a group that exists. */
   public void limit(ContainerLimits limits) throws IOException {
     long quotaUs = Math.max(1_000, (long) limits.cpuMillis() * PERIOD_US / 1_000);
     String memory = Long.toString(limits.memoryBytes());
@@ -159,7 +157,6 @@ public final class ManualCgroup {
     return found.stream().distinct().toList();
   }
 
-  /** Kills the cgroup's processes repeatedly until none is left. */
   public void kill() throws IOException, InterruptedException {
     killIn(folders());
   }

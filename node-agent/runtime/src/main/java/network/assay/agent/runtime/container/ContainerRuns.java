@@ -185,7 +185,8 @@ public final class ContainerRuns implements Sandbox {
 
   private Engine.State.Ended untilEnd(ContainerSpec spec, RunFolder folder, Watch watch)
       throws SandboxException, IOException, InterruptedException {
-    // After a reboot the disk is not mounted, and an empty snapshot would hide the last good one.
+    // Take snapshots only if the rental's disk is mounted. After a reboot it is not, and a snapshot
+    // of the empty directory would replace the last good snapshot.
     Optional<RentalDisks> disks = engine.disks().filter(_ -> RentalDisks.hasVolume(spec));
     Thread snapshots =
         disks.isPresent() && Disk.isMounted(folder.disk()) ? disks.get().follow(spec) : null;
@@ -303,7 +304,8 @@ public final class ContainerRuns implements Sandbox {
             .flatMap(NetworkAccess::overlay)
             .orElseThrow(() -> new IOException("Run " + run + " is no running node of a cluster."));
     overlay.join(route);
-    // The daemon runs in the container, where a program or a lack of memory can kill it.
+    // Start the SSH server if it is not listening. It runs inside the container, where the
+    // consumer's program or a lack of memory can kill it.
     Optional<String> address = overlay.addressWithoutSsh();
     try {
       if (address.isPresent()) {

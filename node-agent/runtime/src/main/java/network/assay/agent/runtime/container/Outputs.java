@@ -69,7 +69,6 @@ final class Outputs {
     }
   }
 
-  /** Collects the outputs from an open directory. {@code into} must already exist. */
   static List<OutputFile> collect(
       SecureDirectoryStream<Path> root,
       List<OutputRule> rules,
@@ -224,7 +223,7 @@ final class Outputs {
     }
   }
 
-  /** The rules for paths also bound the depth of the walk. */
+  /** Returns the child's path after validating it. The limit on path depth also ends recursion. */
   private String validPath(String prefix, Path name) throws RefusedException {
     String text = Utf8Paths.text(name);
     String path = prefix + text;
@@ -274,7 +273,7 @@ final class Outputs {
       }
     }
     if (features.contains(ContainerFeature.REPLAYED)) {
-      // A unit that a power cut loses would count as withheld.
+      // Sync to disk: oracles would treat an output lost in a power cut as withheld evidence.
       try (FileChannel kept = FileChannel.open(into.resolve(Integer.toString(taken.size())))) {
         kept.force(true);
       }

@@ -29,7 +29,6 @@ import network.assay.agent.runtime.proxy.EgressPolicy;
 public final class Sandboxes {
   private Sandboxes() {}
 
-  /** Returns a sandbox that drives podman through its command line. */
   public static Sandbox podman(ContainerHome home, Optional<EgressPolicy> egress)
       throws IOException, InterruptedException {
     return podman(home, PodmanSetup.open(home), egress);
@@ -45,7 +44,7 @@ public final class Sandboxes {
     return PodmanSetup.missing().isEmpty();
   }
 
-  /** What this machine lacks for rentals; empty if it has all their programs. */
+  /** Returns why this machine cannot host rentals, or empty if the required programs exist. */
   public static Optional<String> rentalsUnfit() {
     return PodmanSetup.missing().or(() -> OptIns.missing(true, true));
   }
@@ -56,7 +55,6 @@ public final class Sandboxes {
     return new ContainerRuns(home, BubblewrapEngine.open(home), egress);
   }
 
-  /** Returns a sandbox that uses this machine's Docker engine. */
   public static Sandbox docker(ContainerHome home) {
     return docker(home, DockerSetup.open());
   }
@@ -66,7 +64,8 @@ public final class Sandboxes {
   }
 
   /**
-   * Returns a sandbox that runs pods on this Kubernetes node. Only this method loads the client.
+   * Returns a sandbox that runs pods on this Kubernetes node. No other method loads the Kubernetes
+   * client's classes.
    *
    * @param cards all GPUs that the cluster may assign
    * @throws SandboxException with the reason, if the cluster or the machine cannot isolate a job
@@ -109,7 +108,7 @@ public final class Sandboxes {
     };
   }
 
-  /** Removes all images that podman stores for this home, together with their mounts. */
+  /** Removes all images in the podman store of this {@code home}, together with their mounts. */
   public static void dropImages(ContainerHome home)
       throws SandboxException, IOException, InterruptedException {
     PodmanSetup setup = PodmanSetup.open(home);
@@ -123,7 +122,7 @@ public final class Sandboxes {
     }
   }
 
-  /** Kills a home's remaining processes, and removes its cgroups and its /run directory. */
+  /** Kills the remaining containers of {@code home}, and removes their cgroups and /run folder. */
   public static void removeTraces(ContainerHome home) throws IOException, InterruptedException {
     Cgroups.remove("assay-" + home.journalId());
     StateFiles.removeAll(Path.of("/run/assay-" + home.journalId()));

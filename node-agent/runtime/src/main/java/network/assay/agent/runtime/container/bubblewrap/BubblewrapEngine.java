@@ -272,7 +272,7 @@ public final class BubblewrapEngine implements Engine {
     return new Launch.Started();
   }
 
-  /** The FIFO on which a container waits for its network setup. Deleted on release. */
+  /** The FIFO that blocks the container's start until its network is set up. Then it is deleted. */
   private static Path gateFile(RunFolder folder) {
     return folder.path().resolve("gate");
   }
@@ -290,7 +290,10 @@ public final class BubblewrapEngine implements Engine {
         : OptionalLong.empty();
   }
 
-  /** Waits until bubblewrap has created the container. Earlier failures are not the job's. */
+  /**
+   * Waits until bubblewrap has created the container. A failure up to that point is reported as a
+   * sandbox error, not as a failure of the job.
+   */
   private static void awaitBegin(RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
     long endNs = System.nanoTime() + COMMAND_TIMEOUT.toNanos();
@@ -306,9 +309,10 @@ public final class BubblewrapEngine implements Engine {
   }
 
   /**
-   * The shell script that supervises a container. Its arguments are the files for its pid, the exit
-   * code, the status, the seccomp filter, the gate and the environment, then a count n, n cgroups
-   * and the command. The container joins the cgroups before exec; the shell stays outside.
+   * The shell script that supervises a container. Its first six arguments are files: for its pid,
+   * the exit code, bubblewrap's status, the seccomp filter, the start FIFO and the environment.
+   * Then follow a count n, n cgroup directories and the command. Only the container joins the
+   * cgroups.
    */
   private static final String SUPERVISOR =
       """
@@ -367,7 +371,7 @@ public final class BubblewrapEngine implements Engine {
     return words;
   }
 
-  /** Options for bubblewrap's {@code --args}, each ended by NUL. */
+  /** Encodes the environment as NUL-terminated options for bubblewrap's {@code --args}. */
   private static String setenv(SortedMap<String, String> env) {
     StringBuilder words = new StringBuilder();
     env.forEach((name, value) -> words.append(String.join("\0", "--setenv", name, value, "")));
@@ -445,7 +449,7 @@ public final class BubblewrapEngine implements Engine {
     if (!thorough || (isSupervised(folder) && !Files.exists(gateFile(folder)))) {
       return new State.Running();
     }
-    // If it exited between the two checks, the next poll reads its exit code.
+    // The container may have exited between the two checks. The next poll then reads its exit code.
     return Files.exists(exitFile(folder)) ? new State.Running() : new State.Absent();
   }
 
