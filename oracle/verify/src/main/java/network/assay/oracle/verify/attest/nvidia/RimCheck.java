@@ -30,7 +30,11 @@ public final class RimCheck {
   private final LinkCache links;
   private final LruCache<String, Read> recent = new LruCache<>(256);
 
-  /** A parsed manifest or its parse error, and whether its first certificate's key signed it. */
+  /**
+   * The cached result of parsing a manifest. On a parse error, only {@code refusal} is set.
+   *
+   * @param signed whether the key of the manifest's first certificate signed the manifest
+   */
   private record Read(
       @Nullable Rim rim, boolean signed, List<Cert> chain, @Nullable AttestException refusal) {}
 
@@ -48,7 +52,6 @@ public final class RimCheck {
       @Nullable Instant until,
       List<Cert> path) {}
 
-  /** Creates a check that uses the given cache of verified certificate signatures. */
   public RimCheck(LinkCache links) {
     this.links = links;
   }
@@ -77,7 +80,7 @@ public final class RimCheck {
   }
 
   /**
-   * Checks a manifest without a report, for conformance tests and collateral stores.
+   * Checks only a manifest's signature and certificate chain, without comparing it to a report.
    *
    * @throws AttestException if the bytes are not a manifest
    */

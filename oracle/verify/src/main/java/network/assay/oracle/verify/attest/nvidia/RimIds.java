@@ -23,7 +23,8 @@ public final class RimIds {
   }
 
   /**
-   * A Blackwell report names its chip family. For older reports, the certificate's chip decides.
+   * Returns the driver manifest's ids. A Blackwell report names its chip family. For other reports,
+   * the ids depend on {@code chip}, which comes from the device's certificate.
    */
   static List<String> driver(String chip, OpaqueData opaque, String version) {
     Optional<String> reported = opaque.text(OpaqueData.CHIP_INFO);
@@ -39,7 +40,10 @@ public final class RimIds {
     return List.of("NV_GPU_DRIVER_GH100_" + version);
   }
 
-  /** A switch's report does not name its board. Only one board exists, so its id is fixed. */
+  /**
+   * Returns the VBIOS manifest's id. An NVSwitch report does not name its board model, so the id of
+   * the only existing model is used.
+   */
   static List<String> vbios(Family family, OpaqueData opaque, String version) {
     String plain = version.replace(".", "").toUpperCase(Locale.ROOT);
     if (family == Family.NVIDIA_SWITCH) {

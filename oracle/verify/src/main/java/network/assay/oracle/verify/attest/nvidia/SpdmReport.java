@@ -9,9 +9,9 @@ import network.assay.oracle.verify.attest.AttestException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attestation report: the SPDM 1.1 GET_MEASUREMENTS request as it was sent (37 bytes) and the
- * device's MEASUREMENTS response to it, whose last 96 bytes are r and s of an ECDSA signature
- * (P-384, SHA-384) over all before them. Integers are little-endian. Every length must fit exactly.
+ * An NVIDIA attestation report: the 37-byte SPDM 1.1 GET_MEASUREMENTS request, followed by the
+ * device's MEASUREMENTS response. The last 96 bytes are an ECDSA signature (P-384, SHA-384) over
+ * all preceding bytes. Integers are little-endian. Length fields must match exactly.
  */
 public final class SpdmReport {
   /** The size limit of a report, well above 255 blocks plus the longest opaque data. */
@@ -19,10 +19,8 @@ public final class SpdmReport {
 
   public static final int REQUEST_BYTES = 37;
 
-  /** Length of a nonce, in request and response. */
   public static final int NONCE_BYTES = 32;
 
-  /** Length of the signature: r and s of P-384. */
   public static final int SIGNATURE_BYTES = 96;
 
   private static final int VERSION_1_1 = 0x11;
@@ -151,7 +149,7 @@ public final class SpdmReport {
   }
 
   /**
-   * The measurement that a manifest calls {@code index}: manifests count from 0, SPDM from 1.
+   * Returns the measurement with a manifest's index. Manifests count from 0, and SPDM from 1.
    *
    * @param index 0 to 254
    */
@@ -162,7 +160,7 @@ public final class SpdmReport {
     return Optional.ofNullable(measurements[index + 1]).map(byte[]::clone);
   }
 
-  /** The manifest indexes of all measurements, ascending. */
+  /** Returns the indexes of all measurements in ascending order, counted from 0 as in manifests. */
   public List<Integer> indexes() {
     List<Integer> found = new ArrayList<>(blocks);
     for (int i = 1; i < INDEXES; i++) {

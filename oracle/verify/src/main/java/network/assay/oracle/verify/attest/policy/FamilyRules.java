@@ -40,10 +40,10 @@ public record FamilyRules(
   /** The TCB statuses that are acceptable without reviewing a particular enclave or machine. */
   public static final Set<String> STATUSES = Set.of("UpToDate", "SWHardeningNeeded");
 
-  /** The limit for the number of GPU reports that must accompany a host. */
+  /** The key in {@code limits} for the minimum number of GPU reports that a host must include. */
   public static final String DEVICES_MIN = "devices.min";
 
-  /** With a value above 0, a host's GPUs and switches must form one protected board. */
+  /** A key in {@code limits}. If above 0, a host's GPUs and switches must form one whole board. */
   public static final String WHOLE_BOARD = "board.required";
 
   public FamilyRules {

@@ -6,13 +6,13 @@ import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.snp.SnpLimits;
 
 /**
- * The names of the facts that a policy may require, by family. Without this check, a misspelt name
- * would deny all evidence with no visible reason.
+ * The names of the facts (such as measurements) that a policy may require, by family. Policies are
+ * checked against these names, because a misspelt name would silently deny all evidence.
  */
 final class KnownFacts {
   private KnownFacts() {}
 
-  /** Names of the limits that a family's verifier documents. */
+  /** Returns the names of the numeric limits that a policy may set for the family. */
   static Set<String> limits(Family family) {
     return switch (family) {
       case SNP -> SnpLimits.names();

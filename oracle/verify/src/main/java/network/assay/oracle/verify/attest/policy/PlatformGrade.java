@@ -42,7 +42,6 @@ public enum PlatformGrade {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the grade with the given label, or empty if there is none. */
   public static Optional<PlatformGrade> ofLabel(String label) {
     for (PlatformGrade grade : values()) {
       if (grade.label().equals(label)) {

@@ -23,7 +23,9 @@ import network.assay.oracle.verify.attest.Policy;
 public record PolicyDocument(
     String name, String id, PlatformGrade gradeMin, Map<Family, FamilyRules> families) {
 
-  /** The only value that allows debug evidence. It is long so that nobody sets it by accident. */
+  /**
+   * The text that a policy must contain to allow debug mode. Its length prevents accidental use.
+   */
   public static final String DEBUG_SENTENCE =
       "accept evidence in debug mode, whose memory the host can read";
 
@@ -66,8 +68,8 @@ public record PolicyDocument(
   }
 
   /**
-   * Allows every VMPL, because common tools request SNP reports at VMPL 1 by default and those are
-   * genuine. An explicit policy allows only VMPL 0 unless it sets a higher limit.
+   * Returns the default policy's limits. They allow every SNP privilege level (VMPL), because
+   * common tools request reports at VMPL 1. An explicit policy allows only VMPL 0 by default.
    */
   private static Map<String, Long> limits(Family family) {
     return family == Family.SNP ? Map.of("vmpl.max", 3L) : Map.of();

@@ -18,8 +18,9 @@ import network.assay.oracle.verify.attest.Family;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies a policy to a verifier's appraisal. The finding combines the verifier's claims with the
- * policy's own. A policy may waive expired manifest signers and missing revocation data.
+ * Applies a policy to a verifier's appraisal. The verifier's claims (the results of its checks) and
+ * the policy's claims together decide whether the evidence is accepted. A policy may waive expired
+ * manifest signers and missing revocation data.
  */
 public final class PolicyJudge {
   private PolicyJudge() {}
@@ -50,10 +51,13 @@ public final class PolicyJudge {
     return appraisal.withClaims(claims);
   }
 
-  /** A vTPM or a log is only as good as the quote below it, so that family's rules apply too. */
+  /**
+   * Applies the policy to the TEE quote that vouches for a virtual TPM or an event log. Such
+   * evidence is only as trustworthy as that quote.
+   */
   private static void underlying(Appraisal below, PolicyDocument policy, Claims claims) {
     FamilyRules rules = policy.families().get(below.family());
-    // The verifier of a family that the policy does not name has already failed a claim.
+    // If the policy has no rules for this family, its verifier has already recorded a failure.
     if (rules != null) {
       Claims own = new Claims();
       advisories(below, rules, own);
@@ -89,7 +93,7 @@ public final class PolicyJudge {
         : claim;
   }
 
-  /** Applies the debug rule only if the evidence reports debug mode; some families cannot. */
+  /** Fails evidence that reports debug mode, unless the policy allows debug mode. */
   private static void debug(Facts facts, FamilyRules rules, Claims claims) {
     if (!facts.debug().equals(Optional.of(true))) {
       return;
@@ -110,7 +114,10 @@ public final class PolicyJudge {
         "only advisories that the policy tolerates");
   }
 
-  /** A vTPM inside a confidential VM has no bus to tap, so it has the grade of that processor. */
+  /**
+   * Returns the evidence's grade. A virtual TPM inside a confidential VM gets the processor's
+   * higher grade, because it has no physical bus that an attacker could tap.
+   */
   private static PlatformGrade gradeOf(
       Appraisal appraisal, FamilyRules rules, PolicyDocument policy) {
     return appraisal

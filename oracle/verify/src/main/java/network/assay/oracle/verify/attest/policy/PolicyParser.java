@@ -24,7 +24,7 @@ public final class PolicyParser {
   private static final int REFERENCES_MAX = 1024;
   private static final int VALUES_MAX = 1024;
 
-  /** The value of {@code accept} that turns off the comparison of measurements. */
+  /** The value of the policy's "accept" key that turns off the comparison of measurements. */
   public static final String NOT_COMPARED = "not compared with anything";
 
   private static final Set<String> TOP = Set.of("version", "name", "gradeMin", "families");
@@ -131,7 +131,10 @@ public final class PolicyParser {
                         key + " \"" + label + "\"", "none, boot, processor, package or operator")));
   }
 
-  /** A missing key denies all evidence. Only {@link #NOT_COMPARED} turns the comparison off. */
+  /**
+   * Parses the "accept" key. If the key is missing, returns an empty list, which denies all
+   * evidence. For {@link #NOT_COMPARED}, returns an empty Optional, which skips the comparison.
+   */
   private static Optional<List<Reference>> accept(JsonNode node, Family family) {
     JsonNode list = node.get("accept");
     if (list == null) {

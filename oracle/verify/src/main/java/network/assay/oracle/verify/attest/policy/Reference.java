@@ -20,7 +20,6 @@ public record Reference(String name, Map<String, Expected> facts) {
   /** The condition that one fact must meet. */
   public sealed interface Expected {
 
-    /** Returns whether the value from the evidence meets this condition. */
     boolean matches(String got);
   }
 
@@ -45,7 +44,6 @@ public record Reference(String name, Map<String, Expected> facts) {
     }
   }
 
-  /** Matches an integer that is at least {@code min}. */
   public record AtLeast(long min) implements Expected {
     @Override
     public boolean matches(String got) {

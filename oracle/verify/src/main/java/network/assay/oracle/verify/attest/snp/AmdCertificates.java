@@ -16,39 +16,31 @@ import network.assay.oracle.verify.attest.x509.Cert;
  * untrusted until their chain is verified. Parsed certificates are cached by their hash.
  */
 final class AmdCertificates {
-  /**
-   * AMD's bundles hold 3 certificates, a host's table up to 16, and a folder of many chips more.
-   */
+  /** The maximum number of candidate certificates for one report. */
   private static final int CERTS_MAX = 96;
 
   private static final int PER_ITEM_MAX = 8;
   private static final int CERT_BYTES_MIN = 256;
   private static final int BUNDLE_BYTES_MAX = 64 << 10;
 
-  /** Fits a chip's certificate and its issuers. Larger inputs are not cached, to bound memory. */
+  /** The largest input that is cached, to bound memory. It fits one certificate chain. */
   private static final int KEPT_BYTES_MAX = 8 << 10;
 
-  /** Each product's ASK and ASVK, built in so that evidence may omit them. Not trust anchors. */
+  /** AMD's intermediate certificates (ASK and ASVK), built in so that evidence may omit them. */
   private static final List<Cert> INTERMEDIATES = intermediates();
 
   private final LruCache<String, List<Cert>> parsed;
 
-  /**
-   * Creates a collector with an LRU cache of parsed certificates.
-   *
-   * @param cacheMax the maximum number of cache entries
-   */
   AmdCertificates(int cacheMax) {
 
     this.parsed = new LruCache<>(cacheMax);
   }
 
-  /** ASKs and ASVKs that AMD publishes. */
   static List<Cert> known() {
     return INTERMEDIATES;
   }
 
-  /** Returns all parsable certificates, starting with the collateral's for this chip. */
+  /** Returns the parsable certificates. Those in the collateral for the report's chip are first. */
   List<Cert> gather(
       SnpReport report, List<byte[]> delivered, List<byte[]> attachments, Collateral collateral) {
     List<Cert> found = new ArrayList<>();

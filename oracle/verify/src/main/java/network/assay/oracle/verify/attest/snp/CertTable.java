@@ -11,7 +11,7 @@ import network.assay.oracle.verify.attest.wire.ByteReader;
  * all-zero entry ends the table. The host controls the content, so it is untrusted.
  */
 final class CertTable {
-  /** VCEK or VLEK, ASK, ARK, CRL, and room for what a vendor adds. */
+  /** Allows for the usual four entries (three certificates and a CRL) plus vendor additions. */
   private static final int ENTRIES_MAX = 16;
 
   private static final int ENTRY_BYTES = 24;
@@ -36,7 +36,7 @@ final class CertTable {
     return offset >= 2 * ENTRY_BYTES && length > 0 && offset + length <= raw.length;
   }
 
-  /** Returns the content of every entry. GUIDs are ignored, because the chain check decides. */
+  /** Returns every entry's content. The GUIDs are ignored: chain verification finds each role. */
   static List<byte[]> contents(byte[] table) {
     List<byte[]> found = new ArrayList<>();
     ByteReader reader = new ByteReader(table, "certificate table");

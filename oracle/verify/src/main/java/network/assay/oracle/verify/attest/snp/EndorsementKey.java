@@ -7,12 +7,11 @@ import network.assay.oracle.verify.attest.x509.Cert;
 import network.assay.oracle.verify.attest.x509.Der;
 
 /**
- * The certificate of a key that signs reports, with AMD's extensions (57230, "VCEK and VLEK
- * certificate extensions", arc 1.3.6.1.4.1.3704.1). A missing TCB level is not treated as 0.
+ * The certificate of a key that signs SNP reports: a chip's key (VCEK) or a cloud provider's key
+ * (VLEK). Its fields come from AMD's extensions (document 57230, OID arc 1.3.6.1.4.1.3704.1).
  *
- * @param vlek whether it is a VLEK, which identifies a cloud provider rather than a chip
  * @param product the product named in the certificate; empty if absent or unknown
- * @param tcb the TCB version; empty unless all of the product's levels are present
+ * @param tcb the firmware patch levels; empty if any of the product's levels is missing
  * @param hardwareId the chip's id, whose length depends on the product; empty for a VLEK
  * @param providerId the cloud provider's id; empty for a VCEK
  */
@@ -109,7 +108,6 @@ record EndorsementKey(
     return inner;
   }
 
-  /** Returns the key type's name for use in messages. */
   String title() {
     return vlek ? VLEK : VCEK;
   }

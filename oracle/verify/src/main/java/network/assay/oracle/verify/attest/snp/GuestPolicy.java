@@ -1,10 +1,6 @@
 package network.assay.oracle.verify.attest.snp;
 
-/**
- * The POLICY field of an SNP report, with which a guest's owner restricts the host.
- *
- * @param bits the 64-bit field
- */
+/** The 64-bit POLICY field of an SNP report, with which a guest's owner restricts the host. */
 public record GuestPolicy(long bits) {
   private static final long RESERVED_ONE = 1L << 17;
   private static final long KNOWN = (1L << 26) - 1;

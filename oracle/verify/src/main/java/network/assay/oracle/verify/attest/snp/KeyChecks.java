@@ -21,8 +21,9 @@ import network.assay.oracle.verify.attest.x509.EcKey;
 import network.assay.oracle.verify.attest.x509.LinkCache;
 
 /**
- * Checks that an endorsement key chains to AMD's root, matches the report's chip (or cloud
- * provider) and TCB, and signed the report. Cheap comparisons run before signature checks.
+ * Checks that the key that signed an SNP report chains to AMD's root and matches the report's chip
+ * and firmware levels (TCB). The key is a chip's VCEK, issued by AMD's ASK, or a cloud provider's
+ * VLEK, issued by AMD's ASVK. Cheap comparisons run before signature checks.
  */
 record KeyChecks(
     SnpReport report,
@@ -35,7 +36,7 @@ record KeyChecks(
     Instant at) {
   private static final int LISTS_MAX = 4;
 
-  /** AMD's ASKs and ASVKs allow no CA below them; the leaf has no keyUsage at all. */
+  /** The strict rules suit AMD's chains, whose intermediates may issue only leaf certificates. */
   private static final Chains.Rules RULES = Chains.Rules.strict();
 
   /** Returns whether the key matches the report's product, chip and TCB version. */
@@ -132,7 +133,10 @@ record KeyChecks(
     }
   }
 
-  /** Checks that the ASK issued a VCEK and the ASVK a VLEK, so neither can pass as the other. */
+  /**
+   * Checks that the matching AMD intermediate issued the key, so that a chip's key (VCEK) cannot
+   * pass as a cloud provider's key (VLEK), or the reverse.
+   */
   private void issuer(Claims claims, Chains.Valid good, SnpProduct product) {
     String want = (key.vlek() ? "SEV-VLEK-" : "SEV-") + product.title();
     String got = good.path().get(1).commonName();

@@ -10,8 +10,6 @@ import network.assay.oracle.verify.attest.AttestException;
 /**
  * An SNP report and any certificates delivered with it. The input may be a bare report in binary or
  * hex, a report followed by a certificate table, or a guest message with a 32-byte header.
- *
- * @param certificates the contents of the table's entries
  */
 record SnpEvidence(SnpReport report, List<byte[]> certificates) {
   /** The size of the MSG_REPORT_RSP header: status, report size and 24 reserved bytes. */

@@ -4,7 +4,7 @@ import java.util.Optional;
 import network.assay.oracle.verify.attest.Facts;
 import network.assay.oracle.verify.attest.Hashes;
 
-/** Extracts the facts of an SNP report, for policy checks and for display. */
+/** Extracts an SNP report's measurements and identity fields, for policy checks and display. */
 final class SnpFacts {
   private SnpFacts() {}
 

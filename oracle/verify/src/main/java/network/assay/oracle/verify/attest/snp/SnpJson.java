@@ -63,7 +63,7 @@ public final class SnpJson {
     bytes(0x140, 32, "reportid");
     bytes(0x160, 32, "reportidma");
     bytes(0x1a0, 64, "chipid");
-    // A library older than the report keeps the newer fields in its reserved ranges.
+    // Older libraries do not know the newer fields and export them as reserved byte ranges.
     ifSized(0x188, 24, "reserved1");
     ifSized(0x1f8, 168, "reserved4");
   }
@@ -110,7 +110,7 @@ public final class SnpJson {
     }
   }
 
-  /** Go's message has CPUID leaf 1's EAX instead of family, model and stepping. */
+  /** Decodes the CPU's family, model and stepping from the raw CPUID value in Go's format. */
   private void fms() {
     JsonNode node = members.get("cpuid1eaxfms");
     BigInteger eax = node == null || node.isNull() ? null : integer(node);
@@ -125,7 +125,10 @@ public final class SnpJson {
     raw[0x18a] = (byte) (value & 0xf);
   }
 
-  /** Copies a TCB version, given as a number or by component. An FMC level changes the layout. */
+  /**
+   * Copies a TCB version, given as one number or as an object of patch levels. An object with an
+   * "fmc" level is written in the byte order of Turin CPUs.
+   */
   private void tcb(int at, String name) {
     JsonNode node = members.get(name);
     if (node == null || node.isNull()) {
@@ -239,7 +242,7 @@ public final class SnpJson {
     return found;
   }
 
-  /** Decodes hex or base64. The length decides, because base64 zeros ("AAAA") are valid hex. */
+  /** Decodes hex or base64, chosen by length, since base64 such as "AAAA" is also valid hex. */
   private static byte @Nullable [] text(String text, int width) {
     String digits = text.startsWith("0x") ? text.substring(2) : text;
     try {

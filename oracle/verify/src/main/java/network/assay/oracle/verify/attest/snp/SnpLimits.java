@@ -10,8 +10,8 @@ import network.assay.oracle.verify.attest.Hashes;
 import network.assay.oracle.verify.attest.Policy;
 
 /**
- * A policy's SNP limits other than measurements. {@code abi.min} is major × 256 + minor. A TCB
- * floor applies to all processors ({@code tcb.snp.min}) or to one model ({@code
+ * A policy's SNP limits other than measurements. {@code abi.min} is major × 256 + minor. A minimum
+ * firmware patch level applies to all CPUs ({@code tcb.snp.min}) or to one model ({@code
  * genoa-x.tcb.snp.min}). If both are set, the higher one applies.
  */
 public record SnpLimits(Map<String, Long> limits) {
@@ -23,7 +23,7 @@ public record SnpLimits(Map<String, Long> limits) {
       Map.of(
           "190102", "milan-x", "191102", "genoa-x", "19a002", "bergamo", "1a1000", "turin-dense");
 
-  /** The names that a policy may use. */
+  /** Returns the names of all SNP limits that a policy may set. */
   public static Set<String> names() {
     Set<String> names =
         new HashSet<>(
@@ -51,12 +51,15 @@ public record SnpLimits(Map<String, Long> limits) {
     return new SnpLimits(rules.limits());
   }
 
-  /** The highest accepted VMPL. The default is 0, as less privileged software is not measured. */
+  /**
+   * Returns the highest accepted privilege level (VMPL). The default is 0, the most privileged
+   * level, because the launch measurement does not cover less privileged software.
+   */
   long vmplMax() {
     return limits.getOrDefault("vmpl.max", 0L);
   }
 
-  /** Whether SMT is accepted. It is by default, because cloud hosts enable it. */
+  /** Whether hyperthreading (SMT) is accepted. The default is true, as cloud hosts enable it. */
   boolean smtAllowed() {
     return limits.getOrDefault("smt.allowed", 1L) != 0;
   }
@@ -90,7 +93,10 @@ public record SnpLimits(Map<String, Long> limits) {
     return limits.getOrDefault("ciphertext-hiding.required", 0L) != 0;
   }
 
-  /** The lowest accepted level of each component. An unknown variant has its product's floors. */
+  /**
+   * Returns the minimum patch level of each firmware component for the report's CPU model. A model
+   * that is not in {@code VARIANTS} uses the minimums of its product line.
+   */
   TcbVersion floor(SnpReport report, SnpProduct product) {
     String model = VARIANTS.getOrDefault(Hashes.hex(report.cpuid()), product.key());
     return new TcbVersion(

@@ -11,7 +11,7 @@ import network.assay.oracle.verify.attest.Anchor;
 public enum SnpProduct {
   /** Third generation: family 19h, models 00h–0Fh. */
   MILAN("Milan", Anchor.AMD_MILAN, 64, false),
-  /** Fourth generation, with Bergamo and Siena: family 19h, models 10h–1Fh and A0h–AFh. */
+  /** Fourth generation, including Bergamo and Siena: family 19h, models 10h–1Fh and A0h–AFh. */
   GENOA("Genoa", Anchor.AMD_GENOA, 64, false),
   /** Fifth generation, including Turin Dense: family 1Ah, models 00h–11h. */
   TURIN("Turin", Anchor.AMD_TURIN, 8, true);
@@ -38,7 +38,6 @@ public enum SnpProduct {
     return title.toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the trust anchor of this product's certificate chains. */
   public Anchor anchor() {
     return anchor;
   }
@@ -48,7 +47,7 @@ public enum SnpProduct {
     return chipIdBytes;
   }
 
-  /** Whether the TCB version has an FMC component, which changes its byte layout. */
+  /** Whether the TCB version has a level for the FMC (first mutable code) firmware. */
   public boolean hasFmc() {
     return fmc;
   }

@@ -44,7 +44,7 @@ public final class SnpReport {
     return u32(0x00);
   }
 
-  /** Whether the layout of that version is known here: 2 to 5. Version 4 has the layout of 3. */
+  /** Whether this class can parse the report's version, 2 to 5. Versions 3 and 4 share a layout. */
   public boolean versionKnown() {
     long version = version();
     return version >= 2 && version <= 5;
@@ -55,22 +55,19 @@ public final class SnpReport {
     return u32(0x04);
   }
 
-  /** POLICY as the guest's owner set it. */
   public GuestPolicy policy() {
     return new GuestPolicy(u64(0x08));
   }
 
-  /** FAMILY_ID, 16 bytes. */
   public byte[] familyId() {
     return range(0x10, 16);
   }
 
-  /** IMAGE_ID, 16 bytes. */
   public byte[] imageId() {
     return range(0x20, 16);
   }
 
-  /** The VMPL for which the report was requested. All ones means that the host requested it. */
+  /** Returns the guest privilege level (VMPL) of the report, or 0xffffffff for a host's request. */
   public long vmpl() {
     return u32(0x30);
   }
@@ -84,7 +81,10 @@ public final class SnpReport {
     return u64(0x38);
   }
 
-  /** PLATFORM_INFO bits: 0 SMT, 1 TSME, 2 ECC, 3 RAPL off, 4 ciphertext hiding, 5 alias check. */
+  /**
+   * Returns the PLATFORM_INFO flags. Bit 0 is SMT, 1 is memory encryption (TSME), 2 is ECC, 3 is
+   * RAPL disabled, 4 is ciphertext hiding, and 5 is memory alias check completed.
+   */
   public long platformInfo() {
     return u64(0x40);
   }
@@ -99,7 +99,7 @@ public final class SnpReport {
     return (u32(0x48) & 2) != 0;
   }
 
-  /** SIGNING_KEY: 0 VCEK, 1 VLEK, 7 none. */
+  /** Returns the type of the signing key: 0 for a VCEK, 1 for a VLEK, 7 for an unsigned report. */
   public int signingKey() {
     return (int) (u32(0x48) >>> 2) & 7;
   }
@@ -119,12 +119,10 @@ public final class SnpReport {
     return range(0xc0, 32);
   }
 
-  /** ID_KEY_DIGEST, 48 bytes. */
   public byte[] idKeyDigest() {
     return range(0xe0, 48);
   }
 
-  /** AUTHOR_KEY_DIGEST, 48 bytes. */
   public byte[] authorKeyDigest() {
     return range(0x110, 48);
   }
@@ -166,7 +164,7 @@ public final class SnpReport {
     return range(0x188, 3);
   }
 
-  /** CHIP_ID, 64 bytes; zeros where masked. */
+  /** Returns the 64-byte CHIP_ID, which is all zeros if the host has chosen to hide it. */
   public byte[] chipId() {
     return range(0x1a0, 64);
   }
@@ -191,12 +189,14 @@ public final class SnpReport {
     return u64(0x1f0);
   }
 
-  /** Returns the launch and current mitigation vectors. Both are 0 before version 5. */
+  /**
+   * Returns the bit masks of applied security mitigations, at launch (index 0) and now (index 1).
+   * Both are 0 before report version 5.
+   */
   public long[] mitigations() {
     return version() < 5 ? new long[] {0, 0} : new long[] {u64(0x1f8), u64(0x200)};
   }
 
-  /** Returns a copy of the signed bytes. */
   public byte[] signed() {
     return range(0, SIGNED_BYTES);
   }

@@ -34,7 +34,6 @@ public final class SnpVerifier implements FamilyVerifier {
     this(new LinkCache(CACHE_MAX));
   }
 
-  /** Creates a verifier that uses the given cache of verified certificate signatures. */
   public SnpVerifier(LinkCache links) {
     this.links = links;
     this.certificates = new AmdCertificates(CACHE_MAX);

@@ -1,14 +1,14 @@
 package network.assay.oracle.verify.attest.snp;
 
 /**
- * A TCB version, with one security patch level per component. Versions are compared by component,
- * so that a high level in one cannot make up for a low level in another.
+ * The version of an AMD CPU's trusted computing base (TCB), with one security patch level per
+ * firmware component. Versions are compared by component, so that a high level in one component
+ * cannot make up for a low level in another.
  *
- * @param fmc level of the FMC, Turin and later; 0 before
- * @param bootloader level of the PSP's boot loader
- * @param tee level of the PSP's operating system
- * @param snp level of the SNP firmware
- * @param microcode lowest level of any core
+ * @param fmc the level of the first mutable code firmware; 0 before Turin
+ * @param bootloader the level of the secure processor's boot loader
+ * @param tee the level of the secure processor's operating system
+ * @param microcode the lowest microcode level of any core
  * @param reserved whether all reserved bytes are zero
  */
 public record TcbVersion(
@@ -27,7 +27,7 @@ public record TcbVersion(
         0, at(raw, 0), at(raw, 1), at(raw, 6), at(raw, 7), (raw >>> 16 & 0xffffffffL) == 0);
   }
 
-  /** Whether every component is at least the other's. */
+  /** Whether every component's level is at least as high as in {@code other}. */
   public boolean atLeast(TcbVersion other) {
     return fmc >= other.fmc
         && bootloader >= other.bootloader

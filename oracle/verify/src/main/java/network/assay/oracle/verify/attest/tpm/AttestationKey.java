@@ -24,8 +24,8 @@ import network.assay.oracle.verify.attest.x509.LinkCache;
 import network.assay.oracle.verify.attest.x509.Pem;
 
 /**
- * Establishes trust in a TPM quote's attestation key (AK) when no paravisor report attests it. The
- * key needs either a certificate chain to a trusted root or an entry in the policy.
+ * Establishes trust in the attestation key (AK) that signed a TPM quote. Unless a confidential VM's
+ * hardware report attests the key, it needs a certificate chain or an entry in the policy.
  */
 final class AttestationKey {
   private static final int CERTS_MAX = 16;
@@ -34,7 +34,7 @@ final class AttestationKey {
   private static final String CONFIGURE =
       "its maker's root by --roots, by an oracle's attestation.tpmRoots, or the key by a policy's ak";
 
-  /** Cloud providers' intermediate CAs, built in so that evidence may omit them. Not anchors. */
+  /** Cloud providers' intermediate CAs, built in so that evidence may omit them. */
   private static final List<Cert> KNOWN = known();
 
   /** Cloud AK certificates only allow signing, and some of their CAs have no keyUsage. */
@@ -65,14 +65,13 @@ final class AttestationKey {
     return found;
   }
 
-  /** Whether bytes begin like a certificate. */
   static boolean looksLike(byte[] raw) {
     boolean sized = raw.length > 256 && raw.length <= BUNDLE_BYTES_MAX;
     boolean der = sized && raw[0] == 0x30 && (raw[1] & 0xff) == 0x82;
     return der || (sized && raw[0] == '-' && raw[1] == '-');
   }
 
-  /** Parses certificates after stripping the zeros that pad them to the size of an NV index. */
+  /** Parses certificates after stripping the zero padding that a TPM's storage adds to them. */
   private static List<Cert> readable(byte[] raw) {
     List<Cert> found = new ArrayList<>();
     try {

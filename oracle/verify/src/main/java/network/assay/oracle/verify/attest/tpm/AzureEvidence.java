@@ -41,7 +41,6 @@ final class AzureEvidence {
     return quote && text.contains("\"signature\"");
   }
 
-  /** Reads any of the JSON forms. */
   static TpmEvidence read(byte[] raw) {
     JsonNode node = StrictJson.parse(raw, BYTES_MAX, REASON);
     if (!known(node)) {

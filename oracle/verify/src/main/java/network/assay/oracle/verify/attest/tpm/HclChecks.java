@@ -21,11 +21,11 @@ import network.assay.oracle.verify.attest.TrustAnchors;
 import network.assay.oracle.verify.attest.eventlog.TdxRegisters;
 
 /**
- * Checks that the CPU attests the vTPM's key. The hardware report must contain the hash of the
- * paravisor's runtime data, and must verify under its own family's rules.
+ * Checks that the CPU attests the key of an Azure virtual TPM. The paravisor (Azure's firmware
+ * inside the VM) lists that key in its runtime data. The hardware report must contain the hash of
+ * that data, and must pass SNP or TDX verification.
  *
- * @param beside the VCEK of an SNP report with its issuers, or the TD quote
- * @param verifiers the verifiers for SNP and TDX
+ * @param beside the certificates of an SNP report, or the TDX quote
  */
 record HclChecks(HclReport hcl, List<byte[]> beside, List<FamilyVerifier> verifiers) {
   private static final int SNP_REPORT_DATA = 0x50;
@@ -33,7 +33,7 @@ record HclChecks(HclReport hcl, List<byte[]> beside, List<FamilyVerifier> verifi
   private static final int TDREPORT_DATA = 128;
   private static final int DATA_BYTES = 64;
 
-  /** Returns the appraisal of the hardware report, if there is one. */
+  /** Records the checks in {@code claims}, and returns the hardware report's appraisal, if any. */
   Optional<Appraisal> into(
       Claims claims,
       Facts.Builder facts,
@@ -82,7 +82,10 @@ record HclChecks(HclReport hcl, List<byte[]> beside, List<FamilyVerifier> verifi
     return attachments;
   }
 
-  /** Finds the TD quote and checks its report data. A TDREPORT cannot be verified remotely. */
+  /**
+   * Finds the TDX quote and checks that it contains the hash of the runtime data. The quote is
+   * needed because the paravisor's own TDX report cannot be verified remotely.
+   */
   private Optional<Evidence> tdx(Claims claims, Evidence evidence) {
     Optional<byte[]> quote =
         Stream.concat(beside.stream(), evidence.attachments().stream())

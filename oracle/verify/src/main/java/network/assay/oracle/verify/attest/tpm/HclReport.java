@@ -13,14 +13,14 @@ import network.assay.oracle.verify.attest.x509.VerifyKey;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The report that Azure's paravisor stores in the vTPM's NV index 0x01400001. It has a 32-byte
- * "HCLA" header, a 1,184-byte hardware report, and the runtime data: length, version, report type,
- * hash algorithm and JSON. The hardware report's data field holds the hash of that JSON.
+ * The report that Azure's paravisor (its firmware inside a confidential VM) stores in the virtual
+ * TPM's NV index 0x01400001. It has a 32-byte "HCLA" header, a 1,184-byte hardware report, and the
+ * runtime data: length, version, report type, hash algorithm and JSON. The hardware report's data
+ * field holds the hash of that JSON.
  *
- * @param hardware the hardware report's kind
  * @param hardwareReport an SNP report, or a TDREPORT of 1,024 bytes
  * @param runtimeData the exact JSON bytes that are hashed
- * @param runtimeHash the JSON's hash, by the algorithm that the header names
+ * @param runtimeHash the JSON's hash, by the algorithm that the runtime data names
  * @param attestationKey the vTPM's key, "HCLAkPub"
  * @param userData the 64 bytes supplied by the guest, if the JSON has them
  */
@@ -40,7 +40,6 @@ record HclReport(
   private static final int FIXED_BYTES = 20;
   private static final String REASON = "HCL_REPORT";
 
-  /** The TEE type of the hardware report. */
   enum Hardware {
     SNP,
     TDX
@@ -176,7 +175,6 @@ record HclReport(
         && java.security.MessageDigest.isEqual(padded, reportData);
   }
 
-  /** The runtime hash, lower-case hex. */
   String runtimeHashHex() {
     return Hashes.hex(runtimeHash);
   }

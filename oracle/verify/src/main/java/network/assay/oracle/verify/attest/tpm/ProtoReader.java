@@ -11,10 +11,10 @@ final class ProtoReader {
   private static final int FIELDS_MAX = 512;
 
   /**
-   * One field.
+   * One protobuf field.
    *
-   * @param varint its value, for wire type 0
-   * @param bytes its contents, for wire type 2; empty otherwise
+   * @param varint the value of an integer field (wire type 0)
+   * @param bytes the contents of a length-delimited field (wire type 2); empty otherwise
    */
   record Field(int number, int wireType, long varint, byte[] bytes) {}
 
@@ -67,7 +67,7 @@ final class ProtoReader {
     throw new AttestException("PROTOBUF", "a number of more than 63 bits", "fewer");
   }
 
-  /** Contents of every field of that number and wire type 2. */
+  /** Returns the contents of every length-delimited field with the given number. */
   List<byte[]> all(int number) {
     return fields.stream()
         .filter(field -> field.number() == number && field.wireType() == 2)

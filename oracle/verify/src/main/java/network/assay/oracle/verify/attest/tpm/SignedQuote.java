@@ -12,12 +12,15 @@ import network.assay.oracle.verify.attest.eventlog.HashAlgorithm;
 /**
  * A TPM quote with its signature and the PCR values that it allegedly covers.
  *
- * @param values bank → index → value
+ * @param values the PCR values by bank (hash algorithm), and then by PCR index
  */
 record SignedQuote(
     TpmQuote quote, TpmSignature signature, Map<HashAlgorithm, Map<Integer, byte[]>> values) {
 
-  /** Assigns the PCR values to the only selected bank, or to the first with their digest length. */
+  /**
+   * Creates a quote from PCR values whose bank is not stated. If the quote selects several banks,
+   * the values go to the first bank whose digest length equals the length of the values.
+   */
   static SignedQuote ofOneBank(TpmQuote quote, TpmSignature signature, Map<Integer, byte[]> pcrs) {
     Map<HashAlgorithm, Map<Integer, byte[]>> values = new EnumMap<>(HashAlgorithm.class);
     int length = pcrs.values().stream().findFirst().map(value -> value.length).orElse(0);
@@ -28,7 +31,7 @@ record SignedQuote(
     return new SignedQuote(quote, signature, values);
   }
 
-  /** Banks of which at least one register is selected, in the quote's order. */
+  /** Returns the banks in which the quote selects at least one PCR, in the quote's order. */
   List<HashAlgorithm> banks() {
     return quote.selections().stream()
         .filter(selection -> !selection.pcrs().isEmpty())
@@ -47,7 +50,6 @@ record SignedQuote(
     return !banks().isEmpty();
   }
 
-  /** The values of a bank: index → value. */
   Map<Integer, byte[]> pcrs(HashAlgorithm bank) {
     return values.getOrDefault(bank, Map.of());
   }
