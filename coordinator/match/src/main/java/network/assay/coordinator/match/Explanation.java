@@ -8,13 +8,14 @@ import network.assay.coordinator.match.Placement.NoMatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains why no offer matches a request. To keep this cheap, it counts whole kinds and groups of
- * offers at once, and checks individual offers only in groups that meet the request.
+ * Explains why no offer matches a request. To keep this cheap, it counts all offers of a {@link
+ * Kind} or {@link Group} (sets of offers with equal properties) at once. It checks individual
+ * offers only in groups that meet the request.
  */
 final class Explanation {
   private static final Filter[] FILTERS = Filter.values();
 
-  /** The limit for counting the offers that fail only one given condition. */
+  /** Counting of the offers that fail only one given condition may stop at this number. */
   static final int ALONE_MAX = 1_000;
 
   /**
@@ -28,7 +29,7 @@ final class Explanation {
   private final Query query;
   private final long nowS;
 
-  /** For each condition, the offers for which it is the first that fails. */
+  /** For each condition, a tally of the offers that fail it and pass all earlier conditions. */
   private final Tally[] first = tallies();
 
   /** For each condition, the offers that fail only that condition. */
@@ -69,7 +70,8 @@ final class Explanation {
   private void look(Kind kind) {
     offers += kind.offers;
     int failed = query.failed(kind);
-    // The groups of a kind give the same result for every condition before REGION.
+    // All offers of a kind give the same result for each condition before REGION. If one of those
+    // conditions fails, it is the first failure of all these offers.
     boolean sameFirst = (failed & (Filter.REGION.bit() - 1)) != 0;
     if (sameFirst && !worthCounting(failed)) {
       note(first, failed, kind.any(), kind.offers);

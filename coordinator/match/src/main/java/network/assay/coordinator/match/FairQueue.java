@@ -17,10 +17,12 @@ import network.assay.contracts.protocol.Bytes32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of jobs that wait for capacity. The consumer with the lowest {@link FairShare} tag is
- * served next, with its oldest job that fits. To prevent starvation, a node is reserved for a job
- * that has waited longer than {@code reserveAfterMs}; the node becomes free when its jobs' run windows
- * end. Only one node is reserved at a time, so that large jobs cannot block the network.
+ * The queue of jobs that wait for capacity. The consumer with the lowest {@link FairShare} tag (a
+ * count of the GPU seconds assigned to it) is served next, with its oldest job that fits an offer.
+ *
+ * <p>To prevent starvation, a node is reserved for a job that has waited longer than {@code
+ * reserveAfterMs}. That node becomes free when its jobs' run windows end. Only one node is reserved
+ * at a time, so that large jobs cannot block the network.
  */
 public final class FairQueue {
   /** The most jobs tried in one consumer's turn, so that a long queue delays nobody else. */
@@ -33,11 +35,6 @@ public final class FairQueue {
   private @Nullable Waiting reservedJob;
   private Address kept = Address.ZERO;
 
-  /**
-   * A queued job.
-   *
-   * @param sinceMs the time at which the job was queued
-   */
   public record Waiting(Bytes32 id, Address consumer, Request request, long sinceMs) {}
 
   /** A job and the offer that was assigned to it. */
@@ -77,7 +74,10 @@ public final class FairQueue {
     return byId.size();
   }
 
-  /** Places all jobs that fit now, in fair order, taking capacity and charging shares. */
+  /**
+   * Assigns offers, in fair order, to the queued jobs that fit now, and dequeues those jobs. Each
+   * job takes capacity from its offer and is charged to its consumer's {@link FairShare}.
+   */
   public List<Placed> drain(OfferBook book, Moment now) {
     List<Placed> out = new ArrayList<>();
     serveFavoured(book, now, out);
@@ -143,7 +143,7 @@ public final class FairQueue {
         break;
       }
       if (refused.contains(job.request())) {
-        continue; // Capacity only shrinks during a drain, so it would fail again.
+        continue; // Capacity only shrinks during a drain, so this request would fail again.
       }
       Optional<OfferView> offer = book.tryTake(job.request(), now);
       if (offer.isPresent()) {
@@ -174,7 +174,7 @@ public final class FairQueue {
         .ifPresent(offer -> out.add(settle(job, offer, book)));
   }
 
-  /** Reserves a node for the oldest overdue job that some node could run. */
+  /** Reserves a node for the oldest job that has waited too long and that some node could run. */
   private void favour(OfferBook book, Moment now) {
     if (reservedJob != null) {
       return;

@@ -498,7 +498,8 @@ public enum Filter {
         tally.sold += slot.sold ? 1 : 0;
         tally.busy += slot.sold ? 0 : 1;
       } else if (slot.freePlaces >= need(slot, request)) {
-        tally.held++; // Held by quotes, or reserved for a job that needs the whole node.
+        // The free capacity is reserved, for price quotes or for a job that needs the whole node.
+        tally.held++;
       } else {
         tally.partly++;
       }
@@ -527,12 +528,12 @@ public enum Filter {
           LIMITS);
 
   /** Returns this filter's bit in a bit set of filters. */
-  @SuppressWarnings("EnumOrdinal") // The bits are never stored or sent.
+  // Using the ordinal is safe, because the bits are never stored or sent.
+  @SuppressWarnings("EnumOrdinal")
   int bit() {
     return 1 << ordinal();
   }
 
-  /** Returns whether the offer meets this condition. It has no side effects. */
   abstract boolean admits(Slot slot, Request request, long nowS);
 
   /** Describes what the request asks for under this condition. */
@@ -549,13 +550,19 @@ public enum Filter {
     return "requested: " + refusal.got() + "; available: " + refusal.want();
   }
 
-  /** Returns the places needed, capped at the node's GPUs, as GPU_COUNT reports any excess. */
+  /**
+   * Returns how many of the node's places (GPUs, or job slots on a shared node) the request needs.
+   * The result is capped at the node's GPU count, because GPU_COUNT reports a request for more.
+   */
   private static int need(Slot slot, Request request) {
     int cards = request.hardware().cards();
     return slot.shared || cards <= 1 ? 1 : Math.min(cards, slot.cards);
   }
 
-  /** Describes a model by its hash, or a container feature that is encoded as such a hash. */
+  /**
+   * Describes a model hash for the user. If the hash encodes a container feature instead of a
+   * model, describes that feature.
+   */
   private static String ready(Bytes32 model) {
     return ContainerNeeds.meaning(model).orElseGet(() -> "model " + model.hex());
   }

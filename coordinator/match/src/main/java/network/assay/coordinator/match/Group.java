@@ -6,7 +6,11 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The offers that have the same {@link Shape}, indexed by price band and free places. */
+/**
+ * The offers that have the same {@link Shape}, each stored in a {@link Slot}. They are indexed by
+ * price band (a range of similar prices) and by their number of free places. A place is one GPU, or
+ * room for one job on a node that shares its GPU.
+ */
 final class Group {
   /** Nodes with this many free places or more share one set. No request needs that many. */
   private static final int ROOM_MAX = 63;
@@ -21,7 +25,6 @@ final class Group {
   final int reputationLevel;
   private final boolean shared;
 
-  /** All slots of this group, in no particular order. */
   final List<Slot> members = new ArrayList<>();
 
   private final List<Band> bands = new ArrayList<>();
@@ -105,7 +108,10 @@ final class Group {
     firstPrice = first.price;
   }
 
-  /** Picks a free-place count from the bit set: the largest if shared, else the smallest. */
+  /**
+   * Returns the preferred number of free places among those set in {@code rooms}: the largest for
+   * nodes that share a GPU between jobs, and otherwise the smallest.
+   */
   private int bestOf(long rooms) {
     return shared ? ROOM_MAX - Long.numberOfLeadingZeros(rooms) : Long.numberOfTrailingZeros(rooms);
   }
@@ -203,7 +209,7 @@ final class Group {
           && best.band == band.number
           && room < ROOM_MAX
           && (shared ? -room : room) > best.fit) {
-        return null; // The remaining sets fit even worse.
+        return null; // The remaining sets rank even lower by their number of free places.
       }
       for (Slot slot : band.of(room)) {
         if (query.admits(slot)) {
@@ -214,7 +220,10 @@ final class Group {
     return null;
   }
 
-  /** Counts the slots that match the query apart from their shape, in bulk where possible. */
+  /**
+   * Counts the slots with enough free places that meet the query's per-offer conditions, such as
+   * the price. The conditions on the group's {@link Shape} are not checked.
+   */
   int count(Query query) {
     int places = Math.min(query.places(shared), shape.hardware().cards());
     int count = 0;

@@ -53,7 +53,6 @@ public record Hardware(
     }
   }
 
-  /** Creates hardware without CPU models and without resource limits. */
   public Hardware(
       String gpuModel,
       int cards,
@@ -74,7 +73,6 @@ public record Hardware(
         Resources.NONE);
   }
 
-  /** Creates hardware that the oracles have not confirmed. */
   public Hardware(
       String gpuModel, int cards, boolean shared, long vramBytes, int computeCapability, Tee tee) {
     this(gpuModel, cards, shared, vramBytes, computeCapability, tee, false);

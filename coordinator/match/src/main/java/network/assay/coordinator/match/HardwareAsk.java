@@ -48,7 +48,6 @@ public record HardwareAsk(
     }
   }
 
-  /** Creates requirements that accept any device, provider and connection quality. */
   public HardwareAsk(
       Set<String> gpuModels,
       int cards,
@@ -72,7 +71,6 @@ public record HardwareAsk(
         LinkQuality.NONE);
   }
 
-  /** Creates requirements for the hardware only. */
   public HardwareAsk(
       Set<String> gpuModels,
       int cards,
@@ -99,7 +97,6 @@ public record HardwareAsk(
         link);
   }
 
-  /** Returns a copy that excludes the given devices. */
   public HardwareAsk avoiding(Set<Address> devices) {
     return new HardwareAsk(
         gpuModels,
@@ -131,7 +128,6 @@ public record HardwareAsk(
         least);
   }
 
-  /** Returns a copy with the given restriction on providers. */
   public HardwareAsk of(OwnerAsk wanted) {
     return new HardwareAsk(
         gpuModels,

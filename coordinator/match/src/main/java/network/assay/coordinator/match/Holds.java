@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import network.assay.contracts.protocol.Address;
 import org.jspecify.annotations.Nullable;
 
-/** The active holds, indexed by id, device, holder and expiry time. */
+/** The active holds (capacity reservations), indexed by id, device, holder and expiry time. */
 final class Holds {
   /** The most holds per holder. Holds cost nothing, but deny capacity to other consumers. */
   static final int OF_HOLDER_MAX = 4;
@@ -33,7 +33,10 @@ final class Holds {
     return hold;
   }
 
-  /** Returns the holder's oldest hold if it must be released to stay within the limit. */
+  /**
+   * Returns the hold to release before the holder gets another: its oldest hold if the holder is at
+   * the limit, and otherwise empty.
+   */
   Optional<Hold> beforeOneMore(String holder) {
     Deque<Hold> ofHolder = byHolder.get(holder);
     return ofHolder == null || ofHolder.size() < OF_HOLDER_MAX

@@ -19,19 +19,19 @@ import network.assay.coordinator.match.Placement.Match;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current offers, indexed for fast matching, and the holds that quotes have on them. It is
- * deterministic, because time is an argument. It is not thread-safe, so the caller must lock.
+ * The current offers, indexed for fast matching, and their holds. A hold is a temporary reservation
+ * of capacity for a price quote, and its holder is the client that requested the quote. The book is
+ * deterministic, because time is an argument. It is not thread-safe.
  *
- * <p>Among the offers that meet every condition, it chooses the lowest price band (at most 1/16
- * wide), then the best packing, then the lowest price, then the lowest hash.
+ * <p>Among the offers that meet every condition, the book chooses the lowest {@link PriceBand},
+ * then the best packing, then the lowest price, then the lowest hash.
  *
- * <p>A quote's hold blocks other quotes. It blocks a paid order only if another offer can serve
- * that order, so unpaid quotes cannot lock up the market. A holder is never refused because of its
- * own holds: if nothing else is free, they are released, oldest first, to make room for its new
- * quote.
+ * <p>A hold blocks other quotes. It blocks a paid order only if another offer can serve that order,
+ * so unpaid quotes cannot lock up the market. If only a holder's own holds block its new quote,
+ * they are released, oldest first.
  */
 public final class OfferBook {
-  /** The size of the cache that maps a request's requirements to the matching kinds. */
+  /** The maximum size of the cache from a request's requirements to each matching {@link Kind}. */
   private static final int REMEMBERED_MAX = 1_024;
 
   /** A price limit above the price of any possible offer. */
@@ -49,7 +49,6 @@ public final class OfferBook {
 
   private final Holds holds = new Holds();
 
-  /** The slots that have at least one hold. */
   private final Set<Slot> held = new LinkedHashSet<>();
 
   private final Map<Shape.Build, Kind> kinds = new LinkedHashMap<>();
@@ -136,7 +135,6 @@ public final class OfferBook {
     return byHash.size();
   }
 
-  /** Returns the number of active holds. */
   public int holds() {
     return holds.size();
   }
@@ -149,7 +147,7 @@ public final class OfferBook {
         .toList();
   }
 
-  /** Expires the offers and holds that have ended by now. An earlier time undoes nothing. */
+  /** Expires the offers and holds that have ended by {@code now}. Expiry is never undone. */
   public void advance(Moment now) {
     chainS = Math.max(chainS, now.chainS());
     while (!ending.isEmpty() && ending.getFirst().view.offer().expiry() < chainS) {
@@ -218,12 +216,11 @@ public final class OfferBook {
     return Optional.of(hold);
   }
 
-  /** Sets the listener for holds that are displaced, dropped or redeemed, but not expired. */
+  /** Sets a listener that is called whenever a hold ends for any reason other than expiry. */
   public void onFreed(Consumer<Hold> told) {
     this.freed = told;
   }
 
-  /** Releases the hold, if it still exists. */
   public void drop(long holdId) {
     holds.find(holdId).ifPresent(this::free);
   }
@@ -320,7 +317,7 @@ public final class OfferBook {
     return best;
   }
 
-  /** Finds the best node held by this holder that would fit without the holder's own holds. */
+  /** Finds the best node that would fit the query if this holder's holds on it were released. */
   private @Nullable Slot despiteOwn(Query query, String holder) {
     Slot best = null;
     for (Hold hold : holds.by(holder)) {
@@ -350,7 +347,7 @@ public final class OfferBook {
     }
   }
 
-  /** Releases the newest holds until the node's remaining capacity covers the rest. */
+  /** Releases the node's newest holds until its remaining capacity covers all other holds. */
   private void makeRoom(Slot slot) {
     while (slot.heldJobs > 0 && overheld(slot)) {
       List<Hold> here = holds.of(slot.view.offer().device());
@@ -465,7 +462,7 @@ public final class OfferBook {
     return Optional.of(taken(slot, request));
   }
 
-  /** Returns whether the node is still reserved, and could still run the job when idle. */
+  /** Returns whether the node is still reserved, and could run the request when idle. */
   boolean isSetAside(Address device, Request request) {
     Slot slot = byDevice.get(device);
     return slot != null && slot.setAside && !slot.expired && couldServe(new Query(request), slot);

@@ -76,18 +76,20 @@ public record OfferView(
         LinkQuality.NONE);
   }
 
-  /** Returns a copy with the given remaining capacity. */
   public OfferView withRoom(BigInteger volume, int concurrent, int cards) {
     return new OfferView(
         offerHash, offer, operator, models, hardware, reputation, volume, concurrent, cards, link);
   }
 
-  /** Returns the places that the job takes: one if GPUs are shared, else one for each GPU. */
+  /** Returns the capacity that the job needs: 1 on a node with shared GPUs, else its GPU count. */
   int places(Request request) {
     return hardware.shared() ? 1 : Math.max(1, request.hardware().cards());
   }
 
-  /** Returns the free places after subtracting holds, or 0 if no further job can be sold. */
+  /**
+   * Returns the free GPUs (or job slots, if GPUs are shared) minus those reserved for quotes.
+   * Returns 0 if the offer allows no further job.
+   */
   int room(int heldJobs, int heldPlaces) {
     BigInteger price = offer.price();
     if (concurrentLeft <= heldJobs
@@ -98,7 +100,7 @@ public record OfferView(
     return hardware.shared() ? concurrentLeft - heldJobs : Math.max(0, cardsLeft - heldPlaces);
   }
 
-  /** Returns whether the node could run another job, but the offer's volume is used up. */
+  /** Returns whether the node could run another job, but its price exceeds {@code volumeLeft}. */
   boolean soldOut() {
     return concurrentLeft > 0 && volumeLeft.compareTo(offer.price()) < 0;
   }

@@ -10,7 +10,7 @@ import network.assay.contracts.protocol.Address;
  * @param not the providers that are excluded
  */
 public record OwnerAsk(Address only, Set<Address> not) {
-  /** The most excluded providers. Beyond that, a consumer should name the one it wants. */
+  /** The limit on excluded providers. A consumer that needs more should set {@code only}. */
   public static final int NOT_MAX = 200;
 
   public static final OwnerAsk ANY = new OwnerAsk(Address.ZERO, Set.of());

@@ -13,7 +13,7 @@ final class Query {
   private final int level;
   private final boolean excludes;
 
-  /** The parts of a request that determine which kinds match it, used as a cache key. */
+  /** A cache key: the parts of a request that decide whether a {@link Kind} matches it. */
   record Key(
       int unit,
       Bytes32 deviceClass,
@@ -49,7 +49,7 @@ final class Query {
     return shared ? 1 : Math.max(1, request.hardware().cards());
   }
 
-  /** Returns the bits of the {@link Filter#OF_KIND} conditions that the kind fails. */
+  /** Returns a bit set of the {@link Filter#OF_KIND} conditions that the kind's offers fail. */
   int failed(Kind kind) {
     Slot any = kind.any();
     int bits = 0;
@@ -59,7 +59,7 @@ final class Query {
     return bits;
   }
 
-  /** Returns the bits of {@link Filter#REGION} and {@link Filter#DURATION} that fail. */
+  /** Returns a bit set of the filters that the group fails, out of REGION and DURATION. */
   int failed(Group group) {
     boolean region = request.regions() == 0 || (request.regions() & group.regions) != 0;
     boolean duration =
@@ -76,7 +76,10 @@ final class Query {
     return group.reputationLevel >= level && failed(group) == 0;
   }
 
-  /** Checks a slot whose group, capacity and price band are already known to match. */
+  /**
+   * Checks the offer's exact price, its reputation and the request's device and provider
+   * conditions. The caller must already have checked the group, capacity and price band.
+   */
   boolean admits(Slot slot) {
     if (slot.band == bandMax && slot.view.offer().price().compareTo(priceMax) > 0) {
       return false;
@@ -91,7 +94,7 @@ final class Query {
             && Filter.INPUT_KEY.admits(slot, request, 0));
   }
 
-  /** Returns true only if all of the group's slots in this band must pass {@link #admits}. */
+  /** Returns true if all the group's offers in this price band surely pass {@link #admits}. */
   boolean admitsAll(Group group, int band) {
     return !excludes
         && band < bandMax
@@ -99,8 +102,8 @@ final class Query {
   }
 
   /**
-   * Returns the bits of the filters that a slot with a matching shape fails. It uses the slot's
-   * cached fields instead of the filters where possible, because it may run for every node.
+   * Returns a bit set of the filters that the offer fails, assuming that its {@link Shape} matches.
+   * It prefers the slot's cached fields to the filters, because it may run for every node.
    */
   int failed(Slot slot, long nowS) {
     int bits = slot.expired ? Filter.EXPIRY.bit() : 0;

@@ -54,7 +54,6 @@ public record Request(
     }
   }
 
-  /** Creates a request with no sealed input, choice of providers or resource needs. */
   public Request(
       int unit,
       Bytes32 deviceClass,
@@ -84,7 +83,6 @@ public record Request(
         Resources.NONE);
   }
 
-  /** Creates a request whose only hardware requirement is the device class. */
   public Request(
       int unit,
       Bytes32 deviceClass,
@@ -111,7 +109,8 @@ public record Request(
   /**
    * Creates the request for an order. Its price limit is capped at the amount in escrow.
    *
-   * @param amount the amount in escrow: the order's, or what the refund left for a later attempt
+   * @param amount the amount in escrow: the order's amount, or for a retry what remains after the
+   *     last refund
    */
   public static Request of(
       int unit, Order order, BigInteger amount, Bytes32 model, Set<Address> excluded) {
@@ -139,7 +138,8 @@ public record Request(
     return new Request(
         unit,
         deviceClass,
-        ask.avoiding(Set.of()).of(OwnerAsk.ANY), // Both move below: hardware is a cache key.
+        // Devices and owners go into separate fields, as the hardware is used as a cache key.
+        ask.avoiding(Set.of()).of(OwnerAsk.ANY),
         regions,
         grade,
         priceMax,
@@ -177,7 +177,6 @@ public record Request(
     return all;
   }
 
-  /** Returns a copy that also excludes the given devices and providers. */
   public Request without(Set<Address> devices, Set<Address> operators) {
     return new Request(
         unit,

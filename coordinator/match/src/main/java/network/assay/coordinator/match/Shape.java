@@ -36,7 +36,10 @@ record Shape(
         level(view.reputation()));
   }
 
-  /** Buckets a reputation, so that only the minimum's bucket needs checks of single offers. */
+  /**
+   * Maps a reputation to a bucket. A search compares individual reputations only in the bucket that
+   * contains the requested minimum.
+   */
   static int level(int reputation) {
     return reputation / LEVEL;
   }

@@ -5,9 +5,11 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's entry in the offer book: its offer, the holds on it, and its position in the index. The
- * values that searches read are copied from the view, because in a large book the cache misses from
- * following references take most of a placement's time.
+ * A node's entry in the offer book: its offer, the capacity that quotes hold on it, and its
+ * position in the index. Capacity is counted in places: GPUs, or job slots on a shared GPU.
+ *
+ * <p>The values that searches read are copied from the view, because in a large book the CPU cache
+ * misses from following references take most of a placement's time.
  */
 final class Slot {
   /** Orders by price band, fit, price and hash. A total order makes all replicas agree. */
@@ -31,7 +33,6 @@ final class Slot {
 
   boolean expired;
 
-  /** The number of the offer's {@link PriceBand}. */
   int band;
 
   /** The offer's price, capped at Long.MAX_VALUE. Ties are decided by the exact price. */
@@ -43,7 +44,7 @@ final class Slot {
   /** The packing score from {@link #fit(int)}. Lower is better. */
   int fit;
 
-  /** The free places under which the slot is indexed, or 0 if it is not in the index. */
+  /** The number of free places that is this slot's key in the index; 0 if it is not indexed. */
   int room;
 
   /** The free places before ({@code freePlaces}) and after ({@code unheldPlaces}) subtracting holds. */
@@ -51,7 +52,7 @@ final class Slot {
 
   int unheldPlaces;
 
-  /** Whether the offer's volume is used up although the node could run another job. */
+  /** Whether the node could run another job, but the offer's limit on total sales is reached. */
   boolean sold;
 
   boolean shared;
@@ -95,7 +96,7 @@ final class Slot {
     return expired || setAside ? 0 : freePlaces;
   }
 
-  /** Returns the places available to a holder, ignoring the given holds of its own. */
+  /** Returns the places available to a client's quote if that client's holds are released. */
   int freeIgnoringOwnHolds(int ownJobs, int ownPlaces) {
     return expired || setAside ? 0 : view.room(heldJobs - ownJobs, heldPlaces - ownPlaces);
   }

@@ -17,7 +17,6 @@ final class Tally {
   int held;
   int partly;
 
-  /** The lowest price band among the tallied offers. */
   int band = Integer.MAX_VALUE;
 
   /** The resources that the request needs, and the largest limits among the tallied offers. */
@@ -57,7 +56,7 @@ final class Tally {
     return price == null ? BigInteger.ZERO : price;
   }
 
-  /** Keeps the alphabetically first values, so that the order of offers has no effect. */
+  /** Records a value. Only the alphabetically first are kept, so offer order has no effect. */
   void value(String value) {
     values.add(value);
     if (values.size() > VALUES_MAX) {

@@ -14,7 +14,6 @@ public enum Tee {
     this.level = level;
   }
 
-  /** Returns the level, starting at 0. A higher level gives more protection. */
   public int level() {
     return level;
   }

@@ -23,16 +23,21 @@ import network.assay.oracle.verify.challenge.ClassConfirmation;
 import network.assay.oracle.verify.challenge.ClassConfirmation.SignedResult;
 
 /**
- * Tracks the devices whose class a quorum of oracles has confirmed with a GPU challenge. A
- * confirmation expires at the end of the slot after the next one in which the device is drawn, and
- * at the latest 18 slots after its challenge. One GPU therefore cannot back two device keys for
- * long: half of the slots that draw one key also draw the other at the same time.
+ * Tracks the devices whose GPU class a quorum of oracles has confirmed with a GPU challenge. In
+ * each slot (a fixed period), devices are drawn at random to repeat the challenge.
+ *
+ * <p>Unless a rental excuses the device, a confirmation expires one slot after a missed challenge,
+ * and at the latest after 18 slots. One GPU therefore cannot back two device keys for long: half of
+ * the slots that draw one key also draw the other.
  */
 public final class DeviceConfirmations {
-  /** The extra slots that a drawn device has to answer and to report the results. */
+  /** The extra time slots in which a challenged device may answer and report the results. */
   private static final long GRACE_SLOTS = 1;
 
-  /** A confirmation's maximum age. The chance of no draw in this many slots is 1 in 65,536. */
+  /**
+   * A confirmation's maximum age in slots. The chance that a device is not drawn for a new
+   * challenge in this many slots is 1 in 65,536.
+   */
   private static final long SLOTS_MAX = 16;
 
   /** The most devices checked in one step. The rest wait for the next step. */
@@ -42,9 +47,6 @@ public final class DeviceConfirmations {
   private final Chain chain;
   private final Consumer<Collection<Address>> changed;
 
-  /**
-   * @param changed receives the devices that gained or lost their confirmation
-   */
   public DeviceConfirmations(
       Database database, Chain chain, Consumer<Collection<Address>> changed) {
     this.database = database;
@@ -135,7 +137,10 @@ public final class DeviceConfirmations {
 
     private final Map<Slot, Optional<Bytes32>> known = new HashMap<>();
 
-    /** Returns whether the device was drawn in an unchecked slot up to {@code last}. */
+    /**
+     * Returns whether the device was drawn for a challenge in any slot after its {@code seenSlot},
+     * up to and including {@code last}.
+     */
     boolean isDrawn(Confirmed one, long last) {
       for (long slot = one.seenSlot() + 1; slot <= last; slot++) {
         long number = slot;
@@ -149,7 +154,7 @@ public final class DeviceConfirmations {
       return false;
     }
 
-    /** Reads the slot's beacon. A slot without a block has none, and draws no device. */
+    /** Reads the hash of the slot's first block, or returns empty if the slot has no block. */
     private Optional<Bytes32> ask(Slot slot) {
       return chain
           .firstBlockFrom(slot.number() * slot.slotS())

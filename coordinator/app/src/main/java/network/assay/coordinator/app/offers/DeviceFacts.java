@@ -40,17 +40,15 @@ final class DeviceFacts {
   private final Chain chain;
   private final LongSupplier clockMs;
 
-  /** Caches each device's provider, which is read from the chain once. */
   private final Map<Address, Address> operators = new ConcurrentHashMap<>();
 
-  /** A device's cached reputation and connection quality. */
   private record Known(int reputation, LinkQuality link, long atMs) {}
 
   private final Map<Address, Known> reputations = new ConcurrentHashMap<>();
 
   private record Seller(Address device, int unit) {}
 
-  /** The volume and the active jobs that the chain counts against a device's offers. */
+  /** A device's total of job prices ({@code volume}) and its active jobs, as read from chain. */
   private record Use(BigInteger volume, int activeJobs, long atMs) {}
 
   private final Map<Seller, Use> uses = new ConcurrentHashMap<>();
@@ -93,7 +91,10 @@ final class DeviceFacts {
         record.link());
   }
 
-  /** Skips the cache for a busy device, as other coordinators' jobs end without notice. */
+  /**
+   * Returns the device's volume and active jobs. The cache is bypassed while the device has jobs,
+   * because this coordinator is not notified when another coordinator's job ends.
+   */
   private Use use(Offer offer) {
     var seller = new Seller(offer.device(), offer.unit());
     long nowMs = clockMs.getAsLong();
@@ -105,19 +106,25 @@ final class DeviceFacts {
     return use;
   }
 
-  /** Varies the cache lifetime by device, because all devices connect at once on a restart. */
+  /**
+   * Returns the cache lifetime of a device's chain data. It varies by device, so that entries do
+   * not expire together after a restart, when all devices connect at once.
+   */
   static long chainAgeMaxMs(Address device) {
     return CHAIN_AGE_MAX_MS - Math.floorMod(device.hex().hashCode(), CHAIN_AGE_MAX_MS / 2);
   }
 
-  /** Makes the next view of this device's offer read the chain. */
+  /** Invalidates the device's cached volume and job count, so they are read from the chain. */
   void forgetUse(Address device, int unit) {
     uses.remove(new Seller(device, unit));
   }
 
   /**
-   * Counts the device's jobs in both markets. Sessions and ended RateMarket jobs use no capacity,
-   * but that contract counts them against a per-second offer, so the agent raises its limit.
+   * Counts the device's active jobs in the fixed-price and metered markets.
+   *
+   * <p>For a fixed-price offer, inference sessions and metered jobs that have stopped running are
+   * subtracted, as they use no capacity. For a per-second offer they are included, because
+   * RateMarket counts them. The agent raises that offer's job limit to compensate.
    */
   private int activeJobs(Offer offer) {
     Address device = offer.device();

@@ -13,7 +13,7 @@ import network.assay.coordinator.app.chain.Chain;
 
 /** The checks that an agent's offer must pass before the coordinator accepts it. */
 final class OfferRules {
-  /** An offer's longest lifetime. It limits stale prices; agents renew every few minutes. */
+  /** An offer's longest lifetime, which limits how long an outdated price stays valid. */
   private static final long LIFE_MAX_S = 86_400;
 
   private OfferRules() {}
@@ -24,11 +24,7 @@ final class OfferRules {
     }
   }
 
-  /**
-   * Checks the offer's signature, expiry and price.
-   *
-   * @param hash the offer's digest, which the device signed
-   */
+  /** Checks the signature over the offer's digest {@code hash}, the expiry and the price. */
   static void checkSigned(Chain chain, Offer offer, Signature signature, Bytes32 hash) {
     Optional<Address> signer = Secp256k1.recover(hash, signature);
     if (!signer.equals(Optional.of(offer.device()))) {
@@ -66,7 +62,10 @@ final class OfferRules {
     }
   }
 
-  /** Requires enough stake for a full slash, which is more than the market locks for a job. */
+  /**
+   * Rejects an offer whose price is too high for the provider's stake. The stake must cover the
+   * full penalty for fraud, which is more than the market locks for a job.
+   */
   private static void requireStandingBond(Chain chain, Offer offer, Address provider) {
     BigInteger priceMax = chain.jobPriceMax(provider).orElse(offer.price());
     if (offer.price().compareTo(priceMax) > 0) {

@@ -28,13 +28,13 @@ import network.assay.coordinator.match.Placement;
 import network.assay.coordinator.match.Request;
 
 /**
- * Manages the current offers and their capacity, less jobs on chain and pending assignments. A
- * device has at most one offer per unit: one priced per job, and one per second. Each unit has its
- * own offer book. Because both books sell the same device, they exchange quote holds in the same
- * way as two coordinators do.
+ * Manages the current offers and their free capacity, which excludes jobs on chain and pending
+ * assignments. A device has at most one offer per pricing unit (per job or per second), and each
+ * unit has its own offer book. Because both books sell the same device, they share their holds
+ * (capacity reserved for price quotes) in the same way as two coordinators do.
  */
 public final class OfferService {
-  /** The most offers. Each needs a paid device registration, so more indicates an attack. */
+  /** The limit on offers. Each needs a paid device registration, so more suggest an attack. */
   public static final int OFFERS_MAX = 100_000;
 
   public static final int NAME_CHARS_MAX = 64;
@@ -56,7 +56,7 @@ public final class OfferService {
           "RunWindowNotOffered",
           "DurationOutOfRange");
 
-  /** The offer errors that another order may not hit, so the offer is kept. */
+  /** The offer errors that may not recur with another order, so the offer is kept. */
   private static final Set<String> PASSING_ERRORS = Set.of("DeviceBusy", "DurationOutOfRange");
 
   private final Database database;
@@ -88,7 +88,6 @@ public final class OfferService {
     what.accept(byJob);
   }
 
-  /** Rebuilds the offer books from the database and the chain. */
   public void load() {
     each(UnitOffers::load);
   }
@@ -124,18 +123,12 @@ public final class OfferService {
     each(unitOffers -> unitOffers.reload(device));
   }
 
-  /** Accepts the offer of an agent that declares no hardware. */
   public Bytes32 put(
       Offer offer, Signature signature, String name, Set<Bytes32> models, long nowMs) {
     return put(offer, signature, name, models, NodeClaims.NOTHING, nowMs);
   }
 
-  /**
-   * Validates and stores an agent's offer.
-   *
-   * @return the offer's hash
-   * @throws ProtocolException if the offer is rejected
-   */
+  /** Validates and stores an offer, and returns its hash. Throws ProtocolException if invalid. */
   public Bytes32 put(
       Offer offer,
       Signature signature,
@@ -146,7 +139,6 @@ public final class OfferService {
     return of(offer.unit()).put(offer, signature, name, models, says, nowMs);
   }
 
-  /** Returns the device's provider, which never changes after registration. */
   public Address operator(Address device) {
     return facts.operator(device);
   }
@@ -164,7 +156,6 @@ public final class OfferService {
     each(unitOffers -> unitOffers.refresh(device));
   }
 
-  /** Removes the offers that expired before the given chain time. */
   public void dropExpired(long nowS) {
     each(unitOffers -> unitOffers.dropExpired(nowS));
   }
@@ -193,10 +184,8 @@ public final class OfferService {
   }
 
   /**
-   * Returns each provider's cheapest matching offer. The offers are also stored as joined, because
-   * a job may use one after its device has replaced it.
-   *
-   * @param max the most providers to return
+   * Returns the cheapest matching offer of each of at most {@code max} providers. Also saves a copy
+   * of each in the database, because a job may use an offer after its device has replaced it.
    */
   public List<OfferView> ofOwners(Request request, int max, long nowS) {
     Map<OfferView, Standing> out = byJob.ofOwners(request, max, nowS);
@@ -222,7 +211,6 @@ public final class OfferService {
     of(unit).remember(quote, hold);
   }
 
-  /** Releases the capacity held for the quote. */
   public void release(int unit, Bytes32 quote) {
     of(unit).release(quote);
   }
@@ -235,12 +223,14 @@ public final class OfferService {
   /** A queued job and the offer whose capacity was taken for it. */
   public record Served(FairQueue.Waiting job, Standing offer, OfferView room) {}
 
-  /** Takes capacity for the queued jobs that fit. The caller must give back what is unused. */
+  /**
+   * Assigns offers to the queued jobs that fit, and takes their capacity. The caller must pass each
+   * assignment that it does not use to {@link #giveBack}.
+   */
   public List<Served> serve(FairQueue queue, long nowS) {
     return byJob.serve(queue, nowS);
   }
 
-  /** Returns the queued jobs in the order of {@link FairQueue#order}. */
   public List<FairQueue.Waiting> order(FairQueue queue) {
     return byJob.order(queue);
   }
@@ -255,7 +245,6 @@ public final class OfferService {
     byJob.giveBack(served);
   }
 
-  /** Removes the job from the queue. */
   public void leave(FairQueue queue, Bytes32 id) {
     byJob.leave(queue, id);
   }
@@ -294,7 +283,10 @@ public final class OfferService {
     }
   }
 
-  /** Returns up to {@code max} offers: per job, then per second, each cheapest first. */
+  /**
+   * Returns up to {@code max} offers: first those priced per job, then those priced per second.
+   * Each part is sorted by price.
+   */
   public List<Shown> shown(int max) {
     List<Shown> out = new ArrayList<>(byJob.shown(max));
     bySecond.ifPresent(unitOffers -> out.addAll(unitOffers.shown(max - out.size())));

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shares quote holds with other coordinators through the database, keyed by the quote's digest. Two
- * coordinators that quote the last capacity within milliseconds may both hold it. The first
- * consumer to pay then gets it, as with a single coordinator.
+ * Shares holds (capacity reserved for price quotes) with other coordinators through the database,
+ * keyed by the quote's digest. Two coordinators that quote the last capacity within milliseconds
+ * may both reserve it. The first consumer to pay then gets it.
  *
  * <p>The caller must hold the offer book's lock, except for {@link #tell}, which writes to the
  * database.
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 final class SharedHolds {
   private static final Logger LOG = LoggerFactory.getLogger(SharedHolds.class);
 
-  /** The most quotes that are tracked. Older ones are assumed to have expired. */
+  /** The limit on tracked quotes. The oldest beyond it are assumed to have expired. */
   private static final int QUOTES_MAX = 100_000;
 
   private final Database database;
@@ -92,7 +92,7 @@ final class SharedHolds {
     }
   }
 
-  /** Releases a hold that was redeemed or displaced at another coordinator. */
+  /** Releases a hold that another coordinator has ended, for example for a paid order. */
   void forget(Bytes32 digest) {
     book.drop(id(digest));
     gone.remove(digest); // Do not echo the change back to its sender.

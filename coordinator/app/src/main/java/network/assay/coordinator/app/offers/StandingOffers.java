@@ -19,8 +19,8 @@ import network.assay.coordinator.match.OfferBook;
 import network.assay.coordinator.match.OfferView;
 
 /**
- * The current offers of one unit, and which of them are in the offer book. It is not thread-safe:
- * {@link UnitOffers} synchronizes all access.
+ * The current offers of one pricing unit (per job or per second). Offers of connected devices are
+ * also in the offer book. Not thread-safe: {@link UnitOffers} synchronizes all access.
  */
 final class StandingOffers {
   private final Database database;
@@ -28,7 +28,6 @@ final class StandingOffers {
   private final int unit;
   private final OfferBook book;
 
-  /** Each device's current offer. */
   private final Map<Address, Standing> standing = new HashMap<>();
 
   private final Map<Address, Long> checkedAtMs = new HashMap<>();
@@ -43,7 +42,6 @@ final class StandingOffers {
     this.book = book;
   }
 
-  /** Rebuilds the offer book from the database and the chain. */
   void load() {
     List<Standing> all =
         database.transaction(Offers::all).stream()
@@ -65,7 +63,7 @@ final class StandingOffers {
     }
   }
 
-  /** Puts the device's offer back in the book, and returns whether it was disconnected. */
+  /** Marks the device as connected, restores its offer, and returns whether it was disconnected. */
   boolean heard(Address device) {
     if (!away.remove(device)) {
       return false;
@@ -118,7 +116,6 @@ final class StandingOffers {
     return true;
   }
 
-  /** Replaces the device's earlier offer, here and in the database. */
   private void put(Standing fresh, long nowMs) {
     OfferRules.bound("standing offers", book.size(), OfferService.OFFERS_MAX);
     if (!database.transaction(tx -> Offers.put(tx, fresh, nowMs))) {
@@ -129,7 +126,10 @@ final class StandingOffers {
     place(fresh);
   }
 
-  /** An offer for no jobs withdraws the device. Only the database keeps it, for its nonce. */
+  /**
+   * Makes the offer the device's current one. An offer with concurrentMax 0 removes the device
+   * instead. That offer stays in the database, so that older nonces are rejected.
+   */
   private void place(Standing offer) {
     if (offer.offer().concurrentMax() == 0) {
       Optional.ofNullable(standing.remove(offer.offer().device()))
@@ -161,7 +161,6 @@ final class StandingOffers {
     forget(offerHash);
   }
 
-  /** Removes the offers that expired before the given chain time. */
   void dropExpired(long nowS) {
     database.transaction(tx -> Offers.dropExpired(tx, unit, nowS)).forEach(this::forget);
   }
@@ -182,7 +181,6 @@ final class StandingOffers {
     return offer != null && offer.offerHash().equals(offerHash);
   }
 
-  /** Returns the signed offer behind a view from the offer book. */
   Standing of(OfferView view) {
     return Objects.requireNonNull(standing.get(view.offer().device()));
   }

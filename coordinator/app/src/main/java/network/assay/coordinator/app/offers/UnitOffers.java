@@ -29,8 +29,8 @@ import network.assay.coordinator.match.Placement;
 import network.assay.coordinator.match.Request;
 
 /**
- * Thread-safe access to one unit's offers and their holds. A paid order's capacity stays reserved
- * while its assignment is written to the database outside the lock.
+ * Thread-safe access to the offer book of one pricing unit (per job or per second). A paid order's
+ * capacity stays reserved while its assignment is written to the database outside the lock.
  */
 final class UnitOffers {
   private final Chain chain;
@@ -103,7 +103,10 @@ final class UnitOffers {
     return hash;
   }
 
-  /** Agents repeat their offer every 15 s, and checking it on chain takes seven RPC calls. */
+  /**
+   * Stores the offer without a check on chain if a similar one was checked recently, and returns
+   * whether it did. Agents repeat their offers often, and each check takes several RPC calls.
+   */
   private synchronized boolean renew(Standing offer, long nowMs) {
     return offers.renew(offer, nowMs - DeviceFacts.chainAgeMaxMs(offer.offer().device()), nowMs);
   }
@@ -129,7 +132,6 @@ final class UnitOffers {
     return book.match(request, at(nowS));
   }
 
-  /** Returns each provider's cheapest matching offer, for at most {@code max} providers. */
   synchronized Map<OfferView, Standing> ofOwners(Request request, int max, long nowS) {
     Set<Address> owners = new HashSet<>();
     Map<OfferView, Standing> out = new LinkedHashMap<>();

@@ -8,7 +8,6 @@ import network.assay.contracts.protocol.Signature;
 public final class Acceptances {
   private Acceptances() {}
 
-  /** Stores an acceptance, replacing any earlier one for the same job. */
   public static void put(Transaction tx, Acceptance.Signed signed, long nowMs) {
     tx.sql(
             "INSERT INTO acceptances(job_id, words, signature, received_at_ms) VALUES (?,?,?,?)"
