@@ -24,7 +24,6 @@ public final class SealedFile {
 
   private SealedFile() {}
 
-  /** Returns the encrypted size of a file with the given plaintext size. */
   public static long sealedBytes(long bytes) {
     long segments = Math.max(1, Math.ceilDiv(bytes, (long) SEGMENT_BYTES));
     return Math.addExact(bytes, segments * TAG_BYTES);

@@ -23,7 +23,6 @@ public final class Secp256k1 {
   private static final ECDomainParameters DOMAIN = new ECDomainParameters(CURVE);
   private static final BigInteger PRIME = CURVE.getCurve().getField().getCharacteristic();
 
-  /** The group's order n. */
   public static final BigInteger ORDER = CURVE.getN();
 
   private static final BigInteger HALF_ORDER = ORDER.shiftRight(1);
@@ -54,7 +53,6 @@ public final class Secp256k1 {
       return address;
     }
 
-    /** The 32 secret bytes, for a key store. */
     public byte[] secretBytes() {
       return Bytes.start().u256(secret).toArray();
     }

@@ -18,8 +18,9 @@ public final class StopRequest {
   }
 
   /**
-   * Returns the text that also stops billing for running work. It is separate because clients sign
-   * the plain stop request automatically when they move work, and still pay a device that returns.
+   * Returns the text of a stop request that also ends billing for running work. The plain request
+   * does not end billing, because clients sign it automatically when they move work to another
+   * device, and they still pay the first device if it comes online again.
    */
   public static String endBillingText(Bytes32 orderHash) {
     return text(orderHash) + " and end its billing";

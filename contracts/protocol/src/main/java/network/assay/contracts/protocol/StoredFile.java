@@ -10,7 +10,7 @@ package network.assay.contracts.protocol;
  * @param key the decryption key, which is used only for this file
  */
 public record StoredFile(long bytes, Bytes32 root, Bytes32 sealedRoot, Bytes32 key) {
-  /** Larger than any disk, yet small enough that a few thousand sizes add up within 64 bits. */
+  /** The size limit: more than any disk holds, but thousands of sizes still sum within a long. */
   public static final long BYTES_MAX = 1L << 50;
 
   public StoredFile {

@@ -18,7 +18,6 @@ import java.util.Map;
 @SuppressWarnings(
     "Immutable") // The list is unmodifiable and holds records. The array is never modified.
 public final class StructType {
-  /** One member: its Solidity type and name. */
   public record Field(String type, String name) {
     boolean isNumber() {
       return type.startsWith("uint");

@@ -30,7 +30,6 @@ public interface TypedStruct {
     return type().toText(values());
   }
 
-  /** Signs with a device's, oracle's or consumer's key. */
   default Signature sign(Eip712Domain domain, Secp256k1.PrivateKey key) {
     return key.sign(digest(domain));
   }

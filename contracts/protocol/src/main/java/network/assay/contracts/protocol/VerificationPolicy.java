@@ -2,8 +2,8 @@ package network.assay.contracts.protocol;
 
 /**
  * The ids of verification policies. Each id is the hash of a text that lists the policy's
- * parameters. Released clients reject a receipt with an unknown id, so a rule change that only
- * rejects more work keeps the id.
+ * parameters. Released clients reject a receipt with an unknown id. An id therefore stays the same
+ * when its rules only become stricter.
  */
 public final class VerificationPolicy {
   /** The number of rows that each oracle samples independently. */
@@ -25,7 +25,7 @@ public final class VerificationPolicy {
 
   public static final Bytes32 ACCEPTED_V1 = Keccak.hashUtf8(ACCEPTED_V1_TEXT);
 
-  /** The policy that checks only delivery to 2f+1 oracles. The consumer accepts in advance. */
+  /** The policy that checks only delivery to 2f+1 oracles, without a consumer's acceptance. */
   public static final String DELIVERED_V1_TEXT =
       "assay/policy/delivered/v1;exit=any;outputs=declared";
 
@@ -48,7 +48,10 @@ public final class VerificationPolicy {
 
   public static final Bytes32 CHAT_V1 = Keccak.hashUtf8(CHAT_V1_TEXT);
 
-  /** The policy for replicated jobs: a majority must agree, and all commit before any reveals. */
+  /**
+   * The policy for replicated jobs: a majority of the replicas must return the same result. All
+   * replicas commit to their results before any result is revealed.
+   */
   public static final String REPLICATED_V1_TEXT =
       "assay/policy/replicated/v1;draw=block;agree=count/2+1;alike=spec";
 
@@ -82,9 +85,9 @@ public final class VerificationPolicy {
   }
 
   /**
-   * Returns the policy for a container that is paid on its TEE quote, without a re-run.
+   * Returns the policy for a container job that is verified by TEE attestation, without a re-run.
    *
-   * @param rules hash of the oracles' policy for containers and of the roots that they trust
+   * @param rules hash of the oracles' policy for containers and of their trusted root certificates
    */
   public static Bytes32 attestedContainerV1(Bytes32 rules) {
     return Keccak.hashUtf8(ATTESTED_CONTAINER_V1_TEXT + rules.hex());

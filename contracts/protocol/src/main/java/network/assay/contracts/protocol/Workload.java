@@ -58,7 +58,7 @@ public enum Workload {
     };
   }
 
-  /** Whether its specifications name a registered model. */
+  /** Whether job specifications of this workload name a registered model. */
   public boolean hasModels() {
     return this == EMBEDDINGS || this == CHAT;
   }

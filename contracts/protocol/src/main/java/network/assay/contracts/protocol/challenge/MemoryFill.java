@@ -27,7 +27,7 @@ public final class MemoryFill {
 
   public static final int CHUNK_BYTES = CHUNK_LABELS * LABEL_BYTES;
 
-  /** The width must be a multiple of the chunk size. The maximum width fills 8 TiB. */
+  /** The minimum number of labels in a layer. Every width is a multiple of this number. */
   public static final long WIDTH_MIN = CHUNK_LABELS;
 
   public static final long WIDTH_MAX = 1L << 28;
@@ -43,7 +43,6 @@ public final class MemoryFill {
     return Math.clamp(width, 0, WIDTH_MAX);
   }
 
-  /** Returns the size in bytes of a fill with this width. */
   public static long bytes(long width) {
     requireWidth(width);
     return width * LAYERS * LABEL_BYTES;

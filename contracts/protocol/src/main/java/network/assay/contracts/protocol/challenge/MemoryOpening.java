@@ -11,9 +11,10 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * Encodes the memory proof of a GPU challenge. Each sampled label's chunk is followed by its
- * parents' chunks, in order. A chunk is {@code 2,048 bytes ‖ u8 count ‖ count hashes}, where the
- * hashes are its Merkle proof, bottom up.
+ * Encodes the memory proof of a GPU challenge. For each sampled label (a 32-byte value in GPU
+ * memory), the proof holds the chunk that contains it, then the chunks of the labels from which it
+ * is computed. A chunk is {@code 2,048 bytes ‖ u8 count ‖ count hashes}, where the hashes are its
+ * Merkle proof, bottom up.
  */
 public final class MemoryOpening {
   private static final int PATH_MAX = 40;

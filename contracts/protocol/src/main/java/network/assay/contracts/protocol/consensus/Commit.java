@@ -4,7 +4,10 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
-/** An oracle's vote in the second phase of consensus. 2f+1 matching votes decide a height. */
+/**
+ * An oracle's vote in the second phase of consensus. 2f+1 matching votes decide the outcome with
+ * the sequence number {@code seq}.
+ */
 public record Commit(long epoch, long seq, long round, Bytes32 outcomeHash) implements TypedStruct {
   public static final StructType TYPE =
       StructType.of("Commit(uint64 epoch,uint64 seq,uint32 round,bytes32 outcomeHash)");

@@ -9,8 +9,8 @@ import network.assay.contracts.protocol.Bytes32;
 
 /**
  * Computes the hashes of an {@link ObservationList}: a SHA-256 Merkle tree as in RFC 9162, 2.1.1.
- * SHA-256 replaces keccak here because CPUs accelerate it and no contract reads these hashes. Each
- * oracle computes five of them per job and peer (docs/PROTOCOL.md §6).
+ * SHA-256 replaces keccak here because CPUs accelerate it and no contract reads these hashes. Speed
+ * matters, because an oracle computes several hashes per job and peer (docs/PROTOCOL.md §6).
  *
  * <p>Not thread-safe: an instance reuses its buffers to avoid allocations.
  */

@@ -12,7 +12,10 @@ public sealed interface ListedEntry permits ObservationCommit, Observation {
   /** Returns the observation attempt, from 1. Oracles observe a job again until enough agree. */
   long attempt();
 
-  /** Appends the entry. Each kind has a different fixed length, so kinds cannot be confused. */
+  /**
+   * Appends the encoded entry. Commitments and observations have different fixed lengths, so one
+   * cannot be mistaken for the other.
+   */
   Bytes writeTo(Bytes out);
 
   default byte[] encode() {

@@ -4,11 +4,11 @@ import network.assay.contracts.protocol.ByteReader;
 import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
 
-/** The revealed observation of one job by one oracle. */
+/** One oracle's verdict on one job, which it reveals after it has committed to it. */
 public record Observation(
     long jobId, long attempt, Bytes32 verdictHash, Bytes32 leafHash, Bytes32 salt)
     implements ListedEntry {
-  /** Bytes: {@code jobId u64 ‖ attempt u32 ‖ verdictHash ‖ leafHash ‖ salt}. */
+  /** The size of {@code jobId u64 ‖ attempt u32 ‖ verdictHash ‖ leafHash ‖ salt}, in bytes. */
   public static final int SIZE = 8 + 4 + 3 * 32;
 
   public static Observation read(ByteReader in) {

@@ -7,7 +7,7 @@ import network.assay.contracts.protocol.Bytes32;
 /** A salted commitment to an observation, which prevents oracles from copying each other. */
 public record ObservationCommit(long jobId, long attempt, Bytes32 commitment)
     implements ListedEntry {
-  /** Bytes: {@code jobId u64 ‖ attempt u32 ‖ commitment}. */
+  /** The size of {@code jobId u64 ‖ attempt u32 ‖ commitment}, in bytes. */
   public static final int SIZE = 8 + 4 + 32;
 
   public static ObservationCommit read(ByteReader in) {

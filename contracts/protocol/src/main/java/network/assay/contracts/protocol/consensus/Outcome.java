@@ -12,12 +12,11 @@ import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Report;
 
-/** The verdicts that the committee decides at one height. They fully determine a Report. */
+/** The verdicts that one run of consensus decides. They fully determine a Report. */
 public record Outcome(long epoch, long seq, long observedAt, long validUntil, List<Entry> entries) {
   public static final int BYTES_MAX =
       8 + 8 + 5 + 5 + 2 + PackedVerdict.COUNT_MAX * (PackedVerdict.SIZE + 32);
 
-  /** One job's verdict and the hash of its evidence leaf. */
   public record Entry(PackedVerdict verdict, Bytes32 leafHash) {}
 
   public Outcome {
@@ -76,7 +75,6 @@ public record Outcome(long epoch, long seq, long observedAt, long validUntil, Li
     return Merkle.tree(entries.stream().map(Entry::leafHash).toList());
   }
 
-  /** Derives the Report that the oracles sign for this outcome. */
   public Report report() {
     return new Report(
         epoch,

@@ -4,7 +4,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
-/** A leader proposes an outcome for a height. */
+/** The consensus leader's proposal of an outcome for the sequence number {@code seq}. */
 public record Proposal(long epoch, long seq, long round, Bytes32 outcomeHash)
     implements TypedStruct {
   public static final StructType TYPE =

@@ -20,7 +20,6 @@ public record Deletion(Bytes32 orderHash, long deletedAtS) {
         .formatted(orderHash, deletedAtS);
   }
 
-  /** Recovers the signer's address, or returns empty if the signature is invalid. */
   public Optional<Address> signer(Signature signature) {
     return Secp256k1.recover(digest(), signature);
   }

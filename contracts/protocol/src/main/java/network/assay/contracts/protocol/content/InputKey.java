@@ -29,7 +29,7 @@ public record InputKey(Address device, Bytes32 key, long validUntil) implements 
   }
 
   /**
-   * Returns the first 32 bytes of the report data in a key's TEE evidence. The rest must be zero.
+   * Returns the first 32 bytes of the TEE report data for an input key. The rest must be zero.
    *
    * @param digest the EIP-712 digest of the InputKey
    */

@@ -32,7 +32,6 @@ public record UploadGrant(Address coordinator, Bytes32 root, long bytes, long va
         .formatted(coordinator, bytes, root, validUntilS);
   }
 
-  /** Recovers the signer's address, or returns empty if the signature is invalid. */
   public Optional<Address> signer(Signature signature) {
     return Secp256k1.recover(digest(), signature);
   }

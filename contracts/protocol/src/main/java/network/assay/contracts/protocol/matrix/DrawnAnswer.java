@@ -6,10 +6,10 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
- * A device's answer to one oracle's random sample, encoded as {@code drawSeed 32 ‖ opening}. It is
- * the content of an Opening message for workloads that answer each sample separately.
+ * A device's response to one oracle's random sample, encoded as {@code drawSeed 32 ‖ opening}. It
+ * is the content of an Opening message if the workload answers each oracle separately.
  *
- * @param opening the values that the seed selected, in the workload's format
+ * @param opening the sampled values that the seed selected, in the workload's format
  */
 @SuppressWarnings("ArrayRecordComponent") // The array can be a megabyte, and is read only once.
 public record DrawnAnswer(Bytes32 drawSeed, byte[] opening) {

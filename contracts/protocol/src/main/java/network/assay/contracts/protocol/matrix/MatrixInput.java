@@ -20,7 +20,7 @@ import network.assay.contracts.protocol.work.OperandGenerator.Matrix;
  * of A, then those of Bᵀ.
  */
 public final class MatrixInput {
-  /** The length of a seeded input. It is not a square, so it cannot be mistaken for operands. */
+  /** The byte length of a seeded input. It differs from every n², the length of operands. */
   public static final int SEEDED_BYTES = 40;
 
   /** The largest n of a job. Only GPU challenges use larger matrices. */
@@ -126,7 +126,10 @@ public final class MatrixInput {
                 .toArray());
   }
 
-  /** Returns the WorkCommit's operandRoot: the root of the supplied rows, or of a seeded input. */
+  /**
+   * Returns the WorkCommit's operandRoot. It is the Merkle root of the operand rows if the consumer
+   * supplied them, and otherwise the content root of the input.
+   */
   public Bytes32 operandRoot() {
     return isGiven() ? operandTree().root() : ContentRoot.of(content);
   }

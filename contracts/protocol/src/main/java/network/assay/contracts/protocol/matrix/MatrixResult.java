@@ -78,7 +78,7 @@ public record MatrixResult(List<Bytes32> roots, int[][] product) {
   /** An incorrect entry of the product, with its actual and expected values. */
   public record Wrong(int i, int j, int got, int want) {}
 
-  /** Recomputes the product and returns the first wrong entry. {@link EntryOpening} proves it. */
+  /** Recomputes the product and returns the first wrong entry, or empty if all are correct. */
   public Optional<Wrong> firstWrong(MatrixInput input) {
     Operands operands = input.operands(0, 0, Bytes32.ZERO);
     for (int i = 0; i < product.length; i++) {

@@ -25,7 +25,6 @@ public interface Operands {
     return Optional.empty();
   }
 
-  /** Returns the operands that a seed generates. */
   static Operands of(Bytes32 seed, int n) {
     return new Operands() {
       @Override
@@ -65,12 +64,11 @@ public interface Operands {
     };
   }
 
-  /** Computes entry (i, j) of the product. */
   default int entry(int i, int j) {
     return OperandGenerator.entry(row(Matrix.A, i), row(Matrix.B_TRANSPOSED, j));
   }
 
-  /** A packed row's operands, each in [-8, 7]. */
+  /** Unpacks a row that holds two operands per byte, each in [-8, 7]. */
   static int[] unpacked(byte[] packed) {
     int[] operands = new int[packed.length * 2];
     for (int k = 0; k < packed.length; k++) {

@@ -9,8 +9,8 @@ import network.assay.contracts.protocol.TopUp;
 import network.assay.contracts.protocol.TypedStruct;
 
 /**
- * What a consumer's wallet signs in payment lane EIP3009: {@code ReceiveWithAuthorization} in the
- * token's own EIP-712 domain, with the order's digest as nonce. Source: EIP-3009.
+ * The message that a consumer's wallet signs to pay by EIP-3009: {@code ReceiveWithAuthorization}
+ * in the token's own EIP-712 domain, with the order's digest as nonce.
  *
  * @param validAfter exclusive lower bound, Unix seconds
  * @param validBefore exclusive upper bound, Unix seconds

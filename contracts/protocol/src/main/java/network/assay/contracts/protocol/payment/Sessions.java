@@ -8,7 +8,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Markets;
 import network.assay.contracts.protocol.ProtocolException;
 
-/** Sessions of requests that are paid by vouchers; docs/PROTOCOL.md §16. */
+/** Helpers for sessions, which are escrowed budgets for many requests (docs/PROTOCOL.md §16). */
 public final class Sessions {
   private Sessions() {}
 

@@ -18,7 +18,6 @@ public record ChatAnswer(long promptTokens, boolean stopped, List<Integer> token
   /** The size limit of the text. No token decodes to more than 200 bytes. */
   private static final int TEXT_BYTES_MAX = 200 * Conversation.ANSWER_TOKENS_MAX;
 
-  /** The maximum length of the result of {@link #toBytes}. */
   public static final int BYTES_MAX = 7 + 4 * Conversation.ANSWER_TOKENS_MAX + TEXT_BYTES_MAX;
 
   public ChatAnswer {
@@ -29,7 +28,7 @@ public record ChatAnswer(long promptTokens, boolean stopped, List<Integer> token
     }
   }
 
-  /** {@code u32 promptTokens ‖ u8 stopped ‖ u16 n ‖ n × u32 token ‖ UTF-8}. */
+  /** Encodes as {@code u32 promptTokens ‖ u8 stopped ‖ u16 n ‖ n × u32 token ‖ UTF-8}. */
   public byte[] toBytes() {
     Bytes out = Bytes.start().u32(promptTokens).u8(stopped ? 1 : 0).u16(tokens.size());
     tokens.forEach(out::u32);

@@ -71,7 +71,7 @@ public record Conversation(int answerTokensMax, List<Message> messages) {
     }
   }
 
-  /** {@code u16 answerTokensMax ‖ u8 n ‖ n × (u8 role ‖ u16 length ‖ UTF-8)}. */
+  /** Encodes as {@code u16 answerTokensMax ‖ u8 n ‖ n × (u8 role ‖ u16 length ‖ UTF-8)}. */
   public byte[] toBytes() {
     Bytes out = Bytes.start().u16(answerTokensMax).u8(messages.size());
     for (Message message : messages) {

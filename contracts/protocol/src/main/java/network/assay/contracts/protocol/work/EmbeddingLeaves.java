@@ -28,12 +28,12 @@ public final class EmbeddingLeaves {
   @SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals.
   public record Result(long unit, float[] values) {}
 
-  /** {@code u32 unit ‖ u32 token ‖ dim × float32}. */
+  /** Encodes a token's vector as a Merkle leaf: {@code u32 unit ‖ u32 token ‖ dim × float32}. */
   public static byte[] work(long unit, long token, float[] row) {
     return floats(Bytes.start().u32(unit).u32(token), row).toArray();
   }
 
-  /** {@code u32 unit ‖ dim × float32}. */
+  /** Encodes a passage's embedding as a Merkle leaf: {@code u32 unit ‖ dim × float32}. */
   public static byte[] result(long unit, float[] embedding) {
     return floats(Bytes.start().u32(unit), embedding).toArray();
   }
@@ -51,13 +51,13 @@ public final class EmbeddingLeaves {
     return out.toArray();
   }
 
-  /** Reads a work leaf of any width up to {@link #DIMENSIONS_MAX}. */
+  /** Decodes a leaf written by {@link #work}, of up to {@link #DIMENSIONS_MAX} floats. */
   public static Row readWork(byte[] leaf) {
     ByteReader in = new ByteReader(leaf);
     return new Row(in.u32(), in.u32(), readFloats(in));
   }
 
-  /** Reads a result leaf of any width up to {@link #DIMENSIONS_MAX}. */
+  /** Decodes a leaf written by {@link #result}, of up to {@link #DIMENSIONS_MAX} floats. */
   public static Result readResult(byte[] leaf) {
     ByteReader in = new ByteReader(leaf);
     return new Result(in.u32(), readFloats(in));

@@ -36,7 +36,7 @@ public final class MatrixOpening {
     public static final Proved NOBODY = new Proved(Bytes32.ZERO, List.of());
   }
 
-  /** A round's root and its path to the work root. */
+  /** A round's Merkle root, and the proof that the WorkCommit's workRoot includes it. */
   public record Proved(Bytes32 root, List<Bytes32> path) {
     public Proved {
       path = List.copyOf(path);

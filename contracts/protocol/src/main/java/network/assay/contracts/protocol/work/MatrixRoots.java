@@ -45,7 +45,6 @@ public final class MatrixRoots {
     return Merkle.tree(roundRoots.stream().map(MatrixRoots::roundLeaf).toList());
   }
 
-  /** Returns a round's leaf hash in the work tree. */
   public static Bytes32 roundLeaf(Bytes32 roundRoot) {
     return Merkle.leaf(roundRoot.toArray());
   }

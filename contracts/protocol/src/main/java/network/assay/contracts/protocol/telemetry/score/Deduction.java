@@ -5,13 +5,13 @@ import java.time.Instant;
 import java.util.Locale;
 
 /**
- * Consecutive readings that broke one rule, or are missing. The value and the limit are those of
- * the first of them.
+ * A deduction from a device's telemetry score, for consecutive readings that broke one rule or are
+ * missing. The value and the limit belong to the first reading.
  *
- * @param rule one of the seven rules, or {@code missing}, {@code offline}, {@code conflict} or
- *     {@code malformed}
- * @param untilMs the time of the last of the readings
- * @param source for {@code copy}, where the same readings were seen before; otherwise empty
+ * @param rule the name of the broken scoring rule, or {@code missing}, {@code offline}, {@code
+ *     conflict} or {@code malformed}
+ * @param untilMs the time of the last reading
+ * @param source for the rule {@code copy}, where the readings were seen before; otherwise empty
  */
 public record Deduction(
     String rule,
@@ -36,7 +36,6 @@ public record Deduction(
     this(rule, part, field, timeMs, untilMs, readings, value, limit, "");
   }
 
-  /** Returns a human-readable, one-line description. */
   public String describe() {
     String subject = part.isEmpty() ? field : part + "/" + field;
     return String.format(
