@@ -237,8 +237,8 @@ public final class WireCodec {
   }
 
   /**
-   * Returns the maximum message size for a committee of {@code n}: a full proposal with all its
-   * justification.
+   * Returns the maximum message size for a committee of {@code n}: a full proposal with a
+   * round-change message from every member.
    */
   public static int bytesMax(int n, int quorum) {
     int signed = 8 * 32 + Signature.SIZE + 16;

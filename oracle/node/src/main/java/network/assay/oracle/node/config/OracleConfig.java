@@ -127,7 +127,7 @@ public record OracleConfig(
       require(port >= 0 && port <= 65_535, "A port must be from 0 to 65535, but is " + port + ".");
     }
 
-    /** Reads {@code host:port}. */
+    /** Parses {@code host:port}. */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static Listen parse(String text) {
       int colon = text.lastIndexOf(':');
@@ -139,7 +139,7 @@ public record OracleConfig(
       }
     }
 
-    /** This address as an oracle's source of evidence. */
+    /** Returns this address as the endpoint from which to fetch that oracle's evidence. */
     public EvidenceClient.Source of(Address oracle) {
       return new EvidenceClient.Source(oracle, host, port);
     }
@@ -150,7 +150,7 @@ public record OracleConfig(
     }
   }
 
-  /** Another oracle. */
+  /** The network address of another oracle. */
   public record Peer(
       @Help("address of that oracle's signing key") Address oracle,
       @Help("where you reach that oracle") Listen address) {}
@@ -211,7 +211,7 @@ public record OracleConfig(
               orElse = "no limit")
           Optional<@Range(min = 1, max = 1_000_000_000_000L) Long> perDayMaxGwei) {}
 
-  /** An account whose key a Web3Signer holds. */
+  /** A separate account that pays for sending reports. A Web3Signer service holds its key. */
   public record Payer(
       @Help("the Web3Signer that holds its key") URI signerUrl,
       @Help("address of that key") Address address) {
@@ -283,7 +283,7 @@ public record OracleConfig(
     }
   }
 
-  /** What each reference server may use. */
+  /** The hardware limits of each reference server, the process that re-runs a model for audits. */
   public record Reference(
       @Help(value = "`cpu`, or a GPU such as `cuda:0`", orElse = "the first GPU, or else the CPU")
           Optional<String> device,
@@ -322,7 +322,7 @@ public record OracleConfig(
     }
   }
 
-  /** The node's part in disputes. */
+  /** Settings for serving and fetching evidence when a verdict is disputed. */
   public record Disputes(
       @Help(
               "other oracles' ingressListen, in place of the description's; a panel member asks them for evidence")
@@ -351,7 +351,7 @@ public record OracleConfig(
     }
   }
 
-  /** Settings of the keeper task, whose due transactions committee members send in turns. */
+  /** Settings of the keeper, the task in which oracles take turns to send upkeep transactions. */
   public record Keeper(
       @Help(
               value = "length of one oracle's turn; identical on all oracles",

@@ -62,7 +62,7 @@ import org.slf4j.LoggerFactory;
 public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
   private static final Logger LOG = LoggerFactory.getLogger(OracleEngine.class);
 
-  /** A loop this slow counts as hung, and a node of a failover pair yields to its standby. */
+  /** After this stall the event loop counts as hung, and a standby node, if any, takes over. */
   private static final long LOOP_HANGS_MS = 30_000;
 
   private final OracleParts parts;
@@ -284,7 +284,10 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
     LOG.info("oracle {} takes part from block {}", address(), chain.head().block());
   }
 
-  /** Loads the known pins before the ports open, because a refused peer reconnects only later. */
+  /**
+   * Loads the peers' TLS pins before the ports open. Otherwise a peer that connects early would be
+   * refused, and would reconnect only after a delay.
+   */
   private void learnKnownPins() {
     try {
       learnPins();
@@ -365,7 +368,6 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
     return metrics;
   }
 
-  /** Returns this oracle's record of a job. */
   public JobView job(long jobId) {
     return views.of(jobId);
   }
@@ -379,12 +381,10 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
     return loop.offer(turn -> committees.observe(turn, epoch, verdict, leafHash));
   }
 
-  /** Returns the node's health, epoch, height and number of connected peers. */
   public OracleStatus status() {
     return health.status();
   }
 
-  /** Returns the number of inference responses that are waiting for an audit. */
   public int auditBacklog() {
     return inference.map(InferenceAudits::backlog).orElse(0);
   }

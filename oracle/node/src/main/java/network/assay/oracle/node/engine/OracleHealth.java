@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the node's health. It is UP only if the chain is current, the event loop runs, 2f peers
- * are connected, and there is neither an alarm nor a missed duty.
+ * are connected, no consensus invariant was violated, and the node keeps up with its jobs.
  */
 final class OracleHealth {
-  /** After this time without a turn, the loop counts as hung. An idle loop runs every second. */
+  /** The event loop counts as hung after this silence. An idle loop wakes every second. */
   private static final long LOOP_STALE_MS = 10_000;
 
   private final OracleParts parts;
@@ -55,8 +55,8 @@ final class OracleHealth {
   }
 
   /**
-   * On a failover pair this only raises an alert, because a load balancer that routes by {@code
-   * /health} would cut off the active node.
+   * Adds a health check for a non-fatal fault. On a failover pair the check only raises an alert,
+   * because a load balancer that routes by {@code /health} would cut off the active node.
    */
   void warn(String name, Supplier<HealthReading> reading) {
     if (parts.store() instanceof SharedStore) {

@@ -46,13 +46,12 @@ public record OracleParts(
     peers = Map.copyOf(peers);
   }
 
-  /** The time that a device has to open a sample on this chain. */
+  /** Returns the time that a device has to deliver the sampled values and their proofs. */
   public OpeningWindow openingWindow() {
     return new OpeningWindow(
         openingWindowS, Math.ceilDiv(openTimeoutMs, 1_000), chain.liabilityWindowS());
   }
 
-  /** Parts with the default opening window. */
   public OracleParts(
       EcdsaSigner key,
       Store store,

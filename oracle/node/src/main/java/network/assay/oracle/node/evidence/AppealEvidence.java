@@ -34,7 +34,7 @@ import network.assay.oracle.verify.work.SignedOpening;
  * <p>The sender is untrusted. It can omit parts but cannot forge any: a quorum acknowledged the
  * bundle, members signed the draws, and the device signed the openings.
  */
-@SuppressWarnings("ArrayRecordComponent") // opaque bytes, hashed once
+@SuppressWarnings("ArrayRecordComponent") // The bundle is opaque, and is only hashed.
 public record AppealEvidence(
     byte[] bundle,
     AckCertificate certificate,
@@ -72,7 +72,6 @@ public record AppealEvidence(
     }
   }
 
-  /** Encodes the evidence in its file format. */
   public byte[] toBytes() {
     return EvidenceFiles.write(bundle, certificate, signedReveals(), openings);
   }
@@ -135,8 +134,8 @@ public record AppealEvidence(
   /**
    * The result of verifying the evidence.
    *
-   * @param draws the number of oracles whose draws the device opened completely
-   * @param wanted the number of opened draws that the committee needs for a verdict
+   * @param draws the number of oracles whose random samples the device opened completely
+   * @param wanted the number of opened samples that the committee needs for a verdict
    */
   public record Judged(Assessment assessment, int draws, int wanted) {}
 
@@ -172,7 +171,7 @@ public record AppealEvidence(
     return new Judged(judge.assess(evidence), draws.size(), wanted);
   }
 
-  /** Returns a test for the draw seeds that an opening covers. An invalid one covers none. */
+  /** Returns a predicate that tells whether the opening is valid and covers a draw seed. */
   private static Predicate<Bytes32> opened(
       OpeningMessage message, CaseFacts facts, Domains domains) {
     try {

@@ -40,7 +40,9 @@ final class CaseFiles {
   private record Stored(byte[] bundle, List<byte[]> openings, Optional<byte[]> conflict) {}
 
   /**
-   * @param draws every draw that this node has received
+   * Loads a job's evidence for the verifier.
+   *
+   * @param draws the oracles' sample seeds that this node has received
    * @param replicas the state of all replicas, if the job is replicated
    */
   EvidenceCase collect(
@@ -73,8 +75,9 @@ final class CaseFiles {
   }
 
   /**
-   * The first reveal of each member for this bundle, all pending. A member outside the certificate
-   * counts too: the work was committed before any seed was known, and correct work passes any seed.
+   * Returns each member's first revealed sample seed for this bundle, marked as pending. Members
+   * that did not sign the certificate are included. This is safe because the work was committed
+   * before any seed was known, and correct work passes with any seed.
    */
   static List<RevealedDraw> draws(
       List<SignedWords> reveals, CaseFacts facts, Committee committee, Domains domains) {
@@ -109,7 +112,7 @@ final class CaseFiles {
         .toList();
   }
 
-  /** Returns the two conflicting batches, without their samples, which are irrelevant here. */
+  /** Returns the two conflicting telemetry batches. Their readings are not needed here. */
   private static List<EvidenceBundle.SignedBatch> batches(Optional<byte[]> conflict)
       throws InvalidProtocolBufferException {
     if (conflict.isEmpty()) {

@@ -66,7 +66,6 @@ public final class Cases {
     return certified.contains(jobId);
   }
 
-  /** Sets the tracer that records how long jobs spend in each phase. */
   public void trace(JobSpans to) {
     spans = to;
   }
@@ -138,14 +137,12 @@ public final class Cases {
         });
   }
 
-  /** Whether the committee has decided the job, as far as this node knows. */
   boolean decided(Turn turn, long jobId) {
     return CaseStore.get(turn.tx(), jobId)
         .filter(row -> row.phase().compareTo(Phase.DECIDED) >= 0)
         .isPresent();
   }
 
-  /** Throws a refusal if the node is draining. Thread-safe. */
   void requireTaking() {
     if (draining) {
       throw Refusal.notNow(
@@ -153,7 +150,7 @@ public final class Cases {
     }
   }
 
-  /** Returns the job's open case, and creates it if there is none. */
+  /** Returns the state of an open job, and creates the state if the job is new. */
   OpenCase open(Turn turn, CaseFacts of) {
     OpenCase known = open.get(of.jobId());
     if (known != null) {
@@ -189,7 +186,6 @@ public final class Cases {
     drop(turn, jobId, "no verdict settles it any more: " + state + " on chain");
   }
 
-  /** Drops a job and stores the reason in its row. */
   void drop(Turn turn, long jobId, String reason) {
     OpenCase gone = open.remove(jobId);
     forget(jobId);

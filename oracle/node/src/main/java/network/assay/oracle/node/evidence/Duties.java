@@ -20,7 +20,10 @@ public final class Duties {
 
   private static final long MINUTE_S = 60;
 
-  /** The excess of missed over timely jobs that degrades health. Its chance is below 1 in 27. */
+  /**
+   * The node is degraded once its missed jobs outnumber its timely jobs by this many. In a
+   * committee of four, a healthy node reaches this limit with a probability below 1 in 27.
+   */
   private static final long SURPLUS_MAX = 3;
 
   /** How long a failed verification degrades health, in seconds of chain time. */
@@ -30,7 +33,7 @@ public final class Duties {
 
   private final Map<Long, Long> givenUp = BoundedMap.fifo(GIVEN_UP_MAX);
 
-  /** Jobs decided in one minute. */
+  /** The jobs decided in one minute, and how many of them were decided without this node. */
   private static final class Minute {
     private long decided;
     private long without;

@@ -32,8 +32,8 @@ import network.assay.oracle.node.store.SampleStore;
 
 /**
  * Enforces this oracle's rules for evidence, on the event loop. It acknowledges at most one bundle
- * per job, reveals its draw only for a certified bundle, and stores every opening. {@link
- * EvidenceIntake} has already validated all arguments.
+ * per job, and reveals its draw (the seed of its random sample) only for a bundle that a quorum has
+ * acknowledged. {@link EvidenceIntake} has already validated all arguments.
  */
 public final class EvidenceHandler {
   private final Cases cases;
@@ -154,7 +154,7 @@ public final class EvidenceHandler {
     return new Certified(Optional.of(draw), false);
   }
 
-  /** Stores the certificate and broadcasts it, so that peers see when all replicas committed. */
+  /** Stores the certificate and broadcasts it, so that peers know this replica has committed. */
   private void keep(Turn turn, OpenCase open, AckCertificate certificate) {
     long jobId = open.facts.jobId();
     boolean known = EvidenceStore.certificate(turn.tx(), jobId).isPresent();
@@ -169,7 +169,7 @@ public final class EvidenceHandler {
     }
   }
 
-  /** Reveals the draw of a waiting replica, as the round closes for all replicas at once. */
+  /** Reveals this node's draw for another replica that was waiting for the rest to commit. */
   private void revealWaiting(Turn turn, long jobId) {
     Optional<byte[]> certificate = EvidenceStore.certificate(turn.tx(), jobId);
     Optional<OpenCase> open = cases.find(jobId).filter(c -> c.phase == Phase.EVIDENCE);
@@ -250,7 +250,7 @@ public final class EvidenceHandler {
     return message;
   }
 
-  /** Keeps another member's first reveal. From now on the device must open that sample too. */
+  /** Stores another member's first revealed draw. The device must then open that sample too. */
   void reveal(Turn turn, long jobId, Address oracle, SignedWords reveal) {
     StoredStruct stored = Wire.stored(reveal);
     if (EvidenceStore.putReveal(turn.tx(), jobId, oracle, stored)) {
@@ -266,15 +266,16 @@ public final class EvidenceHandler {
     return cases.find(jobId).filter(open -> open.phase != Phase.EVIDENCE);
   }
 
-  /** The reveals that the device still has to open, or empty if the case is not open here. */
+  /** Returns the draws that the device has yet to open, or empty if the job is not open here. */
   Optional<List<SignedStruct>> unopened(long jobId) {
     return cases.find(jobId).map(open -> open.samples.unopenedReveals());
   }
 
   /**
-   * Keeps a checked opening, and returns false if this node has not revealed a sample of this
-   * bundle. An oracle forwards only the device's opening of its own sample, so that n openings take
-   * n² messages and not n³.
+   * Stores a checked opening. Returns false if this node has not revealed its draw for this bundle.
+   *
+   * <p>An oracle forwards only the opening of its own sample, and only if the device sent it. This
+   * way n openings take n² messages instead of n³.
    */
   boolean opening(
       Turn turn, CaseFacts facts, CheckedOpening opening, int members, boolean fromDevice) {
@@ -299,7 +300,7 @@ public final class EvidenceHandler {
     batches.forEach(batch -> batch(turn, facts.epoch(), batch));
   }
 
-  /** Stores the first batch with a given seq. A different second one is recorded as a conflict. */
+  /** Stores a telemetry batch, or records a conflict if another has the same sequence number. */
   void batch(Turn turn, long epoch, CheckedBatch batch) {
     Optional<StoredStruct> other =
         EvidenceStore.otherBatch(turn.tx(), batch.jobId(), batch.seq(), batch.digest());
@@ -321,7 +322,7 @@ public final class EvidenceHandler {
     conflict(turn, batch.jobId(), epoch, proof);
   }
 
-  /** Stores and broadcasts proof of two batches with one seq, which voids the job's telemetry. */
+  /** Stores and broadcasts proof that the device signed two batches with one sequence number. */
   void conflict(Turn turn, long jobId, long epoch, TelemetryConflict conflict) {
     if (EvidenceStore.putConflict(turn.tx(), jobId, conflict.toByteArray())) {
       metrics.count("telemetry_conflict");

@@ -135,7 +135,7 @@ public final class EvidenceIntake {
     return chain.committee(epoch);
   }
 
-  /** Returns the job's signed telemetry nonce. Repeated calls return the same one. */
+  /** Returns the job's signed telemetry nonce. Repeated calls return the same nonce. */
   public SignedStruct nonce(long jobId, byte[] deviceBytes) {
     Address device = Address.of(deviceBytes);
     JobOnChain job = requireJob(jobId);
@@ -250,7 +250,8 @@ public final class EvidenceIntake {
 
   private EvidenceHandler.Certified certified(AckCertificate certificate) {
     long jobId = certificate.getJobId();
-    // Accepted after the job's end too, as a provider could fail the job on seeing a sample.
+    // A certificate is accepted even after the job has ended. Otherwise a provider could avoid
+    // verification by failing the job once it has seen a sample.
     JobOnChain job = requireJob(jobId, JobOnChain::liable);
     Bytes32 bundleHash = Wire.bytes32(certificate.getBundleHash());
     List<SignedWords> acks =
@@ -311,7 +312,7 @@ public final class EvidenceIntake {
     }
   }
 
-  /** Keeps a message for later, and tries it again if its certificate has just arrived. */
+  /** Buffers an early message. If the certificate has arrived meanwhile, handles it at once. */
   private void keep(long jobId, PeerMessage message) {
     early.keep(jobId, message);
     if (cases.certified(jobId)) {
@@ -323,7 +324,7 @@ public final class EvidenceIntake {
     return Opening.fromWords(Wire.words(message.getOpening()).words()).jobId();
   }
 
-  /** Handles an opening from the device. One that follows the verdict is kept for an appeal. */
+  /** Handles an opening from the device. An opening after the verdict is kept for an appeal. */
   public void ownOpening(OpeningMessage message) {
     long jobId = jobOf(message);
     if (opening(message, true) || late.take(jobId, message, facts -> hasFiles(facts, message))) {
@@ -336,7 +337,7 @@ public final class EvidenceIntake {
     }
   }
 
-  /** The signed reveals of a job for which this node has no opening. */
+  /** Returns the oracles' signed draws that the device has not yet opened to this node. */
   public List<SignedStruct> unopened(long jobId) {
     return await(loop.call(_ -> evidenceHandler.unopened(jobId))).orElseGet(() -> late.unopened(jobId));
   }
@@ -372,7 +373,7 @@ public final class EvidenceIntake {
     int members = committee(facts.epoch()).n();
     CheckedOpening opening = EvidenceChecks.opening(message, facts, domains);
     if (!hasFiles(facts, message)) {
-      // The device is asked for this sample until it has sent the files.
+      // The opening is not stored until the program's files arrive, so the device must resend it.
       return !fromDevice;
     }
     return await(loop.call(turn -> evidenceHandler.opening(turn, facts, opening, members, fromDevice)));
@@ -402,7 +403,7 @@ public final class EvidenceIntake {
         }));
   }
 
-  /** Validates and stores a proof that the device signed two batches with one job and seq. */
+  /** Validates and stores proof of two different telemetry batches with one sequence number. */
   private void conflict(TelemetryConflict message) {
     SignedWords first = Wire.words(message.getFirst());
     long jobId = TelemetryBatch.fromWords(first.words()).jobId();

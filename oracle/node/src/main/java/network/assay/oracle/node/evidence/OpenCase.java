@@ -9,16 +9,19 @@ import network.assay.oracle.node.store.CaseStore.Phase;
 import network.assay.oracle.node.trace.JobSpans;
 import org.jspecify.annotations.Nullable;
 
-/** The in-memory state of an open job. Event loop only. Only its row survives a restart. */
+/**
+ * The in-memory state of an open job. Use it only on the event loop. Only the fields of {@link
+ * #row} survive a restart.
+ */
 final class OpenCase {
-  /** Replaced if a different bundle is certified than the one this node acknowledged. */
+  /** The bundle's summary. It is replaced if a quorum certifies a different bundle. */
   CaseFacts facts;
 
   Phase phase = Phase.EVIDENCE;
   String note = "";
   int attempt = 1;
 
-  /** Filled when this node reveals its own sample. */
+  /** The oracles' samples and their openings, tracked once this node has revealed its draw. */
   Samples samples;
 
   long revealedAtMs;
@@ -26,7 +29,7 @@ final class OpenCase {
   /** The job's deadline on chain, once it has been read. */
   long deadlineS = Long.MAX_VALUE;
 
-  /** The state of the case when it was last verified. */
+  /** The numbers of overdue samples and of openings at the last verification, and its time. */
   record EarlyCheck(int overdue, int openings, long atMs) {
     static final EarlyCheck NONE = new EarlyCheck(0, 0, 0);
   }
@@ -65,7 +68,6 @@ final class OpenCase {
     return verdict != null && verdict.code() == VerdictCode.FRAUD;
   }
 
-  /** Restores a case from its stored row and the facts parsed from its bundle. */
   static OpenCase restored(CaseFacts facts, CaseRow row) {
     OpenCase open = new OpenCase(facts);
     open.phase = row.phase();

@@ -7,7 +7,6 @@ public interface PeerOut {
   /** Sends a message to every other member of the epoch's committee. */
   void broadcast(long epoch, PeerMessage message);
 
-  /** Sends a message to the member with this index in the epoch's committee. */
   void send(long epoch, int index, PeerMessage message);
 
   /** Whether 2f peers receive this node's observations as fast as it sends them. */

@@ -23,8 +23,8 @@ import network.assay.oracle.verify.replica.ReplicaRound;
 import network.assay.oracle.verify.replica.SeatOnChain;
 
 /**
- * Tracks the round in which the replicas of a job commit to their results. Once this node reveals
- * its draw for one replica, the round is closed and it acknowledges no further replica.
+ * Tracks the round in which the replicas of a job commit to their results. The round closes when
+ * this node reveals its sample for any replica. Later replicas are not acknowledged.
  */
 public final class Rounds {
   private final Chain chain;
@@ -44,7 +44,7 @@ public final class Rounds {
     return job.spec().replicas().map(replicas -> ReplicaGroup.of(job.order(), replicas, market));
   }
 
-  /** Returns all jobs that are verified together with this one, including itself. */
+  /** Returns the job ids of all replicas of this job, including its own id. */
   List<Long> jobs(CaseFacts facts) {
     return group(facts).map(ReplicaGroup::jobIds).orElse(List.of(facts.jobId()));
   }

@@ -14,14 +14,14 @@ import network.assay.oracle.node.loop.Turn;
 import network.assay.oracle.node.store.CaseStore.Phase;
 import network.assay.oracle.node.store.EvidenceStore;
 
-/** Sends the evidence of stalled cases to the peers again, and drops cases that cannot settle. */
+/** Resends the evidence of stalled jobs to the peers, and drops jobs that cannot settle. */
 public final class Upkeep {
   private static final long SWEEP_MS = 10_000;
 
-  /** After this time without progress, a case's evidence is resent to the peers. */
+  /** After this time without progress, a job's evidence is resent to the peers. */
   private static final long TELL_AGAIN_MS = 20_000;
 
-  /** The limit on cases resent in one sweep. The rest wait for the next sweep. */
+  /** The most jobs whose evidence is resent at once. The rest wait for the next sweep. */
   private static final int AT_ONCE_MAX = 200;
 
   private final EventLoop loop;
@@ -69,7 +69,7 @@ public final class Upkeep {
         });
   }
 
-  /** Sends a reconnected peer the evidence of the undecided cases of its committees. */
+  /** Sends a reconnected peer the evidence of the undecided jobs of its committees. */
   public void connected(Turn turn, Address oracle) {
     cases.all().stream()
         .filter(c -> c.phase.compareTo(Phase.DECIDED) < 0)

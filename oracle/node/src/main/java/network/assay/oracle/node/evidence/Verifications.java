@@ -69,7 +69,7 @@ public final class Verifications implements AutoCloseable {
   private final Metrics metrics;
   private final ExecutorService pool;
 
-  /** Program re-runs wait for their worker and for peers, so they must not occupy the pool. */
+  /** Runs container programs again. These tasks mostly wait, so they bypass the bounded pool. */
   private final ExecutorService programs = Executors.newVirtualThreadPerTaskExecutor();
 
   private Judge withPeers;
@@ -102,14 +102,14 @@ public final class Verifications implements AutoCloseable {
             threads, Thread.ofPlatform().name("assay-verify-", 0).daemon(true).factory());
   }
 
-  /** Sets the listener that decides whether a case is ready to be verified again. */
+  /** Sets the listener that decides whether a job is ready to be verified again. */
   void onRetry(BiConsumer<Turn, OpenCase> listener) {
     retry = listener;
   }
 
   /**
-   * Sets the judge for the first attempt at a program. After a disagreement, every sample is re-run
-   * here.
+   * Sets the judge that splits a program's re-runs with the peers. It is used only for the first
+   * attempt: after a disagreement, this node re-runs every sample itself.
    */
   public void shareReruns(Judge shared) {
     withPeers = shared;
@@ -119,7 +119,7 @@ public final class Verifications implements AutoCloseable {
     loop.after(delayMs, turn -> cases.find(jobId).ifPresent(open -> retry.accept(turn, open)));
   }
 
-  /** Starts to verify a case with these samples. Reveals that arrive meanwhile do not delay it. */
+  /** Starts to verify a job with these samples. Samples revealed later do not delay it. */
   void judge(Turn turn, OpenCase open, Progress progress, List<RevealedDraw> draws) {
     open.judging = true;
     open.phase = Phase.OPENED;
@@ -134,8 +134,8 @@ public final class Verifications implements AutoCloseable {
   }
 
   /**
-   * Peers share the re-runs only when every sample is opened. The collected evidence decides that,
-   * because the last opening can arrive after an early check has started.
+   * Verifies with the peers' help if every sample is opened, and alone otherwise. The choice is
+   * made this late because the last opening can arrive after the verification was scheduled.
    */
   private Assessment shareIfOpened(EvidenceCase evidence, CaseFacts facts) {
     boolean isOpened = CaseRule.unopened(evidence, facts.coverage()).isEmpty();
@@ -167,8 +167,9 @@ public final class Verifications implements AutoCloseable {
   }
 
   /**
-   * An oracle that was down ends its opening window later than the others. Faulty oracles must not
-   * be able to use up the attempts before then.
+   * Returns the delay before the next attempt, which doubles after a FRAUD finding. An oracle that
+   * was down ends its opening window later than the others, and faulty oracles must not be able to
+   * use up the attempts before then.
    */
   private static long attemptDelayMs(OpenCase open) {
     return open.foundFraud()

@@ -10,7 +10,7 @@ import network.assay.oracle.node.store.EvidenceStore.StoredStruct;
 
 /** Converts protocol values to and from gRPC messages, and rejects malformed ones. */
 public final class Wire {
-  /** The size of the largest signed struct: an Order has 20 ABI words. */
+  /** The size limit of a signed struct: 20 ABI words of 32 bytes. */
   private static final int WORDS_BYTES_MAX = 20 * 32;
 
   private Wire() {}

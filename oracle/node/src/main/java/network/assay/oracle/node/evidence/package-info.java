@@ -1,4 +1,4 @@
-/** Turns an uploaded bundle into this node's verdict: acknowledge, draw, open, verify. */
+/** Handles a job's evidence, from the uploaded bundle through sampling to this node's verdict. */
 @NullMarked
 package network.assay.oracle.node.evidence;
 

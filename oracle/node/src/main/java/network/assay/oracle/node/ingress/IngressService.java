@@ -23,8 +23,8 @@ import network.assay.oracle.node.evidence.EvidenceIntake;
 import network.assay.oracle.node.metrics.Metrics;
 
 /**
- * The public gRPC service for evidence. Every message that changes state must carry the signature
- * of a device that is registered on chain. Runs on virtual threads.
+ * The public gRPC service for evidence. Callers are not authenticated, but evidence is stored only
+ * if it is validly signed. Runs on virtual threads.
  */
 public final class IngressService extends OracleIngressGrpc.OracleIngressImplBase {
   /** The limit on concurrent uploads, each of which can hold 4 MiB of memory. */

@@ -23,8 +23,8 @@ import network.assay.oracle.node.store.CommitteeStore;
 import network.assay.oracle.node.store.EvidenceStore;
 
 /**
- * Builds this oracle's public view of a job. After the decision, the verdict, leaf and Merkle path
- * are the committee's, and can be checked against the chain.
+ * Builds this oracle's public view of a job. Once the committee has decided the job, the view has
+ * the committee's verdict and a Merkle proof that can be checked against the chain.
  */
 public final class JobViews {
   private final Transactions store;
@@ -45,7 +45,7 @@ public final class JobViews {
                     .build()));
   }
 
-  /** Adds the encrypted result once the committee has decided to pay for it, and never before. */
+  /** Returns the job's view, with the encrypted result only if the decided verdict pays for it. */
   public JobView withResult(long jobId) {
     JobView view = of(jobId);
     if (view.getCount() == 0
@@ -122,7 +122,7 @@ public final class JobViews {
         outcome.evidenceTree().path(i).forEach(sibling -> out.addPath(Wire.bytes(sibling)));
         byte[] leaf = row.leaf();
         if (leaf != null && !Merkle.leaf(leaf).equals(entry.leafHash())) {
-          out.clearLeaf(); // This node's leaf differs from the decided one.
+          out.clearLeaf(); // This node's evidence leaf differs from the committee's.
         }
       }
     }

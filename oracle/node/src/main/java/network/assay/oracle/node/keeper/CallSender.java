@@ -13,7 +13,7 @@ import network.assay.contracts.service.dispute.Retries;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends a call only if it would succeed and is worth its gas. Used by one thread. */
+/** Sends an upkeep transaction only if it would succeed and is worth its gas. Not thread-safe. */
 final class CallSender {
   /** The wei in one ETH, divided by the token base units in one dollar. */
   private static final BigInteger SCALE = BigInteger.TEN.pow(12);

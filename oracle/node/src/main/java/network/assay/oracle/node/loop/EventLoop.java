@@ -66,7 +66,6 @@ public final class EventLoop implements AutoCloseable {
     thread.start();
   }
 
-  /** Returns the monotonic time in milliseconds, which all timers use. */
   public static long monotonicMs() {
     return System.nanoTime() / 1_000_000;
   }
@@ -113,7 +112,7 @@ public final class EventLoop implements AutoCloseable {
     return halted.get();
   }
 
-  /** Returns the time since the last turn ended, by which a hung loop is detected. */
+  /** Returns the time since the last turn ended. Callers use it to detect a hung loop. */
   public long sinceLastTurnMs() {
     return monotonicMs() - lastTurnMs;
   }

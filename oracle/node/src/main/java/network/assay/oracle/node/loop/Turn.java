@@ -23,7 +23,7 @@ public final class Turn {
     return tx;
   }
 
-  /** Returns the turn's start in monotonic milliseconds, which are valid only on this node. */
+  /** Returns the turn's start time in milliseconds, on this process's monotonic clock. */
   public long nowMs() {
     return nowMs;
   }

@@ -60,7 +60,7 @@ public final class Metrics {
         .register(registry);
   }
 
-  /** Adds one to {@code assay_oracle_NAME_total}. */
+  /** Increments the counter {@code assay_oracle_NAME_total}. */
   public void count(String name) {
     counters.computeIfAbsent(name, this::counter).increment();
   }
@@ -122,12 +122,12 @@ public final class Metrics {
             .register(registry);
   }
 
-  /** Adds a duration to the histogram {@code assay_oracle_NAME}, which ends in {@code _seconds}. */
+  /** Records a duration in a histogram. The name must end in {@code _seconds}. */
   public void took(String name, long nanos) {
     timers.computeIfAbsent(name, this::timer).record(nanos, TimeUnit.NANOSECONDS);
   }
 
-  /** The gauges that every role exports. */
+  /** Returns the gauges that are common to oracles, coordinators and agents. */
   public RoleMetrics shared() {
     return new RoleMetrics(registry, "oracle");
   }

@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Reads the gas balance, stake and standing of the key twice a minute, and caches them. */
+/** Polls and caches this oracle's gas balance, stake and committee removal, twice a minute. */
 public final class AccountMonitor implements GasAllowance {
   private static final Logger LOG = LoggerFactory.getLogger(AccountMonitor.class);
 
   /** A snapshot older than this is treated as unknown. */
   private static final long STALE_MS = 300_000;
 
-  /** Consecutive polls with an unhealthy sender before it is reported, to ignore short outages. */
+  /** Failures of the transaction sender degrade health only after this many polls in a row. */
   private static final int TROUBLE_LOOKS = 3;
 
   /** The chain queries of one poll. Each may throw. */
@@ -146,7 +146,7 @@ public final class AccountMonitor implements GasAllowance {
     return last.filter(look -> System.currentTimeMillis() - look.atMs() < STALE_MS);
   }
 
-  /** The operator's vault credit, read now. Empty without an operator, or if the chain is down. */
+  /** Reads the operator's withdrawable balance. Empty if there is no operator or the read fails. */
   Optional<BigInteger> credit() {
     try {
       return last()
@@ -159,7 +159,7 @@ public final class AccountMonitor implements GasAllowance {
     }
   }
 
-  /** Uses the latest snapshot, so up to 30 seconds of spending can exceed the budget. */
+  /** Checks the daily gas budget. The snapshot may miss the last 30 seconds of spending. */
   @Override
   public Optional<String> closed() {
     return perDayMaxWei
@@ -172,7 +172,10 @@ public final class AccountMonitor implements GasAllowance {
                 + " (gas.perDayMaxGwei)");
   }
 
-  /** An allowance that ends at a share of today's budget, or of today's balance if that is less. */
+  /**
+   * Returns an allowance that closes once more than {@code percent} of today's gas funds are spent.
+   * The funds are the daily budget, or the balance plus today's spending if that is less.
+   */
   public GasAllowance share(int percent) {
     return () ->
         last()

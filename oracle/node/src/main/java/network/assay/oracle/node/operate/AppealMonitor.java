@@ -27,7 +27,7 @@ public final class AppealMonitor {
   /** The number of consecutive failed polls after which the appeals count as unknown. */
   private static final int TROUBLE_LOOKS = 3;
 
-  /** Decided appeals are rechecked every ten minutes: a reorganisation can change the panel. */
+  /** Decided appeals are rechecked every ten minutes, as a chain reorg can change the panel. */
   private static final int LOOKS_TO_ASK_AGAIN = 20;
 
   private final Supplier<List<VerdictChallenged>> challenges;

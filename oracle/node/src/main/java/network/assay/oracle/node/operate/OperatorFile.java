@@ -14,21 +14,20 @@ import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.node.error.OracleProblem;
 
 /**
- * The running node's URL and token: {@code operator.json} in the data folder, mode 600, new at
- * every start. A web page in a browser on the same machine can reach the port, but not the file.
+ * The running node's URL and access token, stored as {@code operator.json} (mode 600) in the data
+ * folder and rewritten at every start. The token keeps out web pages in a local browser, which can
+ * reach the port but cannot read the file.
  */
 public record OperatorFile(URI url, String token) {
   private static final String NAME = "operator.json";
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /** Generates a random token of 32 bytes, in hex. */
   public static String freshToken() {
     byte[] secret = new byte[32];
     RANDOM.nextBytes(secret);
     return Hex.encode(secret);
   }
 
-  /** Writes the file, replacing that of an earlier start. */
   public void write(Path dataFolder) {
     try {
       AtomicWriter.PRIVATE.write(dataFolder.resolve(NAME), Json.writePretty(this).getBytes(UTF_8));

@@ -213,7 +213,6 @@ public final class OperatorService {
   /** The request body of a reload: the peers from the configuration file. */
   public record Peers(List<OracleConfig.Peer> peers) {}
 
-  /** Replaces the configured peers. */
   PeerLinks.Change reload(Peers now) {
     return peers.reload(now.peers());
   }
@@ -221,7 +220,7 @@ public final class OperatorService {
   /**
    * Whether the node can be stopped without delaying any job.
    *
-   * @param why the reason, which is given also if stopping is safe
+   * @param why the reason why stopping is or is not safe
    * @param costs the effects of a stop on inference; absent in the response of an older node
    */
   public record Drained(
@@ -234,7 +233,10 @@ public final class OperatorService {
       return new Drained(draining, safeToStop, why, List.of(), false);
     }
 
-    /** Adds the costs but keeps safeToStop, as scripts wait for it and waiting lowers no cost. */
+    /**
+     * Returns a copy that lists how stopping would affect inference. It leaves safeToStop
+     * unchanged, because scripts wait for that flag and waiting would not reduce these effects.
+     */
     Drained with(StopCost cost) {
       String sales = cost.stopsSales() ? ", but sales of a model will stop" : "";
       return cost.costs().isEmpty()
