@@ -101,7 +101,7 @@ final class TpmBeside {
     return Optional.empty();
   }
 
-  /** Finds a TPMT_PUBLIC or a TPM2B_PUBLIC among the attachments. */
+  /** Finds the TPM's description of a key (TPMT_PUBLIC or TPM2B_PUBLIC) in the attachments. */
   static Optional<TpmPublic> publicArea(List<byte[]> attachments) {
     for (byte[] raw : attachments) {
       boolean sized =

@@ -7,15 +7,14 @@ import network.assay.oracle.verify.attest.x509.VerifyKey;
 /**
  * Parsed TPM evidence, independent of its input format.
  *
- * @param quotes the signed quotes; at least one, unless there is an HCL report
- * @param hcl Azure's paravisor report, which attests the key
- * @param hardware the VCEK or the TD quote that is needed to verify the HCL report
- * @param attestationKey the key's TPM public area
+ * @param quotes the signed quotes; at least one, unless {@code hcl} is present
+ * @param hcl the report of Azure's firmware inside the VM (the paravisor), which attests the key
+ * @param hardware the SNP certificate or the TDX quote that is needed to verify {@code hcl}
+ * @param attestationKey the TPM's description of the key that signed the quotes
  * @param plainKey a bare public key, whose usage restrictions are unknown
  * @param delivered the certificates embedded in the evidence itself
  * @param certificates candidate certificates of the key and its issuers, from all sources
- * @param eventLog the log of measured events
- * @param unread the name of a part that other verifiers check and this one cannot parse
+ * @param unread the name of an embedded hardware report whose format is not supported
  */
 record TpmEvidence(
     List<SignedQuote> quotes,
@@ -42,7 +41,7 @@ record TpmEvidence(
         Optional.empty());
   }
 
-  /** Returns a copy with a paravisor report and its VCEK or TD quote. */
+  /** Returns a copy with Azure's report and the SNP certificate or TDX quote that verifies it. */
   TpmEvidence vouched(Optional<HclReport> report, Optional<byte[]> beside) {
     return new TpmEvidence(
         quotes,
@@ -56,13 +55,13 @@ record TpmEvidence(
         unread);
   }
 
-  /** Returns a copy with the other parts that were embedded in the evidence. */
+  /** Returns a copy with the key, certificates, log and unsupported part found in the evidence. */
   TpmEvidence with(
       Optional<TpmPublic> key, List<byte[]> certs, Optional<byte[]> log, Optional<String> part) {
     return new TpmEvidence(quotes, hcl, hardware, key, plainKey, certs, certs, log, part);
   }
 
-  /** Returns a copy with the given certificates, and missing parts taken from attachments. */
+  /** Returns a copy with the given certificates. The other arguments fill only absent fields. */
   TpmEvidence beside(
       Optional<HclReport> report,
       Optional<TpmPublic> key,

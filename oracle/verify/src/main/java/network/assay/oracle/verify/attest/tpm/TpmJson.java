@@ -118,7 +118,7 @@ final class TpmJson {
     return leaves.stream().filter(kind).findFirst();
   }
 
-  /** Names a hardware report in an unsupported tool format, to be reported as unchecked. */
+  /** Returns the name of a field that holds a hardware report in an unsupported format, if any. */
   private Optional<String> unread() {
     for (JsonNode object : objects) {
       for (String name : object.propertyNames()) {

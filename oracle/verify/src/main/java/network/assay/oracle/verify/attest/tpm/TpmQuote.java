@@ -7,14 +7,12 @@ import network.assay.oracle.verify.attest.eventlog.HashAlgorithm;
 import network.assay.oracle.verify.attest.wire.ByteReader;
 
 /**
- * A big-endian TPMS_ATTEST structure of type quote.
+ * A parsed TPM quote, which is a big-endian TPMS_ATTEST structure.
  *
  * @param raw the signed bytes
  * @param signerName the TPM2B_NAME of the signing key
  * @param extraData the verifier's nonce
  * @param clockMillis the TPM's clock, which persists across resets and restarts
- * @param resets the TPM's reset count
- * @param restarts the TPM's restart count
  * @param firmware the vendor's firmware version
  * @param selections the selected PCRs by bank, in the order in which they were hashed
  * @param pcrDigest the hash of the selected PCR values
@@ -29,7 +27,10 @@ record TpmQuote(
     long firmware,
     List<Selection> selections,
     byte[] pcrDigest) {
-  /** TPM_GENERATED_VALUE. A restricted key never signs external data with this prefix. */
+  /**
+   * The prefix of data that the TPM itself generated (TPM_GENERATED_VALUE). An attestation key
+   * refuses to sign external data with this prefix, so quotes cannot be forged.
+   */
   static final long MAGIC = 0xff544347L;
 
   private static final int TYPE_QUOTE = 0x8018;
@@ -45,7 +46,6 @@ record TpmQuote(
    */
   record Selection(HashAlgorithm bank, List<Integer> pcrs) {}
 
-  /** Returns whether the bytes start with TPM_GENERATED_VALUE. */
   static boolean looksLike(byte[] raw) {
     return raw.length > 6
         && (raw[0] & 0xff) == 0xff

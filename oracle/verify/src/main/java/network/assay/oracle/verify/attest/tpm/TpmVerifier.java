@@ -43,7 +43,6 @@ public final class TpmVerifier implements FamilyVerifier {
     this(hardware, new LinkCache(256));
   }
 
-  /** Creates a verifier that uses the given cache of verified certificate signatures. */
   public TpmVerifier(List<FamilyVerifier> hardware, LinkCache links) {
     this.hardware = List.copyOf(hardware);
     this.links = links;
@@ -124,7 +123,10 @@ public final class TpmVerifier implements FamilyVerifier {
     registers(claims, facts, read);
   }
 
-  /** Returns the evidence's attestation key, else the certificates' keys, else a bare key. */
+  /**
+   * Returns the keys that may have signed the quotes. It uses the first available source: the
+   * evidence's attestation key, the leaf certificates, or a bare public key.
+   */
   private static List<VerifyKey> keys(TpmEvidence read, List<Cert> certs) {
     if (read.key().isPresent()) {
       return List.of(read.key().get());
@@ -171,7 +173,7 @@ public final class TpmVerifier implements FamilyVerifier {
         "a bank of SHA-256 or stronger");
   }
 
-  /** One bank of one quote. */
+  /** The PCR values of one quote for one hash algorithm (a TPM "bank"). */
   private record Bank(SignedQuote quote, HashAlgorithm bank) {
     Map<Integer, byte[]> pcrs() {
       return quote.pcrs(bank);
@@ -184,7 +186,10 @@ public final class TpmVerifier implements FamilyVerifier {
     return all;
   }
 
-  /** Selects the SHA-256 bank, which allow-lists use, or else any quoted bank except SHA-1. */
+  /**
+   * Selects the SHA-256 PCRs, because policies list SHA-256 values. If none are quoted, selects the
+   * PCRs of any other hash algorithm except SHA-1.
+   */
   private static Optional<Bank> strongest(TpmEvidence read) {
     List<Bank> all = banks(read);
     return all.stream()
@@ -208,7 +213,7 @@ public final class TpmVerifier implements FamilyVerifier {
     claims.check("nonce", same && want.length > 0, got.toString(), Hashes.hex(want));
   }
 
-  /** Compares the expected report data with extraData, a bare quote's only guest-chosen field. */
+  /** Checks the expected report data against extraData, the only quote field that a guest sets. */
   private static void reportData(Claims claims, TpmEvidence read, Expectations expectations) {
     if (expectations.reportData().isPresent() && !read.quotes().isEmpty()) {
       byte[] got = read.quotes().getFirst().quote().extraData();
@@ -251,7 +256,7 @@ public final class TpmVerifier implements FamilyVerifier {
             bank -> RegisterChecks.pcrs(claims, log, bank.bank(), bank.pcrs()),
             () -> claims.missing("eventlog", "registers to compare the log with"));
     for (Bank bank : banks(read)) {
-      // A log is invalid unless it replays correctly in every quoted bank that it covers.
+      // The log must also reproduce the quoted PCRs for its other hash algorithms.
       boolean other = strongest(read).filter(bank::equals).isEmpty();
       if (other && log.algorithms().contains(bank.bank())) {
         claims.check(

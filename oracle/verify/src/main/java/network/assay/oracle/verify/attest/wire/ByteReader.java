@@ -13,11 +13,7 @@ public final class ByteReader {
   private final String what;
   private int position;
 
-  /**
-   * A reader of a whole array.
-   *
-   * @param what the structure's name, for messages
-   */
+  /** Creates a reader of the whole array, named {@code what} in error messages. */
   public ByteReader(byte[] bytes, String what) {
     this(bytes, 0, bytes.length, what);
   }
@@ -44,18 +40,15 @@ public final class ByteReader {
     return bytes[position] & 0xff;
   }
 
-  /** One byte, unsigned. */
   public int u8() {
     need(1);
     return bytes[position++] & 0xff;
   }
 
-  /** Two bytes, little-endian. */
   public int u16le() {
     return (int) little(2);
   }
 
-  /** Four bytes, little-endian. */
   public long u32le() {
     return little(4);
   }
@@ -65,12 +58,10 @@ public final class ByteReader {
     return little(8);
   }
 
-  /** Two bytes, big-endian. */
   public int u16be() {
     return (int) big(2);
   }
 
-  /** Four bytes, big-endian. */
   public long u32be() {
     return big(4);
   }
@@ -80,7 +71,7 @@ public final class ByteReader {
     return big(8);
   }
 
-  /** A copy of the next {@code length} bytes. */
+  /** Reads the next {@code length} bytes into a new array. */
   public byte[] bytes(long length) {
     need(length);
     byte[] copy = Arrays.copyOfRange(bytes, position, position + (int) length);

@@ -166,12 +166,11 @@ public final class Cert {
     return commonName(issuer);
   }
 
-  /** First moment of validity. */
   public Instant notBefore() {
     return notBefore;
   }
 
-  /** Last moment of validity. */
+  /** Returns the end of the validity period, inclusive. */
   public Instant notAfter() {
     return notAfter;
   }
@@ -205,7 +204,7 @@ public final class Cert {
     return extensions.pathLen;
   }
 
-  /** First byte of the keyUsage bits ({@link #KEY_CERT_SIGN} …); -1 where there is none. */
+  /** Returns the keyUsage flags, such as {@link #KEY_CERT_SIGN}, or -1 without that extension. */
   public int keyUsage() {
     return extensions.keyUsage;
   }
@@ -245,7 +244,7 @@ public final class Cert {
     return commonName() + " (" + sha256().substring(0, 16) + "…)";
   }
 
-  /** The bytes of a well-formed name: sets of pairs of a type and one value. */
+  /** Validates the structure of an X.509 name and returns its DER encoding. */
   private static byte[] name(Der sequence) {
     while (!sequence.atEnd()) {
       Der set = sequence.read(Der.SET);
@@ -274,11 +273,13 @@ public final class Cert {
     return found;
   }
 
-  /** The certificate's parsed extensions. */
   private static final class Extensions {
     private static final Set<String> UNDERSTOOD = Set.of("2.5.29.15", "2.5.29.19", "2.5.29.37");
 
-    /** Name and policy constraints bind even if they are not critical, and are not implemented. */
+    /**
+     * The OIDs of the unsupported name and policy constraints. They are treated as unknown critical
+     * extensions even if they are not marked critical, because they must not be ignored.
+     */
     private static final Set<String> CONSTRAINTS = Set.of("2.5.29.30", "2.5.29.33", "2.5.29.36");
 
     private final Map<String, byte[]> values = new LinkedHashMap<>();

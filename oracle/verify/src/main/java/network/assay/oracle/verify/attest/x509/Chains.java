@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Chains {
 
-  /** NVIDIA's chains have five certificates, Nitro's four or five. */
+  /** The maximum number of certificates in a chain. NVIDIA's and AWS Nitro's have about five. */
   public static final int LENGTH_MAX = 8;
 
   /** Limits the signature checks when many certificates share a subject name. */
@@ -24,7 +24,6 @@ public final class Chains {
 
   private Chains() {}
 
-  /** The result of validating a certificate chain. */
   public sealed interface Result permits Valid, Invalid {}
 
   /**

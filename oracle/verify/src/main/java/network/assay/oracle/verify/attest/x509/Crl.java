@@ -10,10 +10,12 @@ import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.Hashes;
 import org.jspecify.annotations.Nullable;
 
-/** One parsed revocation list, v2 and complete (RFC 5280, 5). May be shared by threads. */
+/** A parsed X.509 v2 revocation list (RFC 5280, 5), not a delta list. It is thread-safe. */
 public final class Crl {
 
-  /** Intel's longest list has some 60 entries; 1 MB holds 25,000. */
+  /**
+   * The nominal size limit, about 25,000 entries. Input may be twice as large, to allow for PEM.
+   */
   public static final int BYTES_MAX = 1 << 20;
 
   private static final Set<String> UNDERSTOOD = Set.of("2.5.29.20", "2.5.29.35");
@@ -148,7 +150,6 @@ public final class Crl {
     return revoked.size();
   }
 
-  /** Whether the list names this serial number. */
   public boolean revokes(BigInteger serial) {
     return revoked.contains(serial);
   }

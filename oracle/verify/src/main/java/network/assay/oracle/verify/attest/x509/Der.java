@@ -47,7 +47,6 @@ public final class Der {
     return new Der(bytes, from, from, to);
   }
 
-  /** Whether everything was read. */
   public boolean atEnd() {
     return at == to;
   }
@@ -120,7 +119,7 @@ public final class Der {
     return oid.dotted();
   }
 
-  /** Reads an OID as its bytes: cheaper to compare than its dotted form. */
+  /** Reads an OID's encoded bytes, which are cheaper to compare than the dotted form. */
   public byte[] oidBytes() {
     return read(OID).contents();
   }
@@ -208,7 +207,7 @@ public final class Der {
     return read(OCTET_STRING).contents();
   }
 
-  /** Reads a bit string of whole bytes. */
+  /** Reads a bit string, whose length must be a multiple of 8 bits. */
   public byte[] bits() {
     Der string = read(BIT_STRING);
     if (string.length() < 1 || bytes[string.from] != 0) {
@@ -217,17 +216,17 @@ public final class Der {
     return Arrays.copyOfRange(bytes, string.from + 1, string.to);
   }
 
-  /** This element's contents. */
+  /** Returns a copy of this element's bytes, without its tag and length. */
   public byte[] contents() {
     return Arrays.copyOfRange(bytes, from, to);
   }
 
-  /** This element with its header. */
+  /** Returns a copy of this element's bytes, including its tag and length. */
   public byte[] element() {
     return Arrays.copyOfRange(bytes, header, to);
   }
 
-  /** This element's own tag. */
+  /** Returns the tag of the element that this reader covers, not of the next child element. */
   public int tag() {
     return bytes[header] & 0xff;
   }
@@ -247,7 +246,6 @@ public final class Der {
     return to - from;
   }
 
-  /** One byte of the contents. */
   public int byteAt(int index) {
     return bytes[java.util.Objects.checkIndex(index, to - from) + from] & 0xff;
   }

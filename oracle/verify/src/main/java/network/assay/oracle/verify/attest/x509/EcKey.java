@@ -15,7 +15,7 @@ import org.bouncycastle.math.ec.ECPoint;
  */
 public final class EcKey implements VerifyKey {
 
-  /** The curves, with their order and field size. */
+  /** The supported elliptic curves. */
   public enum Curve {
     P256("1.2.840.10045.3.1.7", "secp256r1", 32),
     P384("1.3.132.0.34", "secp384r1", 48),

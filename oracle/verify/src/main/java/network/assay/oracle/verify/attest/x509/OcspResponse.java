@@ -40,13 +40,12 @@ public final class OcspResponse {
     "unauthorized"
   };
 
-  /** The result of checking a response for one certificate. */
   public enum Status {
-    /** Signed, fresh, and the certificate is not revoked. */
+    /** The response is validly signed and current, and the certificate is not revoked. */
     GOOD,
-    /** Signed, and the certificate is revoked. */
+    /** The response is validly signed, and the certificate is revoked. */
     REVOKED,
-    /** Signed, and the responder does not know the certificate. */
+    /** The response is validly signed, but the responder does not know the certificate. */
     UNKNOWN,
     /** The response is validly signed but has expired. */
     STALE,
@@ -123,7 +122,7 @@ public final class OcspResponse {
     return new OcspResponse(der);
   }
 
-  /** Whether bytes begin like a response: a sequence whose first element is an enumeration. */
+  /** Returns whether the bytes start like an OCSP response, without validating the rest. */
   public static boolean looksLike(byte[] der) {
     try {
       return der.length > 4
@@ -257,9 +256,8 @@ public final class OcspResponse {
   /**
    * Validates the response and returns the status of a certificate.
    *
-   * @param issuer the certificate's issuer; it or a delegated responder must have signed
-   * @param asked the request's nonce, which the response must echo; empty for a shared response
-   *     that was fetched without one
+   * @param issuer the certificate's issuer, which must sign the response or delegate that
+   * @param asked the nonce that the response must echo; empty if the request had no nonce
    */
   public Answer judge(Cert cert, Cert issuer, Optional<byte[]> asked, Instant at) {
     if (responseStatus != 0 || basic.length == 0) {
@@ -305,7 +303,7 @@ public final class OcspResponse {
     return new Answer(status, got, want, until);
   }
 
-  /** Checks the nonce, which should be an OCTET STRING but which some responders echo raw. */
+  /** Whether the response's nonce equals {@code asked}, raw or wrapped in an OCTET STRING. */
   private boolean echoes(byte[] asked) {
     if (nonce == null || asked.length == 0) {
       return false;
@@ -348,7 +346,7 @@ public final class OcspResponse {
         && signer.key().verifies(by, basic, signedFrom, signedTo, signature);
   }
 
-  /** The response names its signer by subject, or by the SHA-1 of its key as an octet string. */
+  /** Whether the response names this certificate as its signer, by subject or by key hash. */
   private boolean isResponder(Cert signer) {
     if (responderId.length != 22 || responderId[0] != Der.OCTET_STRING || responderId[1] != 20) {
       return Arrays.equals(responderId, signer.subject());

@@ -18,7 +18,7 @@ public final class Pem {
     return blocks(pemOrDer, "CERTIFICATE", countMax);
   }
 
-  /** One revocation list as DER: from PEM or DER. */
+  /** Returns the DER encoding of the single revocation list in PEM or DER input. */
   public static byte[] crl(byte[] pemOrDer) {
     List<byte[]> blocks = blocks(pemOrDer, "X509 CRL", 1);
     if (blocks.isEmpty()) {

@@ -71,7 +71,7 @@ public sealed interface VerifyKey permits EcKey, VerifyKey.Rsa, VerifyKey.Ed2551
     return rsa;
   }
 
-  /** An RSA key; PKCS #1 v1.5 and PSS (RFC 8017). */
+  /** An RSA key that verifies PKCS #1 v1.5 and PSS signatures (RFC 8017). */
   final class Rsa implements VerifyKey {
     private final RSAKeyParameters key;
 
@@ -155,7 +155,7 @@ public sealed interface VerifyKey permits EcKey, VerifyKey.Rsa, VerifyKey.Ed2551
     }
   }
 
-  /** An Ed25519 key (RFC 8032). Only tokens use one; no vendor's certificates do. */
+  /** An Ed25519 key (RFC 8032), for signed attestation tokens. Certificates cannot use it. */
   final class Ed25519 implements VerifyKey {
     private static final int SIGNATURE_BYTES = 64;
     private final Ed25519PublicKeyParameters key;
@@ -192,7 +192,6 @@ public sealed interface VerifyKey permits EcKey, VerifyKey.Rsa, VerifyKey.Ed2551
       return false;
     }
 
-    /** Whether the signature is this key's over these bytes. */
     @CheckReturnValue
     public boolean verifies(byte[] data, byte[] signature) {
       if (signature.length != SIGNATURE_BYTES) {

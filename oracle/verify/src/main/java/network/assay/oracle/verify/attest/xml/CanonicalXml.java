@@ -12,8 +12,9 @@ import network.assay.oracle.verify.attest.AttestException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes inclusive (1.0, 1.1) and exclusive (1.0) canonical XML, without comments. Versions 1.0 and
- * 1.1 differ only in how they treat xml: attributes of omitted ancestors, which are refused.
+ * Writes inclusive (1.0, 1.1) and exclusive (1.0) canonical XML, without comments. An element is
+ * refused if one of its ancestors has an "xml:" attribute, because versions 1.0 and 1.1 treat such
+ * attributes differently. The versions are otherwise the same.
  */
 public final class CanonicalXml {
 

@@ -57,7 +57,8 @@ public final class XmlElement {
   }
 
   /**
-   * Returns a prefix's namespace. An unbound prefix gives null, and an unbound default gives "".
+   * Returns the namespace URI of a prefix. If the prefix is not declared, returns null, or "" for
+   * the empty prefix.
    */
   @Nullable String resolve(String wanted) {
     for (XmlElement at = this; at != null; at = at.parent) {
@@ -104,7 +105,7 @@ public final class XmlElement {
     return uri == null ? "" : uri;
   }
 
-  /** Whether this is the element of that name in that namespace. */
+  /** Whether this element has the given namespace URI and local name. */
   public boolean is(String uri, String name) {
     return local.equals(name) && uri().equals(uri);
   }
@@ -124,7 +125,6 @@ public final class XmlElement {
     return Optional.empty();
   }
 
-  /** Child elements, in order. */
   public List<XmlElement> elements() {
     List<XmlElement> found = new ArrayList<>();
     for (Object child : children) {
@@ -135,7 +135,7 @@ public final class XmlElement {
     return found;
   }
 
-  /** Child elements of that name in that namespace, in order. */
+  /** Returns the child elements with the given namespace URI and local name, in order. */
   public List<XmlElement> elements(String uri, String name) {
     List<XmlElement> found = new ArrayList<>();
     for (Object child : children) {

@@ -22,7 +22,6 @@ import network.assay.oracle.verify.attest.xml.CanonicalXml.Method;
  */
 public record XmlSignature(
     boolean digestHolds, byte[] signed, String hash, byte[] value, List<byte[]> certificates) {
-  /** XML Signature's namespace. */
   public static final String NAMESPACE = "http://www.w3.org/2000/09/xmldsig#";
 
   private static final String ENVELOPED = NAMESPACE + "enveloped-signature";
