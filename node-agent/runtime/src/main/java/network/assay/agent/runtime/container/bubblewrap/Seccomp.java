@@ -42,7 +42,7 @@ final class Seccomp {
   /** A CPU architecture's audit code, and its numbers for clone, ioctl and the denied calls. */
   private record Machine(int audit, int cloneCall, int ioctlCall, List<Integer> refused) {}
 
-  /** Denied calls with one number on all architectures: io_uring and the new mount API. */
+  /** The denied system calls whose numbers are the same everywhere: io_uring and the mount API. */
   private static final List<Integer> COMMON =
       List.of(425, 426, 427, 428, 429, 430, 431, 432, 433, 442);
 

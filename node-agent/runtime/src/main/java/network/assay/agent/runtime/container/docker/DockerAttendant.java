@@ -93,7 +93,6 @@ final class DockerAttendant implements AutoCloseable {
     }
   }
 
-  /** Samples the counters, unless the last sample is less than 50 ms old. */
   void look() {
     long nowNs = System.nanoTime();
     if (nowNs - sampledNs < SAMPLE_NS && sampledNs != 0) {
@@ -115,7 +114,7 @@ final class DockerAttendant implements AutoCloseable {
     return log.awaitEnd(0);
   }
 
-  /** Completes the log after the exit, if necessary with a request without follow mode. */
+  /** Waits for the log after the exit. If the stream does not end, fetches the whole log again. */
   void awaitLog() throws IOException, InterruptedException {
     if (log.awaitEnd(LOG_END_MS) || Files.size(file) > logBytesMax) {
       return;

@@ -137,7 +137,10 @@ public final class DockerEngine implements Engine {
     }
   }
 
-  /** Compares the layers, because with containerd's store the image id is not the config digest. */
+  /**
+   * Checks that Docker loaded the expected image, by comparing its layers. The image id cannot be
+   * used, because with containerd's image store it is not the config digest.
+   */
   private void requireSame(OciImage image, String name) throws ImageRefusedException {
     List<String> want = new ArrayList<>();
     image.configuration().path("rootfs").path("diff_ids").forEach(id -> want.add(id.asString("")));
@@ -183,7 +186,10 @@ public final class DockerEngine implements Engine {
     }
   }
 
-  /** Checks the devices inside the container, because the API may ignore unknown requests. */
+  /**
+   * Returns a message if a requested device is missing inside the container. The check is needed
+   * because Docker may silently ignore a device request.
+   */
   private Optional<String> missing(ContainerSpec spec, long pid) throws IOException {
     if (spec.devices().isEmpty()) {
       return Optional.empty();
@@ -325,7 +331,7 @@ public final class DockerEngine implements Engine {
     }
   }
 
-  /** Kills the container, and ignores errors if it is not running. Engines differ in those. */
+  /** Kills the container. An error is ignored if the container is no longer running. */
   private void kill(String id) {
     try {
       docker.killContainerCmd(id).withSignal("KILL").exec();

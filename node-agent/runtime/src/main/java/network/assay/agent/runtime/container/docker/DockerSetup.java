@@ -32,8 +32,8 @@ import network.assay.agent.runtime.container.host.ProcessLimits;
 import network.assay.agent.runtime.container.host.RunFolder;
 
 /**
- * The client of a Docker engine, the result of checking that engine, and our limits in Docker's
- * format.
+ * A Docker client, and the result of checking that Docker can run jobs safely. This class also
+ * converts a job's limits to Docker's format.
  *
  * @param unfit why the engine cannot run jobs, or empty if it can
  */
@@ -42,7 +42,7 @@ public record DockerSetup(DockerClient client, Optional<String> unfit, String de
   public static final String USER = "assay";
   private static final long OPEN_FILES_MAX = 1_024;
 
-  /** The nproc limit is per user, across all containers. The cgroup sets the real limit. */
+  /** A generous nproc limit, because it is shared by all containers. Cgroups limit each job. */
   private static final long PROCESSES_MAX = 32_768;
 
   private static final int SHOWN_MAX = 500;
@@ -144,7 +144,7 @@ public record DockerSetup(DockerClient client, Optional<String> unfit, String de
         .withLogConfig(
             new LogConfig(
                 LogConfig.LoggingType.JSON_FILE,
-                // Docker's log format adds overhead, but its file needs a limit too.
+                // Limit Docker's own log file too, with room for its JSON overhead.
                 Map.of("max-size", (8L * limits.logBytesMax() + (1 << 20)) + "b")))
         .withBinds(
             Arrays.asList(
@@ -154,7 +154,6 @@ public record DockerSetup(DockerClient client, Optional<String> unfit, String de
                 new Bind(folder.tmp().toString(), new Volume("/tmp"), AccessMode.rw)));
   }
 
-  /** Returns Docker's error message, truncated for display. */
   static String said(DockerException e) {
     String all = String.valueOf(e.getMessage()).strip();
     return all.length() > SHOWN_MAX ? all.substring(0, SHOWN_MAX) + "…" : all;

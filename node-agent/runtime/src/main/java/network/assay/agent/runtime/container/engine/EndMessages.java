@@ -9,7 +9,7 @@ import network.assay.contracts.protocol.FileNames;
 
 /** Builds the messages that explain why a container ended, including any limit that it hit. */
 public final class EndMessages {
-  /** How runc, podman and Docker reject a command, a working directory, a user or a mount. */
+  /** Matches the errors of runc, podman and Docker for a bad command, directory, user or mount. */
   private static final Pattern ABOUT_THE_JOB =
       Pattern.compile(
           String.join(
@@ -24,7 +24,10 @@ public final class EndMessages {
 
   private EndMessages() {}
 
-  /** Whether an engine blames the job. {@code ControlRuns} must still rule out the host. */
+  /**
+   * Returns whether the engine's error message points to a mistake in the job. {@code ControlRuns}
+   * must still check that the host is not the cause.
+   */
   public static boolean isAboutTheJob(String complaint) {
     return ABOUT_THE_JOB.matcher(complaint).find();
   }

@@ -18,7 +18,7 @@ import network.assay.contracts.protocol.ContainerFeature;
 
 /**
  * The operations that differ between container engines. A started container keeps running without
- * the agent. Its log is piped to {@link RunFolder#log}, up to one byte past the limit.
+ * the agent. Its log is written to {@link RunFolder#log}.
  */
 public interface Engine {
 
@@ -33,31 +33,31 @@ public interface Engine {
     return Set.of();
   }
 
-  /** Present if the provider rents out machines. */
+  /** Returns access to rented containers, or empty if the provider offers no rentals. */
   default Optional<RentedMachines> machines() {
     return Optional.empty();
   }
 
-  /** Present if the provider rents out machines. */
+  /** Returns the manager of rentals' disks, or empty if the provider offers no rentals. */
   default Optional<RentalDisks> disks() {
     return Optional.empty();
   }
 
-  /** Returns the host's user id to which a container's root user is mapped. */
+  /** Returns the host user id that must own a container's writable directories. */
   int owner();
 
-  /** Whether starting waits for a scheduler. That wait is not part of the job's run time. */
+  /** Returns whether a start waits for a scheduler. The wait does not count as run time. */
   default boolean schedules() {
     return false;
   }
 
-  /** The engine's name for an image that it has loaded already. */
+  /** Returns the engine's name for the image, or empty if the image is not loaded yet. */
   Optional<String> cached(ImageDigest digest)
       throws SandboxException, IOException, InterruptedException;
 
   /**
-   * Loads a verified image, and returns the engine's name for it. The image's folder is on disk and
-   * takes temporary files too.
+   * Loads a verified image, and returns the engine's name for it. The engine may write temporary
+   * files to the image's folder.
    */
   String load(ImageDigest digest, OciImage image)
       throws ImageRefusedException, SandboxException, IOException, InterruptedException;
@@ -73,19 +73,19 @@ public interface Engine {
   /** Returns the host pid of the container's first process, or empty if it is not running. */
   OptionalLong pid(RunFolder folder) throws SandboxException, IOException, InterruptedException;
 
-  /** The first process of the job's own command, or 0. */
+  /** Returns the host pid of the job's own command, or 0 if it is not running. */
   default long commandPid(RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
     return pid(folder).orElse(0);
   }
 
-  /** Starts and restarts the services of a run that has been started or resumed. */
+  /** Begins to supervise a started or resumed run, which starts and restarts its services. */
   default Supervision supervise(ContainerSpec spec, RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
     return () -> {};
   }
 
-  /** The supervision of a run's services. Finishing it leaves the job running and resumable. */
+  /** A handle that ends the supervision of a run's services. The job itself keeps running. */
   interface Supervision {
     void finish() throws SandboxException, IOException, InterruptedException;
   }
@@ -107,7 +107,7 @@ public interface Engine {
   /** Returns the runs of all containers that are labelled with this agent's journal id. */
   Set<RunId> mine() throws SandboxException, IOException, InterruptedException;
 
-  /** A callback that runs after a container is created, before the consumer's code starts. */
+  /** A callback that receives the pid of a newly created container, to set up its network. */
   @FunctionalInterface
   interface Gate {
     void made(long pid) throws SandboxException, IOException, InterruptedException;
@@ -124,7 +124,6 @@ public interface Engine {
     record DeviceMissing(String why) implements Launch {}
   }
 
-  /** The current state of a container. */
   sealed interface State {
     record Running() implements State {}
 

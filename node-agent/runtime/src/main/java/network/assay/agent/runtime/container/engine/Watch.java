@@ -24,7 +24,7 @@ public final class Watch {
 
   private final long beganNs;
 
-  /** A resumed run may have lost its container, which only a thorough check shows. */
+  /** Whether the run was resumed. If so, the first poll asks the engine if the container exists. */
   private final boolean isResumed;
 
   private Watch(long beganNs, boolean isResumed) {
@@ -32,7 +32,6 @@ public final class Watch {
     this.isResumed = isResumed;
   }
 
-  /** Returns a watch for a run that starts now. */
   public static Watch begun() {
     return new Watch(System.nanoTime(), false);
   }
@@ -110,7 +109,7 @@ public final class Watch {
     }
     Optional<EndReason> reason = Optional.empty();
     ContainerLimits limits = spec.limits();
-    // A rental can be extended, so only its payment ends it.
+    // Rentals have no fixed time limit: they end when their paid time runs out.
     if (elapsedMs() > limits.timeMs() && !spec.options().has(ContainerFeature.RENTAL)) {
       reason = Optional.of(EndReason.TIMED_OUT);
     } else if (!spec.options().has(ContainerFeature.FULL_RESULT)

@@ -23,7 +23,7 @@ import org.yaml.snakeyaml.error.YAMLException;
  * driver's tools write, for example {@code nvidia-ctk cdi generate}.
  */
 public final class Cdi {
-  /** The kind of the CDI files that the agent writes for its own runs. */
+  /** The {@code kind} field of the CDI files that the agent writes for its own runs. */
   public static final String RUN_KIND = "network.assay/run";
 
   private static final int FILE_BYTES_MAX = 4 << 20;
@@ -63,7 +63,9 @@ public final class Cdi {
     return names;
   }
 
-  /** A device's entry, and the file around it, whose edits apply to all its devices. */
+  /**
+   * A device's entry, and the CDI file that lists it. The file's edits apply to all its devices.
+   */
   private record Device(Map<?, ?> spec, Map<?, ?> entry) {}
 
   private static Optional<Device> find(List<Map<?, ?>> specs, String name) {
@@ -115,7 +117,7 @@ public final class Cdi {
     return nodes;
   }
 
-  /** The nodes of a device, without those that it shares with the others of its file. */
+  /** Returns the device nodes of this device alone, without those that its CDI file adds to all. */
   public List<Node> ownNodes(String name) throws IOException {
     return find(specs(), name).map(device -> nodes(device.entry())).orElse(List.of());
   }

@@ -87,8 +87,8 @@ public final class Commands {
   }
 
   /**
-   * The same command with its arguments in UTF-8. Java encodes them in the locale's character set,
-   * so in any other locale they are escaped here and restored by a shell.
+   * Wraps a command so that the program receives its arguments in UTF-8. Java encodes arguments in
+   * the locale's character set. If that is not UTF-8, they are escaped and a shell restores them.
    */
   public static List<String> inUtf8(List<String> command) {
     if (UTF_8.name().equals(System.getProperty("sun.jnu.encoding"))
@@ -135,7 +135,7 @@ public final class Commands {
 
   private static final java.io.File NOTHING = new java.io.File("/dev/null");
 
-  /** Reads to the end on a platform thread, because a virtual one may find no free carrier. */
+  /** Drains the stream on a platform thread, because a virtual thread may find no free carrier. */
   private static Future<byte[]> collect(InputStream in) {
     FutureTask<byte[]> task =
         new FutureTask<>(() -> {

@@ -85,7 +85,7 @@ public record ContainerHome(
         real, Files.readString(file), imageFolders, imageBytesMax, cacheBytesMax);
   }
 
-  /** The image folder of {@code ControlRuns}. */
+  /** Returns the folder for the image of {@code ControlRuns}, whose containers test the host. */
   public Path controlImages() {
     return state.resolve("control-images");
   }

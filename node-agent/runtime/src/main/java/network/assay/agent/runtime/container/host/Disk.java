@@ -25,7 +25,9 @@ public final class Disk {
 
   private Disk() {}
 
-  /** Creates and mounts the disk. {@code owner} owns its {@code out} and {@code tmp}. */
+  /**
+   * Creates and mounts the disk, with folders {@code out} and {@code tmp} owned by that user id.
+   */
   public static void mount(RunFolder folder, ContainerLimits limits, int owner)
       throws SandboxException, InterruptedException, IOException {
     if (isMounted(folder.disk())) {
@@ -127,7 +129,7 @@ public final class Disk {
     }
   }
 
-  /** ext4 refuses a large write while up to 2 MiB are still free. */
+  /** Returns whether the disk is almost full. ext4 can refuse a write with 2 MiB still free. */
   private static boolean lacksBytes(RunFolder folder) {
     File disk = folder.disk().toFile();
     return disk.getUsableSpace() < Math.min(disk.getTotalSpace() / 8, 2 << 20);
@@ -152,7 +154,6 @@ public final class Disk {
     Files.deleteIfExists(folder.diskImage());
   }
 
-  /** Unmounts whatever is mounted at this path. */
   public static void unmount(Path path) throws SandboxException, InterruptedException, IOException {
     if (isMounted(path)
         && !Commands.run(Map.of(), COMMAND_TIMEOUT, List.of("umount", path.toString())).ok()) {

@@ -27,7 +27,7 @@ public final class Logs {
   private static final int COMPLAINT_BYTES_MAX = 2_000;
   private static final long DROP_TIMEOUT_NS = 20_000_000_000L;
 
-  /** Changes to the run's folder first, because conmon leaves files in its working directory. */
+  /** Runs the command in the run's folder, because podman's conmon leaves files where it starts. */
   private static final String START = "cd \"${pipe%/*}\" && exec \"$@\" >\"$pipe\" 2>&1 </dev/null";
 
   private Logs() {}
@@ -59,9 +59,9 @@ public final class Logs {
   }
 
   /**
-   * Waits until the log has all that an ended container wrote.
+   * Waits until all output of an exited container has been copied to the log.
    *
-   * @return false if its pipe is still open after {@link #END_TIMEOUT}
+   * @return false if the log's pipe is still open after {@link #END_TIMEOUT}
    */
   public static boolean awaitEnd(RunFolder folder) throws SandboxException, InterruptedException {
     List<String> wait =
@@ -87,7 +87,7 @@ public final class Logs {
         : Optional.empty();
   }
 
-  /** Waits for the engine's own output of this length, and clears it before the job starts. */
+  /** Waits until the engine has written this many bytes to the log, and then empties the log. */
   public static void drop(Path log, int bytes) throws IOException, InterruptedException {
     long endNs = System.nanoTime() + DROP_TIMEOUT_NS;
     while (!Files.exists(log) || Files.size(log) < bytes) {
@@ -120,7 +120,7 @@ public final class Logs {
     return new ContainerOutcome.Log(hasher.length(), cut, hasher.root());
   }
 
-  /** What an engine wrote to the log of a container that it could not start. */
+  /** Returns the engine's error message from the log of a container that failed to start. */
   public static String complaint(RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
     boolean _ = awaitEnd(folder);
@@ -129,7 +129,7 @@ public final class Logs {
     }
     try (InputStream in = Files.newInputStream(folder.log())) {
       String text = new String(in.readNBytes(COMPLAINT_BYTES_MAX), UTF_8);
-      // Podman prints the id of each service that it has initialized, and may quote a NUL.
+      // Remove NUL characters and the container ids that podman prints for its services.
       return text.replaceAll("(?m)^[0-9a-f]{64}\n|\0", "").strip();
     }
   }

@@ -61,7 +61,7 @@ public record RunFolder(RunId run, Path path) {
     return disk().resolve("tmp");
   }
 
-  /** The named volumes. A rental's snapshots hold this folder. */
+  /** The directory of the run's named volumes, which a rental's snapshots back up. */
   public Path volumes() {
     return disk().resolve("volumes");
   }
@@ -76,12 +76,12 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("disk-full");
   }
 
-  /** Podman's folders that are moved to the run's disk, one on each line. */
+  /** A file that lists the podman layer directories moved to the run's disk, one per line. */
   public Path layers() {
     return path.resolve(LAYERS);
   }
 
-  /** Holds the container's network namespace, where it has an open network. */
+  /** The bind mount of the container's network namespace, if the run has an open network. */
   public Path netns() {
     return path.resolve("netns");
   }
@@ -106,12 +106,12 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("snapshots");
   }
 
-  /** The size of the volume's files. */
+  /** A file with the total size in bytes of a rental's volume. */
   public Path volumeBytes() {
     return path.resolve("volume-bytes");
   }
 
-  /** Exists from a rental's start until its volume's last snapshot. */
+  /** A marker file that exists from a rental's start until its final snapshot. */
   public Path unsaved() {
     return path.resolve("unsaved");
   }
@@ -121,7 +121,7 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("restic-lock");
   }
 
-  /** A warning, if an older snapshot than the newest was restored. */
+  /** A file with warnings for the consumer, for example that an older snapshot was restored. */
   public Path restored() {
     return path.resolve("restored");
   }
@@ -130,7 +130,7 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("log");
   }
 
-  /** Locked by the process that copies the pipe to the log. */
+  /** The lock file that is held while the container's output is being copied to the log. */
   Path logLock() {
     return path.resolve("log.lock");
   }
@@ -144,22 +144,22 @@ public record RunFolder(RunId run, Path path) {
     return path.resolve("engine-id");
   }
 
-  /** Holds the main service's container id, if the first container only holds the namespaces. */
+  /** A file with the main service's container id, if a separate container owns the namespaces. */
   public Path mainId() {
     return path.resolve("service-main");
   }
 
-  /** Exists once a {@code ServiceSupervisor} can take over. */
+  /** A marker file: the services are set up, and a {@code ServiceSupervisor} may run them. */
   public Path supervised() {
     return path.resolve("supervised");
   }
 
-  /** Holds a {@code ServicesEnd}. */
+  /** A file that records how a job with supervised services ended ({@code ServicesEnd}). */
   public Path servicesEnd() {
     return path.resolve("services-end");
   }
 
-  /** The state with which runc starts health checks and logins. */
+  /** The state directory that runc uses to start health checks and logins. */
   public Path execRoot() {
     return path.resolve("runc");
   }

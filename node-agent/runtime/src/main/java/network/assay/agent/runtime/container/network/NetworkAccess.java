@@ -97,12 +97,12 @@ public final class NetworkAccess implements AutoCloseable {
     }
   }
 
-  /** Present for a running rental with the feature {@code http-service}. */
+  /** Returns the service's port if the run is a started {@code http-service} rental. */
   public Optional<ServicePort> service() {
     return Optional.ofNullable(service);
   }
 
-  /** Present for a rental with the feature {@code cluster}. */
+  /** Returns the private network between a cluster's nodes, if this run is such a node. */
   public Optional<Overlay> overlay() {
     return overlay;
   }
@@ -116,7 +116,7 @@ public final class NetworkAccess implements AutoCloseable {
         listen(pid.getAsLong());
       }
     } catch (IOException e) {
-      // The container has ended, or else it continues without network access.
+      // Ignore the failure: the container has probably exited. Otherwise it runs without network.
     }
   }
 

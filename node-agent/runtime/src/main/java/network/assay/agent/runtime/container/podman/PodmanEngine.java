@@ -64,7 +64,6 @@ public final class PodmanEngine implements Engine {
   private final Optional<RentedMachines> machines;
   private final Optional<RentalDisks> disks;
 
-  /** The inspected images, by image id. */
   private final Map<String, PodmanServices.Image> images = new ConcurrentHashMap<>();
 
   /**
@@ -163,9 +162,9 @@ public final class PodmanEngine implements Engine {
   }
 
   /**
-   * Loads an image. Podman names it after the given path, and names allow no capitals or leading
-   * dot, so only the last part of the path, a digest, is passed. Podman copies every layer to
-   * TMPDIR, which therefore must not be in memory.
+   * Loads an image. Podman derives the image's name from the path, and rejects capitals and leading
+   * dots in names. So only the path's last part, a digest, is passed. TMPDIR is set to a folder on
+   * disk, because podman copies every layer there.
    */
   @Override
   public String load(ImageDigest digest, OciImage image)
@@ -187,8 +186,8 @@ public final class PodmanEngine implements Engine {
   }
 
   /**
-   * Podman may change the owner of every file of an image when it creates the first container of
-   * it. A container that never starts keeps that out of the first job's paid time.
+   * Creates and removes a dummy container. For an image's first container, podman may change the
+   * owner of every file, and that delay must not count as a job's paid time.
    */
   private void mapUsers(String id, RunId run, Duration timeout)
       throws SandboxException, InterruptedException {
@@ -199,7 +198,7 @@ public final class PodmanEngine implements Engine {
     words.addAll(podman.identity(folder, ""));
     words.addAll(List.of("--network=none", "--image-volume=ignore", id, "none"));
     try {
-      // If it fails, the job's own container reports why.
+      // Ignore a failure: the job's own container will report the same error.
       Commands.Answer _ = Commands.run(setup.environment(), timeout, setup.command(words));
     } finally {
       Commands.Answer _ = podman.run("rm", "--force", "--ignore", podman.name(folder));
@@ -311,7 +310,7 @@ public final class PodmanEngine implements Engine {
     return main != 0 && isInJob(folder, main) ? main : pid(folder).orElse(0);
   }
 
-  /** Checks the pid's cgroup. Podman keeps a stale pid for a container killed before its start. */
+  /** Returns whether the pid is in the job's cgroup. Podman may report a pid that is stale. */
   private static boolean isInJob(RunFolder folder, long pid) throws IOException {
     String group = "libpod-" + Files.readString(folder.engineId()).strip();
     return CgroupCounters.groups(pid).stream().anyMatch(each -> each.endsWith(group));
@@ -338,7 +337,7 @@ public final class PodmanEngine implements Engine {
     return answer.ok() ? new Launch.Started() : refused(spec, answer, folder);
   }
 
-  /** Podman's message is in the run's log, which ends when no container holds its pipe. */
+  /** Removes the container, which closes its log, and returns podman's error message. */
   private String complaint(Commands.Answer answer, RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
     remove(folder);
@@ -433,13 +432,19 @@ public final class PodmanEngine implements Engine {
     };
   }
 
-  /** From podman 5.3 on, a holder's end leaves no mark until {@link #holderState} sees it. */
+  /**
+   * Returns whether a supervised job is ending. From podman 5.3 on, the job's exit marker file is
+   * written only after {@link #holderState} has run the cleanup.
+   */
   private static boolean isHolderEnding(RunFolder folder) {
     return Files.exists(folder.supervised())
         && (Files.exists(folder.servicesEnd()) || Files.exists(folder.stopped()));
   }
 
-  /** Podman records no end for a container that never started, but the wrapper of runc does. */
+  /**
+   * Returns the state of a supervised job's holder, the container that owns the namespaces but
+   * never starts. Podman records no exit for it, so this uses the runc wrapper's exit marker.
+   */
   private State holderState(RunFolder folder, String id, String[] state)
       throws SandboxException, IOException, InterruptedException {
     if (hasLiveProcess(id, state)) {
@@ -457,14 +462,14 @@ public final class PodmanEngine implements Engine {
   }
 
   /**
-   * Checks that the container's processes still exist. If its conmon was killed, podman never
-   * learns of the exit and reports the container as running forever.
+   * Checks that the container's processes still exist. If its monitor process (conmon) was killed,
+   * podman never learns of the exit and reports the container as running forever.
    */
   private static boolean hasLiveProcess(String id, String[] state) throws IOException {
     return isOf(id, state[3], "cmdline") || isOf(id, state[2], "cgroup");
   }
 
-  /** A container can end normally between podman's response and the check of its processes. */
+  /** Returns whether podman's status has changed, as the container may just have exited. */
   private boolean hasChanged(String id, String status)
       throws SandboxException, IOException, InterruptedException {
     Commands.Answer again = podman.tryInspect(id, "{{.State.Status}}");
@@ -482,7 +487,6 @@ public final class PodmanEngine implements Engine {
         .orElseGet(Counters::unknown);
   }
 
-  /** Returns the run's container id as a list of at most one element. */
   private List<String> known(RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
     return id(folder).map(List::of).orElse(List.of());
@@ -515,7 +519,7 @@ public final class PodmanEngine implements Engine {
     }
     for (String id : all) {
       String[] remove = {"rm", "--force", "--ignore", "--volumes", "--time=0", id};
-      // If the container's conmon was killed, podman 5 fails once while it records that.
+      // Retry once: podman 5 fails the first time if the monitor process (conmon) was killed.
       if (!podman.run(remove).ok()) {
         String _ = podman.must(remove);
       }

@@ -25,10 +25,10 @@ import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ServiceOptions;
 
-/** The command line that creates a job's container, or one of its further services. */
+/** Builds podman's options for a job's container, or for one of the job's other services. */
 record PodmanOptions(
     PodmanSetup setup, ContainerSpec spec, RunFolder folder, ServiceOptions service) {
-  /** Returns the options of a holder: a container that holds the namespaces and never starts. */
+  /** Returns the options for a container that only owns a job's namespaces and never starts. */
   static PodmanOptions ofHolder(PodmanSetup setup, ContainerSpec job, RunFolder folder) {
     ContainerSpec holder =
         ContainerSpec.of(job.run(), job.image(), job.limits(), "/proc/self/exe")
@@ -128,7 +128,7 @@ record PodmanOptions(
     return words;
   }
 
-  /** Programs such as sudo gain privileges only within the user namespace. */
+  /** Returns the privilege options. With a writable root, sudo works within the user namespace. */
   private List<String> privileges() {
     if (!spec.options().has(ContainerFeature.WRITABLE_ROOT)) {
       return List.of(
@@ -137,8 +137,8 @@ record PodmanOptions(
           "--read-only-tmpfs=false",
           "--security-opt=no-new-privileges");
     }
-    // Podman gives added capabilities to any user, but the same ones as configured defaults only to
-    // root.
+    // Omit --cap-add if the service sets a user: podman would grant the capabilities to that user.
+    // The same capabilities are configured as defaults, which only root receives.
     return service.user().isEmpty()
         ? List.of("--cap-drop=all", "--cap-add=" + WritableRoot.CAPABILITIES)
         : List.of();
